@@ -16,7 +16,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ansible import constants as C
-from ansible.plugins.loader import Jinja2Loader, filter_loader, test_loader
+from ansible.plugins.loader import Jinja2Loader, filter_loader, lookup_loader, test_loader
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.compiled_templates import share_compiled_templates
@@ -26,10 +26,12 @@ from jinja2.defaults import DEFAULT_FILTERS, DEFAULT_TESTS
 
 COLLECTION = "plainkube.cluster"
 PLUGINS = Path(__file__).parents[1]
+# As templates name them: Ansible stores what it finds by that name.
+LOOKUPS_OF_ANSIBLE = ("env", "ansible.builtin.file")
 
 
 def preload() -> None:
-    """Load records, the catalogue, and the filters and tests of templates. Share compiled templates."""
+    """Load records, the catalogue, and the plugins that templates use. Share compiled templates."""
     # Otherwise Python's garbage collector writes to all objects that a worker inherits, and so copies their memory.
     os.register_at_fork(after_in_child=gc.freeze)
     os.register_at_fork(after_in_child=render_variables_once)
@@ -41,6 +43,8 @@ def preload() -> None:
     with contextlib.suppress(KeyError):
         _share_plugins(filter_loader, DEFAULT_FILTERS)
         _share_plugins(test_loader, DEFAULT_TESTS)
+        for name in [*LOOKUPS_OF_ANSIBLE, *_own_plugins("lookup")]:
+            lookup_loader.get(name, class_only=True)
 
 
 def _share_plugins(loader: Jinja2Loader, of_jinja: Iterable[str]) -> None:
@@ -49,7 +53,10 @@ def _share_plugins(loader: Jinja2Loader, of_jinja: Iterable[str]) -> None:
     Ansible caches only its own. For all others, each worker would go through a whole collection.
     """
     loader.get = functools.cache(loader.get)
-    own = [f"{COLLECTION}.{path.stem}" for path in PLUGINS.glob(f"{loader.type}/*.py")]
     # Jinja also has operators such as "==" as tests.
-    for name in [*filter(str.isidentifier, of_jinja), *own]:
+    for name in [*filter(str.isidentifier, of_jinja), *_own_plugins(loader.type)]:
         loader.get(name)
+
+
+def _own_plugins(kind: str) -> list[str]:
+    return [f"{COLLECTION}.{path.stem}" for path in PLUGINS.glob(f"{kind}/*.py")]
