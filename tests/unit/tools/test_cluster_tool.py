@@ -72,6 +72,14 @@ def test_a_job_shows_its_output_when_it_is_waited_for(capfdbinary: pytest.Captur
     assert b"built\nno Go\n" in capfdbinary.readouterr().out
 
 
+def test_a_job_ends_with_its_first_command_that_fails(capfdbinary: pytest.CaptureFixture[bytes]) -> None:
+    commands = [[sys.executable, "-c", f"print({text!r}); raise SystemExit({status})"] for text, status in
+                [("the 'first'", 0), ("second", 3), ("third", 0)]]  # fmt: skip
+    with pytest.raises(SystemExit, match="exit status 3"):
+        tool.Phases().finish("Environment", tool.Job(*commands))
+    assert capfdbinary.readouterr().out.endswith(b"\nthe 'first'\nsecond\n")
+
+
 def test_a_job_ends_with_the_program_and_takes_its_compilers_along(tmp_path: Path) -> None:
     mark = tmp_path / "compiled"
     compiler = f"import pathlib, time; time.sleep(2); pathlib.Path({str(mark)!r}).touch()"
