@@ -123,10 +123,7 @@ class ActionModule(AnsweringAction):
         return asdict(records.whole_order(self._templar, self._task_vars))
 
     def _definitions(self, names: list[str]) -> dict[str, Any]:
-        """Return the definitions of checks from the task and from cluster_checks."""
-        own = self._arguments["definitions"]
-        others = named_definitions(None, [name for name in names if name not in own], self._templar, self._task_vars)
-        return {**{name: own[name] for name in names if name in own}, **others}
+        return named_definitions(None, names, self._templar, self._task_vars)
 
     def _change(self, change: ComponentChange, looked_at: dict[str, Any]) -> list[dict[str, Any]]:
         """Prepare the change, apply it when it is this host's turn, and look again. Return what the units needed."""

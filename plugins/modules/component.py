@@ -57,11 +57,6 @@ options:
     description: Whether to wait until units that were not running are ready. If not, a later task has to.
     type: bool
     default: true
-  definitions:
-    description: Definitions of checks by name, in addition to the variable C(cluster_checks). See
-      M(plainkube.cluster.health).
-    type: dict
-    default: {}
   payload:
     description: Data from the action plugin. Do not set it in a task.
     type: str

@@ -26,8 +26,8 @@ options:
     default: 60
   definitions:
     description:
-      - Definitions of checks by name, by default the variable C(cluster_checks). Only the definitions of O(checks) are
-        rendered.
+      - Definitions of checks by name, in addition to those in the components' records. By default, the variable
+        C(cluster_checks) is used if it is set. Only the definitions of O(checks) are rendered.
       - "C(type) is one of those below, and the other keys depend on it. Every definition can have C(unit) (its journal
         is shown after a failure), C(hint) (what to do about a failure) and C(timeout) (seconds for one attempt, by
         default 3)."

@@ -87,8 +87,8 @@ options:
     type: int
     default: 120
   definitions:
-    description: Definitions of checks by name, see M(plainkube.cluster.health). By default, the variable
-      C(cluster_checks) is used.
+    description: Definitions of checks by name, in addition to those in the components' records. See
+      M(plainkube.cluster.health).
     type: dict
   look:
     description: Only report what would be done, as in check mode.

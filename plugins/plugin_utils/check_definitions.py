@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reading the definitions of checks from an argument or the variable cluster_checks."""
+"""Reading the definitions of checks from the components' records, an argument or the variable cluster_checks."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError, pick, require_sound
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import records
 
 VARIABLE = "cluster_checks"
 
@@ -17,7 +18,8 @@ def named_definitions(
 ) -> dict[str, Any]:
     """Return the rendered definitions of the named checks. Raises CheckError.
 
-    Other definitions are not rendered: they may use variables that are not defined.
+    The argument, or else the variable, adds to the checks of the records and overrides them. Other definitions are not
+    rendered: they may use variables that are not defined.
     """
     if not names:
         return {}
@@ -28,6 +30,8 @@ def named_definitions(
             definitions = templar.template(definitions)
         if not isinstance(definitions, Mapping):
             raise CheckError(f"{VARIABLE} is of type {type(definitions).__name__}, not a dict of definitions by name")
-    picked = {name: templar.template(definition) for name, definition in pick(dict(definitions), names).items()}
+    available = records.checks(templar, task_vars)
+    available.update({name: (definition, templar) for name, definition in definitions.items()})
+    picked = {name: known.template(definition) for name, (definition, known) in pick(available, names).items()}
     require_sound(picked)
     return picked

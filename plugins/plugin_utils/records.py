@@ -35,11 +35,24 @@ def named(role_path: str, names: list[str], templar: Any) -> dict[str, list[Any]
 def of_host(templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[dict[str, Any], Any]]:
     """Yield the records of all components that run on a host, each with a templar that has its role's variables."""
     kinds = templar.template(variables.get("cluster_kinds", []))
+    for record, known in _with_templars(templar, variables):
+        if record["hosts"] in kinds and known.template(record.get("when", True)):
+            yield record, known
+
+
+def checks(templar: Any, variables: Mapping[str, Any]) -> dict[str, tuple[dict[str, Any], Any]]:
+    """Return the health checks of all records by name, each with a templar that has its role's variables."""
+    return {
+        name: (definition, known)
+        for record, known in _with_templars(templar, variables)
+        for name, definition in record.get("checks", {}).items()
+    }
+
+
+def _with_templars(templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[dict[str, Any], Any]]:
     for records, defaults, derived in of_all_roles():
         known = templar.copy_with_new_env(available_variables={**defaults, **variables, **derived})
-        for record in records.values():
-            if record["hosts"] in kinds and known.template(record.get("when", True)):
-                yield record, known
+        yield from ((record, known) for record in records.values())
 
 
 def whole_order(templar: Any, variables: Mapping[str, Any]) -> Order:

@@ -15,5 +15,17 @@ api-proxy:
       inputs:
         - /etc/haproxy/haproxy.cfg
         - /etc/kubernetes/pki/ca.crt
+  checks:
+    api-proxy:
+      type: unit
+      name: haproxy.service
+      unit: haproxy.service
+    kube-api:
+      type: http
+      url: "{{ cluster_api_endpoint }}/readyz"
+      ca: /etc/kubernetes/pki/ca.crt
+      contains: ok
+      unit: haproxy.service
+      hint: no API server answers through the proxy of this host; see "kubectl does not answer" in docs/operations.md
   leaves:
     folders: [/etc/kubernetes]

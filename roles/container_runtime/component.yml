@@ -22,6 +22,11 @@ containerd:
         - /etc/containerd/container.json
         - /etc/containerd/proxy.env
         - /usr/local/bin/containerd
+  checks:
+    container-runtime:
+      type: command
+      argv: [/usr/local/bin/ctr, --connect-timeout, 2s, version]
+      unit: containerd.service
   leaves:
     folders:
       - /run/containerd

@@ -84,6 +84,22 @@ kube-apiserver:
         - /etc/kubernetes/pki/etcd-ca.crt
         - /etc/kubernetes/pki/service-account.key
         - /etc/kubernetes/pki/service-account.pub
+  checks:
+    kube-apiserver:
+      type: http
+      url: "{{ cluster_local_api_endpoint }}/readyz"
+      ca: /etc/kubernetes/pki/ca.crt
+      contains: ok
+      unit: kube-apiserver.service
+      hint: see journalctl -u kube-apiserver on this host, and "kubectl does not answer" in docs/operations.md
+    kube-apiserver-others:
+      type: http_any
+      urls: "{{ cluster_api_servers | difference([cluster_local_api_endpoint]) | map('regex_replace', '$', '/readyz') | list }}"
+      own: "{{ cluster_local_api_endpoint }}/readyz"
+      ca: /etc/kubernetes/pki/ca.crt
+      contains: ok
+      unit: kube-apiserver.service
+      hint: no other API server is ready, so a restart of this one would make the API unavailable
   leaves:
     # During a restore, the last one records which run controls this host, also on hosts without etcd.
     folders: [/etc/kubernetes, /var/log/kube-apiserver, /var/lib/etcd.restore.run]
@@ -128,6 +144,13 @@ kube-controller-manager:
         - /etc/kubernetes/pki/ca.crt
         - /etc/kubernetes/pki/signer.crt
         - /etc/kubernetes/pki/service-account.key
+  checks:
+    kube-controller-manager:
+      type: http
+      url: "https://127.0.0.1:{{ cluster_ports['kube-controller-manager'].health }}/healthz"
+      insecure: true
+      contains: ok
+      unit: kube-controller-manager.service
   leaves:
     folders: [/etc/kubernetes]
 
@@ -162,6 +185,13 @@ kube-scheduler:
         - /etc/kubernetes/scheduler.conf
         - /etc/kubernetes/pki/scheduler.crt
         - /etc/kubernetes/pki/ca.crt
+  checks:
+    kube-scheduler:
+      type: http
+      url: "https://127.0.0.1:{{ cluster_ports['kube-scheduler'].health }}/healthz"
+      insecure: true
+      contains: ok
+      unit: kube-scheduler.service
   leaves:
     folders: [/etc/kubernetes]
 

@@ -25,5 +25,31 @@ node-dns:
       inputs:
         - /etc/systemd/system/node-dns.service
         - /etc/plainkube/Corefile
+  checks:
+    node-dns-process:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports['node-dns'].health }}/health"
+      contains: OK
+      unit: node-dns.service
+    node-dns-corefile:
+      type: dns
+      server: "{{ dns_cache_address }}"
+      # If CoreDNS cannot use a new configuration, it keeps the old one. So the file contains a unique name that only the new one answers.
+      name: .plainkube.invalid
+      name_in: /etc/plainkube/Corefile
+      expect: "{{ dns_cache_address }}"
+      unit: node-dns.service
+      hint: CoreDNS cannot use the current /etc/plainkube/Corefile. The reason is in its journal. Fix the file before the next restart
+    node-dns:
+      type: dns_chain
+      server: "{{ plainkube_dns_cache_address }}"
+      behind: "{{ cluster_dns_service_ip }}"
+      name: "kubernetes.default.svc.{{ plainkube_cluster_domain }}"
+      expect: "{{ cluster_api_service_ip }}"
+      outside: "{{ plainkube_api_names | reject('plainkube.cluster.ip_address') | list }}"
+      # The time that the cache needs to notice that its upstream does not answer, and a margin.
+      timeout: 5
+      unit: node-dns.service
+      hint: see "Names are not resolved" in docs/operations.md
   explained:
     interfaces: {nodelocaldns: address of the node-local DNS cache}

@@ -9,6 +9,12 @@ edge:
     - {name: metrics, port: 8404, program: haproxy, only: edge, purpose: metrics of the edge load balancer}
   units:
     - {name: haproxy.service}
+  checks:
+    edge-proxy:
+      type: command
+      argv: [/usr/local/lib/plainkube/edge-backends, --ask]
+      unit: haproxy.service
+      hint: see "Clients get errors from the edge load balancer" in docs/operations.md
   explained:
     certificates: {/etc/haproxy/certificates/*.pem: "edge load balancer, as a server"}
 
@@ -17,6 +23,17 @@ edge-backends:
   hosts: edge
   units:
     - {name: edge-backends.service}
+  checks:
+    edge-api:
+      type: http_any
+      urls: "{{ cluster_api_servers | map('regex_replace', '$', '/readyz') | list }}"
+      ca: /etc/plainkube/edge/ca.crt
+      contains: ok
+      hint: see "kubectl does not answer" in docs/operations.md, and check that firewalls let this host reach the API servers
+    edge-backends:
+      type: unit
+      name: edge-backends.service
+      unit: edge-backends.service
   leaves:
     folders: [/etc/haproxy/certificates, /etc/plainkube/edge, /run/edge-backends, /var/lib/edge-backends]
   explained:
@@ -31,3 +48,8 @@ keepalived:
     - {protocol: vrrp, from: [edge], only: edge_address, purpose: VRRP announcements for the shared address (IP protocol 112)}
   units:
     - {name: keepalived.service}
+  checks:
+    edge-address:
+      type: unit
+      name: keepalived.service
+      unit: keepalived.service

@@ -67,6 +67,57 @@ etcd:
         - /etc/systemd/system/etcd.service
         - /usr/local/bin/etcd
         - /etc/etcd/pki/ca.crt
+  checks:
+    etcd-member:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health"
+      contains: '"health":"true"'
+      unit: etcd.service
+      hint: see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/etcd.md
+    etcd-members:
+      type: etcd_members
+      endpoints: "{{ cluster_etcd_endpoints }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
+      expect_healthy: all
+      unit: etcd.service
+      hint: start the members that are not healthy; without a majority, see "The quorum is lost and one member is left" in docs/etcd.md
+    etcd-others:
+      type: etcd_members
+      endpoints: "{{ cluster_etcd_endpoints }}"
+      own: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
+      expect_healthy: others_safe
+      # Also compares the members' data.
+      timeout: 10
+      unit: etcd.service
+      hint: start the other members first (journalctl -u etcd on their hosts), then run this again
+    etcd-leads:
+      type: etcd_leads
+      endpoint: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
+      unit: etcd.service
+    etcd-agreement:
+      type: etcd_agreement
+      endpoints: "{{ cluster_etcd_endpoints }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
+      # Hashing a database of several gigabytes takes long.
+      timeout: 30
+      unit: etcd.service
+      hint: find out which member is right (etcd_info) before you change anything; see "Members hold different data" in docs/etcd.md
+    etcd-figures:
+      type: etcd_figures
+      endpoint: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}"
+      member: "{{ inventory_hostname }}"
+      seconds: "{{ cluster_etcd_watch_seconds }}"
+      unit: etcd.service
   leaves:
     folders:
       - /etc/etcd

@@ -2,7 +2,18 @@
 ingress:
   purpose: ingress controller, on host ports of its pods
   hosts: ingress
+  when: "{{ plainkube_ingress != 'none' }}"
+  verify: [ingress]
   ports:
     - {port: "{ingress_http}", program: "", from: [clients, edge], address: 0.0.0.0, only: ingress, purpose: "HTTP, forwarded to the ingress pod"}
     - {port: "{ingress_https}", program: "", from: [clients, edge], address: 0.0.0.0, only: ingress, purpose: "HTTPS, forwarded to the ingress pod"}
     - {port: "{ingress_ping}", program: "", from: [edge, clients], address: 0.0.0.0, only: ingress, purpose: "health check of the ingress, for load balancers"}
+  checks:
+    ingress:
+      type: http_all
+      requests: >-
+        {{ cluster_ingress_instances
+           | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
+      own_address: "{{ plainkube_address }}"
+      unit: kubelet.service
+      hint: see kubectl -n plainkube-ingress get pods -o wide, and "Clients get errors from the ingress" in docs/operations.md

@@ -12,6 +12,13 @@ packet-rules:
       inputs:
         - /etc/systemd/system/packet-rules.service
         - /usr/local/lib/plainkube/packet-rules
+  checks:
+    packet-rules:
+      type: command
+      argv: [nft, list, table, inet, plainkube-canary]
+      unit: packet-rules.service
+      hint: >-
+        all packet rules of this host were deleted, probably by a reload of its firewall; packet-rules.service restores those of the cluster within seconds
   leaves:
     tables: {plainkube-canary: shows whether somebody deleted the rules of this host}
 
@@ -49,6 +56,18 @@ kube-proxy:
         - /etc/kubernetes/kube-proxy.yml
         - /etc/kubernetes/kube-proxy.conf
         - /etc/kubernetes/pki/ca.crt
+  checks:
+    kube-proxy:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports['kube-proxy'].health }}/healthz"
+      unit: kube-proxy.service
+    cluster-dns:
+      type: dns
+      server: "{{ cluster_dns_service_ip }}"
+      name: "kubernetes.default.svc.{{ plainkube_cluster_domain }}"
+      expect: "{{ cluster_api_service_ip }}"
+      unit: kube-proxy.service
+      hint: see "Names are not resolved" in docs/operations.md
   leaves:
     folders: [/etc/kubernetes]
     tables: {kube-proxy: translates addresses of Services to their endpoints}

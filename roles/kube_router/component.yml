@@ -30,6 +30,19 @@ kube-router:
       secret: true
   units:
     - {name: kube-router.service, inputs: "{{ __kube_router_inputs }}", ready: "{{ __kube_router_ready }}"}
+  checks:
+    kube-router:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports['kube-router'].health }}/healthz"
+      contains: OK
+      unit: kube-router.service
+    # Its metrics appear once it knows all pods and policies.
+    network-policy:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports['kube-router'].metrics }}/metrics"
+      contains: kube_router_controller_policy_chains
+      unit: kube-router.service
+      hint: NetworkPolicies are still enforced for pods from before the failure, but pods that were created since then are not protected
   leaves:
     folders: [/etc/kubernetes, /etc/cni/net.d/10-plainkube.conflist*, /etc/plainkube/kube-router.conflist]
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}

@@ -35,6 +35,11 @@ node-routes:
         - /etc/plainkube/pods.nft
         - /etc/kubernetes/pki/node-routes.crt
         - /etc/kubernetes/pki/ca.crt
+  checks:
+    node-routes:
+      type: unit
+      name: node-routes.service
+      unit: node-routes.service
   leaves:
     folders: [/etc/cni/net.d/10-plainkube.conflist*]
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}
@@ -82,6 +87,11 @@ flannel:
         - /etc/plainkube/pods.nft
         - /etc/kubernetes/flannel.conf
         - /etc/kubernetes/pki/ca.crt
+  checks:
+    flanneld:
+      type: unit
+      name: flanneld.service
+      unit: flanneld.service
   leaves:
     folders: [/etc/cni/net.d/10-plainkube.conflist*, /etc/kubernetes, /run/flannel]
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}

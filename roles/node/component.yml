@@ -47,6 +47,23 @@ kubelet:
         - /usr/local/bin/kubelet
         - /var/lib/kubelet/config.yaml
         - /etc/kubernetes/pki/ca.crt
+  checks:
+    kubelet:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports.kubelet.health }}/healthz"
+      contains: ok
+      unit: kubelet.service
+    node:
+      type: node_ready
+      name: "{{ inventory_hostname }}"
+      url: "{{ cluster_api_endpoint }}"
+      ca: /etc/kubernetes/pki/ca.crt
+      certificate: /var/lib/kubelet/pki/kubelet-client-current.pem
+      key: /var/lib/kubelet/pki/kubelet-client-current.pem
+      unit: kubelet.service
+      hint: >-
+        {{ 'plainkube_network is none: install your own pod network as described in docs/network.md, then run site.yml again'
+           if plainkube_network == 'none' else 'see "A node is NotReady" in docs/operations.md' }}
   leaves:
     folders: [/etc/kubernetes, /var/lib/kubelet, /var/log/containers, /var/log/pods]
     mounts: [/var/lib/kubelet]

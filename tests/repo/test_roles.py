@@ -198,7 +198,7 @@ def records() -> dict[str, dict[str, Any]]:
 
 
 def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
-    keys = {"purpose", "hosts", "when", "verify", "ports", "leaves", "explained"}
+    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained"}
     keys |= {"artifacts", "images", "packages", "certificates", "files", "units"}
     for name, record in records().items():
         assert record["purpose"], name
@@ -207,9 +207,13 @@ def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
 
 
 def test_what_a_component_is_verified_by_exists() -> None:
-    known = set(loaded(ROOT / "roles" / "cluster" / "vars" / "main.yml")["cluster_checks"])
+    defined = [name for record in records().values() for name in record.get("checks", {})]
+    known = set(defined)
+    assert sorted(defined) == sorted(known), "two components have a check with the same name"
     lists = [record["verify"] for record in records().values() if isinstance(record.get("verify"), list)]
     assert len(lists) > 5
+    units = [unit for record in records().values() for unit in record.get("units", [])]
+    lists += [unit[key] for unit in units for key in ("ready", "before_restart") if isinstance(unit.get(key), list)]
     assert {check for checks in lists for check in checks} <= known
 
 

@@ -32,7 +32,6 @@ ARGUMENTS = {
     "defer": {"type": "list", "elements": "str", "default": []},
     "deadline": {"type": "int", "default": 120},
     "wait": {"type": "bool", "default": True},
-    "definitions": {"type": "dict", "default": {}},
 }
 
 # The parts of a record that describe the state of a host.

@@ -4,7 +4,7 @@
 
 - name: Check every component of the host
   plainkube.cluster.health:
-    checks: "{{ __verify_checks }}"
+    checks: "{{ query('plainkube.cluster.components', 'verify') }}"
     deadline: "{{ verify_deadline }}"
   register: __verify_health
 

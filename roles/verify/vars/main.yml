@@ -1,9 +1,4 @@
 ---
-# The health checks of a host: all its components, and what runs inside the cluster.
-__verify_checks: >-
-  {{ query('plainkube.cluster.components', 'verify')
-     + (['ingress'] if cluster_is_ingress and plainkube_ingress != 'none' else []) }}
-
 # Hosts that did not answer earlier in this run. Hosts that the cluster needs are not among them.
 __verify_left_out: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }}"
 # The nodes to test. The cluster can have others, for example hosts that are disabled in AWX, which may be down.

@@ -89,7 +89,7 @@ def test_a_failed_turn_keeps_its_answer_and_stops_the_next(fault: str) -> None:
     [
         ({"items": [{"nam": "a"}]}, "nam"),
         ({"items": [{"name": "a", "inputs": ["x"]}]}, "not an absolute path"),
-        ({"items": [{"name": "a", "ready": ["b"]}]}, "Defined checks: none"),
+        ({"items": [{"name": "a", "ready": ["b"]}]}, "Unknown check 'b'. Defined checks: api-proxy, "),
         ({"items": [{"name": "a", "ready": ["b"]}], "definitions": {"b": {"type": "x"}}}, "unknown type 'x'"),
     ],
 )
@@ -112,6 +112,15 @@ def test_only_the_named_definitions_are_rendered() -> None:
     assert named_definitions(None, [], templar, {}) == {}
     with pytest.raises(CheckError, match="cluster_checks is of type list"):
         named_definitions(None, ["a"], templar, {"cluster_checks": []})
+
+
+def test_a_check_of_a_record_sees_the_inputs_of_its_role_in_any_task() -> None:
+    def server(**variables: Any) -> str:
+        templar = Templar(DataLoader(), variables=variables)
+        return str(named_definitions(None, ["node-dns-corefile"], templar, variables)["node-dns-corefile"]["server"])
+
+    assert server(plainkube_dns_cache_address="169.254.0.1") == "169.254.0.1"
+    assert server(plainkube_dns_cache_address="169.254.0.1", dns_cache_address="169.254.0.2") == "169.254.0.2"
 
 
 def test_health_sends_what_is_named() -> None:
