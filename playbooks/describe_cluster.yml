@@ -15,7 +15,7 @@
 
     - name: List what each host installs
       ansible.builtin.set_fact:
-        describe_artifacts: "{{ cluster_artifacts + cluster_image_archives }}"
+        describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'images') }}"
 
     - name: Show what the inventory describes
       ansible.builtin.debug:

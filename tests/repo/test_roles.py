@@ -202,7 +202,7 @@ def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
     keys |= {"artifacts", "images", "packages", "certificates", "files", "units"}
     for name, record in records().items():
         assert record["purpose"], name
-        assert record["hosts"] in ("hosts", *GROUPS), name
+        assert record["hosts"] in ("hosts", "first_control_plane", *GROUPS), name
         assert set(record) <= keys, name
 
 

@@ -62,15 +62,6 @@ cluster_enforces_policies: "{{ plainkube_network_policy and plainkube_network !=
 cluster_runs_kube_router: "{{ cluster_enforces_policies or plainkube_network == 'kube_router' }}"
 cluster_network_units: "{{ (cluster_network.units + (['kube-router.service'] if cluster_runs_kube_router else [])) | unique }}"
 
-# What this host installs, except for images.
-cluster_artifacts: >-
-  {{ query('plainkube.cluster.components', 'artifacts')
-     + ([{'name': 'gateway-api', 'version': cluster_versions['gateway-api']}]
-        if inventory_hostname == cluster_first_control_plane and plainkube_ingress == 'traefik'
-           and cluster_ingress_instances | selectattr('host_names') | selectattr('gateway') else []) }}
-# The image archives that it imports, if it does not pull images.
-cluster_image_archives: "{{ query('plainkube.cluster.components', 'images') }}"
-
 # How nodes get images. Images from archives have no registry digest.
 cluster_image_sources: >-
   {{ [plainkube_image_source]

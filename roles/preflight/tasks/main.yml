@@ -6,7 +6,7 @@
   plainkube.cluster.preflight_facts:
     host: "{{ __preflight_host }}"
     packages: "{{ query('plainkube.cluster.components', 'packages') }}"
-    artifacts: "{{ cluster_artifacts + cluster_image_archives }}"
+    artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'images') }}"
   register: __preflight_facts
   # Ansible skips a host that does not answer for the rest of the run. The next task ends the run if the cluster needs the host.
   any_errors_fatal: false
@@ -28,6 +28,6 @@
 # Detects a mirror without one of them before anything is changed.
 - name: Check that every artifact is available
   plainkube.cluster.artifacts:
-    items: "{{ cluster_artifacts }}"
+    items: "{{ query('plainkube.cluster.components', 'artifacts') }}"
     state: available
-  when: cluster_artifacts | difference(ansible_facts['installed_artifacts'] | default([])) | length > 0
+  when: query('plainkube.cluster.components', 'artifacts') | difference(ansible_facts['installed_artifacts'] | default([])) | length > 0

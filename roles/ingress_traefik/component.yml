@@ -1,0 +1,6 @@
+---
+gateway-api:
+  purpose: the CRDs of the Gateway API, which one host downloads for the cluster
+  hosts: first_control_plane
+  when: "{{ __ingress_traefik_gateways | length > 0 }}"
+  artifacts: "{{ __ingress_traefik_gateway_artifacts }}"
