@@ -64,6 +64,8 @@ _value:
     - C(kinds) has a list for each host by its name, with some of C(hosts), C(and_edge), C(etcd), C(control_plane),
       C(first_control_plane), C(workers), C(nodes), C(ingress) and C(edge). Plays run on groups with these names and the
       prefix C(cluster_). An edge host is not one of C(hosts). C(and_edge) has both.
+    - C(needed) has the names of the etcd and control-plane hosts, C(image_sources) the values of
+      C(plainkube_image_source) on the nodes, and C(api_behind_edge) is true if an edge host forwards the API.
   type: dict
 """
 

@@ -94,7 +94,7 @@ kube-apiserver:
       hint: see journalctl -u kube-apiserver on this host, and "kubectl does not answer" in docs/operations.md
     kube-apiserver-others:
       type: http_any
-      urls: "{{ cluster_api_servers | difference([cluster_local_api_endpoint]) | map('regex_replace', '$', '/readyz') | list }}"
+      urls: "{{ cluster_api_readiness_urls | difference([cluster_local_api_endpoint ~ '/readyz']) }}"
       own: "{{ cluster_local_api_endpoint }}/readyz"
       ca: /etc/kubernetes/pki/ca.crt
       contains: ok

@@ -9,6 +9,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Variables
 
+Hosts = Sequence[Mapping[str, str]]
+
 
 def topology(
     hostvars: Mapping[str, Variables],
@@ -59,10 +61,26 @@ def topology(
         "edge": described(groups.get(edge_group, ())),
         "all": chosen(every),
     }
-    return {**found, "kinds": host_kinds(found)}
+    return {**found, "kinds": host_kinds(found), **_shared_facts(hostvars, found)}
 
 
-def host_kinds(hosts: Mapping[str, Sequence[Mapping[str, str]]]) -> dict[str, list[str]]:
+def _shared_facts(hostvars: Mapping[str, Variables], hosts: Mapping[str, Hosts]) -> dict[str, Any]:
+    """Return the facts that depend on several hosts, so that no template has to read all of them again."""
+    sources = {hostvars[host["name"]].get("plainkube_image_source") for host in hosts["nodes"]}
+    services = [item for host in hosts["edge"] for item in hostvars[host["name"]].get("plainkube_edge_services") or ()]
+    return {
+        "needed": sorted({host["name"] for host in [*hosts["etcd"], *hosts["control_plane"]]}),
+        "image_sources": sorted(str(source) for source in sources if source),
+        "api_behind_edge": any(service.get("kind") == "api" for service in services),
+    }
+
+
+def https_urls(hosts: Hosts, port: int, path: str = "") -> dict[str, str]:
+    """Return the URL of a port on each host, by the host's name."""
+    return {host["name"]: f"https://{host['address']}:{port}{path}" for host in hosts}
+
+
+def host_kinds(hosts: Mapping[str, Hosts]) -> dict[str, list[str]]:
     """Return the kinds of each host by its name: the groups that plays name, without the prefix cluster_.
 
     An edge host is not one of the cluster's hosts; and_edge has both.
@@ -85,9 +103,7 @@ def host_kinds(hosts: Mapping[str, Sequence[Mapping[str, str]]]) -> dict[str, li
     return kinds
 
 
-def node_labels(
-    hostvars: Mapping[str, Variables], topology_of_hosts: Mapping[str, Sequence[Mapping[str, str]]]
-) -> dict[str, dict[str, str]]:
+def node_labels(hostvars: Mapping[str, Variables], topology_of_hosts: Mapping[str, Hosts]) -> dict[str, dict[str, str]]:
     """Return the labels of every node by name: those of the inventory, the zone, and the roles that kubectl shows."""
     roles = {
         "node-role.kubernetes.io/control-plane": {host["name"] for host in topology_of_hosts["control_plane"]},

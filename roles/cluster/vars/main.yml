@@ -18,7 +18,7 @@ cluster_topology: >-
   {{ hostvars | plainkube.cluster.topology(groups, plainkube_etcd_group, plainkube_control_plane_group, plainkube_workers_group,
                                            plainkube_ingress_group, plainkube_edge_group) }}
 # No run changes anything while one of these hosts does not answer. Other unreachable hosts are skipped.
-cluster_needed_hosts: "{{ (cluster_topology.etcd + cluster_topology.control_plane) | map(attribute='name') | unique | list }}"
+cluster_needed_hosts: "{{ cluster_topology.needed }}"
 cluster_first_control_plane: "{{ cluster_topology.control_plane[0].name }}"
 cluster_is_control_plane: "{{ 'control_plane' in cluster_kinds }}"
 cluster_is_worker: "{{ 'workers' in cluster_kinds }}"
@@ -37,13 +37,13 @@ cluster_services_of_edge: >-
   {{ cluster_topology.edge | map(attribute='name') | map('extract', hostvars) | selectattr('plainkube_edge_services', 'defined')
      | map(attribute='plainkube_edge_services') | flatten }}
 # Whether clients reach the API through the edge, which does not exist yet when a first run connects to the API.
-cluster_api_behind_edge: "{{ cluster_services_of_edge | selectattr('kind', 'equalto', 'api') | length > 0 }}"
+cluster_api_behind_edge: "{{ cluster_topology.api_behind_edge }}"
 
 # The ingress controller instances with all defaults, their hosts as in cluster_topology, and default: true or false.
 cluster_ingress_instances: >-
   {{ plainkube_ingress | plainkube.cluster.ingress_instances(plainkube_ingress_instances, plainkube_ingress_default_class,
                                                              cluster_topology.ingress) }}
-# The hosts on which they run.
+# The namespace in which they run.
 cluster_ingress_namespace: plainkube-ingress
 
 # By node name: the labels from the inventory, the zone and the roles.
@@ -63,10 +63,7 @@ cluster_runs_kube_router: "{{ cluster_enforces_policies or plainkube_network == 
 cluster_network_units: "{{ (cluster_network.units + (['kube-router.service'] if cluster_runs_kube_router else [])) | unique }}"
 
 # How nodes get images. Images from archives have no registry digest.
-cluster_image_sources: >-
-  {{ [plainkube_image_source]
-     + (cluster_topology.nodes | map(attribute='name') | map('extract', hostvars) | selectattr('plainkube_image_source', 'defined')
-        | map(attribute='plainkube_image_source') | list) }}
+cluster_image_sources: "{{ [plainkube_image_source] + cluster_topology.image_sources }}"
 
 # What is reached without the HTTP proxy. The hosts' addresses are left out: otherwise each new host would restart containerd on all others.
 cluster_no_proxy: >-
@@ -94,10 +91,9 @@ cluster_dns_upstreams: >-
 cluster_api_endpoint: "https://127.0.0.1:{{ plainkube_api_port }}"
 # The API server on this host, for its controller manager and scheduler.
 cluster_local_api_endpoint: "https://{{ plainkube_address }}:{{ plainkube_api_port }}"
-cluster_api_servers: >-
-  {{ cluster_topology.control_plane | map(attribute='address') | map('regex_replace', '^(.*)$', 'https://\1:' ~ plainkube_api_port) | list }}
-cluster_etcd_endpoints: >-
-  {{ cluster_topology.etcd | map(attribute='address') | map('regex_replace', '^(.*)$', 'https://\1:' ~ cluster_ports.etcd.client) | list }}
+cluster_api_servers: "{{ (cluster_topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port)).values() | list }}"
+cluster_api_readiness_urls: "{{ (cluster_topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port, '/readyz')).values() | list }}"
+cluster_etcd_endpoints: "{{ (cluster_topology.etcd | plainkube.cluster.https_urls(cluster_ports.etcd.client)).values() | list }}"
 
 # The values that determine which ports hosts open, as module_utils/_components/openings.py names them.
 cluster_traffic:

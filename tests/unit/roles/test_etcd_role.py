@@ -10,7 +10,6 @@ import pytest
 from ansible.module_utils.common.text.formatters import human_to_bytes
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import Wish, needed_bytes, space_fault
 
 ROLE = Path(__file__).resolve().parents[3] / "roles" / "etcd"
@@ -36,8 +35,7 @@ def test_a_run_that_leaves_hosts_out_ends_before_anything_changes(
     loader = DataLoader()
     variables = loader.load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True)
     variables |= {
-        "cluster_ports": ports(),
-        "etcd_members": [{"name": name, "address": "192.0.2.1"} for name in members],
+        "__etcd_peer_urls": dict.fromkeys(members, "https://192.0.2.1:2380"),
         "etcd_replace_member": "beta",
         "etcd_replace_confirm": "lab",
         "plainkube_cluster_name": "lab",
