@@ -17,6 +17,7 @@ import http.client
 import ipaddress
 import json
 import os
+import re
 import socket
 import sys
 import threading
@@ -30,6 +31,8 @@ from typing import Any
 from api_watch import Api, apply_event, notify
 
 CONFIGURATION = "/etc/plainkube/edge/backends.json"
+# The digest of haproxy's configuration, both in the file and in the answer to "show info".
+DESCRIPTION = re.compile(r"^ *description:? (\w+)$", re.MULTILINE)
 RETRY_SECONDS = 2.0
 # Interval for comparing the slots, because haproxy may have restarted, and connections may have ended.
 COMPARE_SECONDS = 2.0
@@ -340,10 +343,6 @@ class HAProxy:
     def slots(self) -> dict[str, list[Slot]]:
         return read_slots(self.ask("show servers state"), self.ask("show stat -1 4 -1"))
 
-    def frontends(self) -> set[str]:
-        rows = csv.DictReader(self.ask("show stat -1 1 -1").lstrip("# ").splitlines())
-        return {row["pxname"] for row in rows}
-
     def change(self, change: Change) -> None:
         """Apply a change. Raises OSError, and RefusedError with haproxy's message if it refuses a command."""
         for command in change.commands:
@@ -563,28 +562,29 @@ def write(path: str, text: str, mode: int = 0o600) -> None:
     Path(temporary).rename(path)
 
 
-def answer_for_services(haproxy: HAProxy, services: Sequence[str]) -> str:
-    """Return why haproxy does not serve all configured services, or an empty string if it does."""
+def reload_fault(haproxy: HAProxy, path: str) -> str:
+    """Return why haproxy does not run with this configuration file, or an empty string if it does."""
+    wanted = DESCRIPTION.findall(Path(path).read_text(encoding="utf-8"))
     try:
-        missing = sorted(set(services) - haproxy.frontends())
+        running = DESCRIPTION.findall(haproxy.ask("show info"))
     except OSError as error:
         return f"haproxy does not answer: {error}"
-    return f"haproxy runs without {', '.join(missing)}: its last reload failed" if missing else ""
+    return "" if running == wanted else f"haproxy runs with an older version of {path}: its last reload failed"
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--configuration", default=CONFIGURATION, help="configuration file")
     parser.add_argument("--save", action="store_true", help="only save the state of haproxy's servers, for a reload")
-    parser.add_argument("--ask", action="store_true", help="only check whether haproxy serves all services")
+    parser.add_argument("--ask", action="store_true", help="only check that haproxy runs with its current file")
     options = parser.parse_args()
     configuration = json.loads(Path(options.configuration).read_text(encoding="utf-8"))
     keeper = Keeper(configuration)
     if options.save:
         keeper.haproxy.save(keeper.state_file)
     elif options.ask:
-        fault = answer_for_services(keeper.haproxy, configuration["services"])
-        say(fault or "haproxy serves all services")
+        fault = reload_fault(keeper.haproxy, configuration["haproxy_file"])
+        say(fault or "haproxy runs with its current configuration")
         sys.exit(1 if fault else 0)
     else:
         keeper.run(Api(configuration["servers"], *(configuration[name] for name in ("ca", "certificate", "key"))))

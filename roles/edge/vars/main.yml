@@ -46,7 +46,7 @@ __edge_backends:
   socket: "{{ __edge_socket }}"
   state_file: "{{ __edge_state_file }}"
   status_file: "{{ __edge_status_file }}"
-  services: "{{ edge_services | map(attribute='name') | list }}"
+  haproxy_file: /etc/haproxy/haproxy.cfg
   # Data from the cluster is validated against these.
   nodes: "{{ cluster_topology.nodes }}"
   pod_networks: "{{ cluster_pod_cidrs }}"

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import shutil
 import signal
@@ -173,6 +174,7 @@ class Edge:
             **inputs,
         }
         environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
+        environment.filters["hash"] = lambda text, kind: hashlib.new(kind, text.encode()).hexdigest()
         template = (ROLE / "templates" / "etc" / "haproxy" / "haproxy.cfg.j2").read_text(encoding="utf-8")
         text = environment.from_string(template).render(variables)
         self.configuration.write_text(text + "\n", encoding="utf-8")
@@ -195,7 +197,7 @@ class Edge:
             "socket": str(self.socket),
             "state_file": str(self.folder / "servers.state"),
             "status_file": str(self.folder / "status.json"),
-            "services": [service["name"] for service in self.services],
+            "haproxy_file": str(self.configuration),
             "nodes": self.nodes,
             "pod_networks": [POD_NETWORK],
             "backends": [service["watched"] for service in self.services if service["dynamic"]],

@@ -163,7 +163,7 @@ def test_a_service_that_comes_to_follow_the_ingress_hosts_begins_with_them(
     listed = Edge(tmp_path, [{**service, "backends": "addresses", "addresses": addresses}], [], 6443)
     following = Edge(tmp_path, [service], [], 6443, ingress=addresses)
     following.metrics_port = listed.metrics_port
-    nowhere = {"servers": [], "ca": "", "certificate": "", "key": "", "services": ["web"], "backends": []}
+    nowhere = {"servers": [], "ca": "", "certificate": "", "key": "", "backends": []}
     nowhere.update(nodes=[], pod_networks=[])
     places = {"socket": str(listed.socket), "status_file": "", "state_file": str(tmp_path / "servers.state")}
     (tmp_path / "backends.json").write_text(json.dumps({**nowhere, **places}), encoding="utf-8")
@@ -249,6 +249,21 @@ def test_haproxy_is_asked_whether_it_passes_traffic_on(shop: Shop) -> None:
     asked = shop.edge.ask("--ask")
     assert asked.returncode == 1
     assert asked.stdout.startswith("haproxy does not answer: ")
+
+
+def test_a_failed_reload_is_noticed_although_the_old_process_has_all_services(shop: Shop) -> None:
+    shop.start()
+    edge = shop.edge
+    assert edge.haproxy
+    log = edge.haproxy.log
+    # The file is valid, but this machine does not have the address.
+    edge.write_configuration(edge_metrics_address="192.0.2.99")
+    edge.haproxy.send(signal.SIGUSR2)
+    wait_until(lambda: "Loading failure" in log.read_text(encoding="utf-8"), f"the reload fails, see {log}")
+    wait_until(lambda: "its last reload failed" in edge.ask("--ask").stdout, "the check reports the failed reload")
+    edge.write_configuration(edge_retries=1)
+    edge.reload()
+    wait_until(lambda: edge.ask("--ask").returncode == 0, "the check passes after a successful reload")
 
 
 def test_a_node_chooses_neither_commands_nor_servers(tmp_path: Path, identities: Identities) -> None:

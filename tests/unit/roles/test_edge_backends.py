@@ -402,19 +402,16 @@ def test_a_refusal_of_haproxy_is_an_error(command: str, answer: str, accepted: b
             haproxy.change(change)
 
 
-@pytest.mark.parametrize(
-    ("running", "services", "fault"),
-    [
-        ("# pxname,svname\nweb,FRONTEND\napi,FRONTEND\n", ["api", "web"], ""),
-        ("# pxname,svname\nweb,FRONTEND\n", ["api", "web"], "haproxy runs without api: its last reload failed"),
-    ],
-)
-def test_haproxy_is_asked_for_what_it_should_run(running: str, services: list[str], fault: str) -> None:
+@pytest.mark.parametrize(("running", "fails"), [("description: 1f\n", False), ("description: 2e\n", True), ("", True)])
+def test_haproxy_is_asked_for_what_it_should_run(running: str, fails: bool, tmp_path: Path) -> None:
+    path = tmp_path / "haproxy.cfg"
+    path.write_text("global\n    description 1f\n")
     haproxy = edge_backends.HAProxy("unused")
-    haproxy.ask = Refusing(running)
-    assert edge_backends.answer_for_services(haproxy, services) == fault
+    haproxy.ask = Refusing(f"Name: HAProxy\n{running}")
+    fault = f"haproxy runs with an older version of {path}: its last reload failed"
+    assert edge_backends.reload_fault(haproxy, str(path)) == (fault if fails else "")
 
 
 def test_a_silent_haproxy_is_said(tmp_path: Path) -> None:
     silent = edge_backends.HAProxy(str(tmp_path / "nothing.sock"))
-    assert edge_backends.answer_for_services(silent, ["web"]).startswith("haproxy does not answer: ")
+    assert edge_backends.reload_fault(silent, "/dev/null").startswith("haproxy does not answer: ")

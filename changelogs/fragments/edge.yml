@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - >-
+    Edge - A failed reload of HAProxy went unnoticed unless the change added a service. All edge hosts were then left
+    with a configuration with which HAProxy could not start again, for example after a reboot.
