@@ -1,28 +1,68 @@
 ---
-# Only for checks, explain_host and reset. The role's own tasks install these components.
+edge-certificates:
+  purpose: the certificates that the edge load balancer presents to clients
+  hosts: edge
+  files: "{{ __edge_certificate_files }}"
+  explained:
+    certificates: {/etc/haproxy/certificates/*.pem: "edge load balancer, as a server"}
+
 edge:
   purpose: balances client connections between healthy backends
   hosts: edge
+  verify: [edge-proxy]
   packages: "{{ __edge_packages.values() | list | flatten | unique }}"
   ports:
     - {port: "{edge}", program: haproxy, from: [clients], address: "{edge}", only: edge, purpose: services of the edge load balancer}
     - {name: metrics, port: 8404, program: haproxy, only: edge, purpose: metrics of the edge load balancer}
+  files:
+    - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt') }}", mode: "0644"}
+    - {path: /etc/haproxy/certificates, state: directory, mode: "0700"}
+    - {template: etc/systemd/system/haproxy.service.j2, mode: "0600"}
+    - {template: etc/haproxy/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
   units:
-    - {name: haproxy.service}
+    - name: haproxy.service
+      reload: true
+      ready: [edge-proxy]
+      inputs:
+        - /etc/haproxy/haproxy.cfg
+        - /etc/haproxy/certificates
+        - /etc/plainkube/edge/ca.crt
   checks:
     edge-proxy:
       type: command
       argv: [/usr/local/lib/plainkube/edge-backends, --ask]
       unit: haproxy.service
       hint: see "Clients get errors from the edge load balancer" in docs/operations.md
-  explained:
-    certificates: {/etc/haproxy/certificates/*.pem: "edge load balancer, as a server"}
 
 edge-backends:
   purpose: updates haproxy's backends from the Kubernetes API
   hosts: edge
+  verify: [edge-backends]
+  certificates:
+    - name: edge-backends
+      purpose: edge-backends, as a client of the API
+      certificate: /etc/plainkube/edge/edge-backends.crt
+      key: /etc/plainkube/edge/edge-backends.key
+      authority: cluster
+      common_name: "plainkube:edge-backends"
+      usages: [client]
+      days: "{{ edge_certificate_days }}"
+  files:
+    - path: /usr/local/lib/plainkube/api_watch.py
+      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../cluster/files/api_watch.py', rstrip=false) }}"
+      mode: "0644"
+    - {path: /usr/local/lib/plainkube/edge-backends, content: "{{ lookup('ansible.builtin.file', 'edge_backends.py', rstrip=false) }}", mode: "0755"}
+    - {template: etc/plainkube/edge/backends.json.j2, mode: "0644"}
+    - {template: etc/systemd/system/edge-backends.service.j2, mode: "0600"}
   units:
-    - {name: edge-backends.service}
+    - name: edge-backends.service
+      ready: [edge-backends]
+      # It reads its certificate again for each request.
+      inputs:
+        - /etc/systemd/system/edge-backends.service
+        - /usr/local/lib/plainkube/edge-backends
+        - /usr/local/lib/plainkube/api_watch.py
+        - /etc/plainkube/edge/backends.json
   checks:
     edge-api:
       type: http_any
@@ -39,15 +79,18 @@ edge-backends:
   explained:
     certificates:
       /etc/plainkube/edge/ca.crt: CA of the cluster
-      /etc/plainkube/edge/edge-backends.crt: edge-backends, as a client of the API
 
 keepalived:
   purpose: moves the shared address to a healthy edge host
   hosts: edge
+  when: "{{ __edge_has_address }}"
+  verify: [edge-address]
   ports:
     - {protocol: vrrp, from: [edge], only: edge_address, purpose: VRRP announcements for the shared address (IP protocol 112)}
+  files:
+    - {template: etc/keepalived/keepalived.conf.j2, mode: "0600", secret: true, validate: /usr/sbin/keepalived --config-test --use-file=%s}
   units:
-    - {name: keepalived.service}
+    - {name: keepalived.service, inputs: [/etc/keepalived/keepalived.conf], reload: true, ready: [edge-address]}
   checks:
     edge-address:
       type: unit

@@ -1,6 +1,6 @@
 ---
 host:
-  purpose: "kernel settings for Kubernetes, and the rollback of a change that a power failure interrupted"
+  purpose: kernel settings for Kubernetes
   hosts: hosts
   # Those of all distributions, since preflight does not know yet which one the host has.
   packages: "{{ (host_packages.values() | list + __host_kube_router_packages.values() | list) | flatten | unique }}"
@@ -13,21 +13,10 @@ host:
     - {template: etc/sysctl.d/95-plainkube.conf.j2, mode: "0644"}
     - {template: etc/security/limits.d/95-plainkube.conf.j2, mode: "0644"}
     - {template: etc/sysusers.d/plainkube.conf.j2, mode: "0644"}
-    - path: "{{ __host_library }}/{{ __host_module_utils }}/_changes/undo.py"
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_changes/undo.py', rstrip=false) }}"
-      mode: "0644"
-    - {template: usr/local/lib/plainkube/undo.j2, mode: "0755"}
-    - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
   units:
     # Both start at every boot without being enabled.
     - {name: systemd-modules-load.service, enabled: false, inputs: [/etc/modules-load.d/plainkube.conf]}
     - {name: systemd-sysctl.service, enabled: false, inputs: [/etc/sysctl.d/95-plainkube.conf]}
-    # Only runs at boot, and only if there is a change to roll back.
-    - {name: plainkube-undo.service, state: stopped, enabled: true}
-  leaves:
-    folders:
-      - /usr/local/lib/plainkube/ansible_collections
-      - /var/lib/plainkube
   # Everything that does not belong to another component.
   explained:
     interfaces: {lo: loopback}
@@ -35,12 +24,29 @@ host:
       /run/credentials/*: credentials that systemd passes to its units
       /srv/plainkube-mirror: artifact mirror
 
-# The role edge installs it too, on hosts outside the cluster.
+# The role edge also installs the next two, on hosts outside the cluster.
+rollback:
+  purpose: rolls back a change that a power failure interrupted
+  hosts: hosts
+  files:
+    - path: "{{ __host_library }}/{{ __host_module_utils }}/_changes/undo.py"
+      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_changes/undo.py', rstrip=false) }}"
+      mode: "0644"
+    - {template: usr/local/lib/plainkube/undo.j2, mode: "0755"}
+    - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
+  units:
+    # Only runs at boot, and only if there is a change to roll back.
+    - {name: plainkube-undo.service, state: stopped, enabled: true}
+  leaves:
+    folders:
+      - /usr/local/lib/plainkube/ansible_collections
+      - /var/lib/plainkube
+
 certificate-metrics:
   purpose: metrics about when certificates expire
   hosts: hosts
   files:
-    # The component host uses the first two as well.
+    # The component rollback uses the first two as well.
     - {path: "{{ __host_library }}/__init__.py", content: "# Managed by plainkube.cluster.\n", mode: "0644"}
     - path: "{{ __host_library }}/{{ __host_module_utils }}/_base/files_io.py"
       content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_base/files_io.py', rstrip=false) }}"

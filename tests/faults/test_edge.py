@@ -79,3 +79,20 @@ def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(
     assert any(client["retried"] for client in found), "nobody's connection was cut: the test has shown nothing"
     assert max(len(client["retried"]) for client in found) <= 1, found
     wait_for(f"the edge finds {lost} again", lambda: up(lab) == set(everyone), 240)
+
+
+def test_a_configuration_that_haproxy_cannot_load_is_rolled_back(edge_lab: Lab) -> None:
+    lab, read = edge_lab, "cat /etc/haproxy/haproxy.cfg"
+    before = lab.ssh(EDGE, read)
+    with lab.asking("alpha", "api", f"//{lab.nodes[EDGE].address}:6443/api/v1/nodes/alpha") as findings:
+        # The file is valid, but the host does not have the address.
+        run = lab.site(extra={"edge_metrics_address": "192.0.2.99"})
+        found = findings()
+    said = " ".join(run.output.split())
+    assert run.code != 0
+    assert "cannot bind socket" in said, run.output[-6000:]
+    assert "was rolled back to its previous files and versions and is healthy" in said, run.output[-6000:]
+    assert lab.ssh(EDGE, read) == before
+    # haproxy closes its ports for about two seconds while the new process tries to bind its own.
+    assert len(found["failed"]) <= 4, found
+    assert lab.converge().changed == set()

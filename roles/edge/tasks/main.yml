@@ -44,9 +44,8 @@
   vars:
     host_packages: "{{ __edge_packages }}"
 
-- name: Issue the certificate of edge-backends
-  plainkube.cluster.certificates:
-    items: "{{ __edge_certificates }}"
+- name: Install what every host needs
+  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: outside, rolespec_validate: false}
 
 - name: List the installed server certificates
   # The module find would warn about hosts on which the folder does not exist yet.
@@ -57,14 +56,13 @@
   changed_when: false
   failed_when: __edge_there.rc not in [0, 1]
 
-- name: Configure HAProxy and edge-backends
-  plainkube.cluster.files:
-    items: "{{ __edge_files }}"
-
 - name: Run HAProxy and edge-backends, one host at a time
-  plainkube.cluster.units:
-    items: "{{ __edge_units }}"
+  plainkube.cluster.component:
+    name: [edge-certificates, edge, edge-backends]
     take_turns: "edge of {{ plainkube_cluster_name }}"
 
-- name: Write metrics about certificates
-  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: certificate_metrics, rolespec_validate: false}
+- name: Run keepalived for the shared address, one host at a time
+  plainkube.cluster.component:
+    name: keepalived
+    take_turns: "edge of {{ plainkube_cluster_name }}"
+  when: __edge_has_address

@@ -1,4 +1,4 @@
 ---
 - name: Check that the edge forwards traffic
   plainkube.cluster.health:
-    checks: "{{ __edge_checks }}"
+    checks: "{{ query('plainkube.cluster.components', 'verify') }}"

@@ -52,47 +52,5 @@ __edge_backends:
   pod_networks: "{{ cluster_pod_cidrs }}"
   backends: "{{ edge_services | selectattr('dynamic') | map(attribute='watched') | list }}"
 
-__edge_certificates:
-  - name: edge-backends
-    certificate: "{{ __edge_folder }}/edge-backends.crt"
-    key: "{{ __edge_folder }}/edge-backends.key"
-    authority: cluster
-    common_name: "plainkube:edge-backends"
-    usages: [client]
-    days: "{{ edge_certificate_days }}"
-
-__edge_files: >-
-  {{ __edge_own_files + __edge_certificate_files + (__edge_address_files if __edge_has_address else []) }}
 # The certificates for clients, read on the controller, and unused ones to be removed.
 __edge_certificate_files: "{{ edge_services | plainkube.cluster.edge_certificates(__edge_there.stdout_lines) }}"
-__edge_own_files:
-  - {path: "{{ __edge_folder }}/ca.crt", content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt') }}", mode: "0644"}
-  - {path: /etc/haproxy/certificates, state: directory, mode: "0700"}
-  - path: /usr/local/lib/plainkube/api_watch.py
-    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../cluster/files/api_watch.py') ~ '\n' }}"
-    mode: "0644"
-  - {path: /usr/local/lib/plainkube/edge-backends, content: "{{ lookup('ansible.builtin.file', 'edge_backends.py') ~ '\n' }}", mode: "0755"}
-  - {template: etc/plainkube/edge/backends.json.j2, mode: "0644"}
-  - {template: etc/systemd/system/edge-backends.service.j2, mode: "0600"}
-  - {template: etc/systemd/system/haproxy.service.j2, mode: "0600"}
-  - {template: etc/haproxy/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
-__edge_address_files:
-  - {template: etc/keepalived/keepalived.conf.j2, mode: "0600", secret: true, validate: /usr/sbin/keepalived --config-test --use-file=%s}
-
-__edge_units: "{{ __edge_own_units + (__edge_address_units if __edge_has_address else []) }}"
-__edge_own_units:
-  - {name: haproxy.service, inputs: "{{ __edge_proxy_inputs }}", reload: true, ready: [edge-proxy]}
-  - {name: edge-backends.service, inputs: "{{ __edge_backends_inputs }}", ready: [edge-backends]}
-__edge_address_units:
-  - {name: keepalived.service, inputs: [/etc/keepalived/keepalived.conf], reload: true, ready: [edge-address]}
-__edge_proxy_inputs:
-  - /etc/haproxy/haproxy.cfg
-  - /etc/haproxy/certificates
-  - "{{ __edge_folder }}/ca.crt"
-# The server reads its certificate again for each request.
-__edge_backends_inputs:
-  - /etc/systemd/system/edge-backends.service
-  - /usr/local/lib/plainkube/edge-backends
-  - /usr/local/lib/plainkube/api_watch.py
-  - "{{ __edge_folder }}/backends.json"
-__edge_checks: "{{ ['edge-proxy', 'edge-backends'] + (['edge-address'] if __edge_has_address else []) }}"

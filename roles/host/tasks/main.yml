@@ -9,4 +9,4 @@
 
 - name: Configure kernel modules, sysctls and limits
   plainkube.cluster.component:
-    name: [host, certificate-metrics]
+    name: [host, rollback, certificate-metrics]
