@@ -7,13 +7,19 @@ from __future__ import annotations
 import hashlib
 import io
 import shutil
+import subprocess
+import sys
 import tarfile
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
-from faults_lab import Lab, restarted
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
+from faults_lab import CHECKOUT, Lab, api_at, restarted, wait_for
+from kubernetes import client
 from plainkube_lab.system import cache_folder
 
 CONTAINERD = "containerd"
@@ -103,8 +109,19 @@ KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "ku
 
 
 @pytest.fixture(scope="module")
+def previous_release(lab: Lab) -> str:
+    """Download or build the catalogue's patch release before the one that runs, and return its version."""
+    (present,) = installed(lab)
+    versions = entries(shipped_catalogue())["kubelet"]["versions"]
+    version: str = versions[versions.index(present) + 1]
+    only = [f"--only={name}={version}" for name in KUBERNETES]
+    subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True)
+    return version
+
+
+@pytest.fixture(scope="module")
 def patch() -> Iterator[dict[str, Any]]:
-    """Publish the present binaries as the first patch release, since a real one takes minutes to build."""
+    """Publish the present binaries as an older patch release that the catalogue does not have."""
     present = Path(max((cache_folder() / "mirror/kubelet").glob("*.*.*")))
     version = f"{present.name.rpartition('.')[0]}.0"
     sums: dict[str, Any] = {}
@@ -128,19 +145,28 @@ def installed(lab: Lab) -> set[str]:
     return {link.split("/")[-2] for link in lab.each([*lab.nodes], "readlink /usr/local/bin/kubelet").values()}
 
 
+def all_report(lab: Lab, version: str) -> bool:
+    """Return whether all running API servers and kubelets report this version."""
+    servers = [api_at(lab, host) for host in lab.members("control_plane")]
+    reported = {client.VersionApi(server.api_client).get_code().git_version for server in servers}
+    reported |= {node.status.node_info.kubelet_version for node in servers[0].list_node().items}
+    return reported == {f"v{version}"}
+
+
 def test_a_patch_release_comes_and_goes_without_a_lost_request(
-    lab: Lab, patch: dict[str, Any], web_service: str
+    lab: Lab, previous_release: str, web_service: str
 ) -> None:
     started = containers(lab)
     (present,) = installed(lab)
-    for extra in (patch, {"plainkube_kubernetes_version": present}):
+    for version in (previous_release, present):
         with (
             lab.asking(lab.worker, "api", f"/api/v1/nodes/{lab.worker}") as api,
             lab.asking(lab.worker, "http", web_service, tries=1) as web,
         ):
-            lab.converge(extra=extra)
+            lab.converge(extra={"plainkube_kubernetes_version": version})
             found = [api(), web()]
-        assert installed(lab) == {extra["plainkube_kubernetes_version"]}
+        assert installed(lab) == {version}
+        wait_for(f"all API servers and kubelets report {version}", partial(all_report, lab, version), 60)
         assert [answers["failed"] for answers in found] == [[], []], found
         assert containers(lab) == started
     assert lab.converge().changed == set()

@@ -1,0 +1,129 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A component that is added by its role alone is known to every playbook. Runs in a copy of the checkout."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from faults_lab import CHECKOUT, Lab, environment, program, run_command, wait_for
+
+HOST = "alone"
+PORT = 9871
+SERVER = "/usr/bin/python3 -m http.server --directory /etc/greeter/pages"
+HEADER = "# Managed by plainkube.cluster, role greeter.\n"
+ROLE = {
+    "component.yml": """
+greeter:
+  purpose: greets other nodes
+  hosts: nodes
+  verify: [greeting]
+  ports:
+    - {name: web, port: PORT, program: python3, from: [nodes], address: 0.0.0.0, purpose: greetings over HTTP}
+  certificates:
+    - name: greeter
+      purpose: greeter, as a client of the API
+      certificate: /etc/greeter/client.crt
+      key: /etc/greeter/client.key
+      authority: cluster
+      common_name: greeter
+      usages: [client]
+  files:
+    - {template: etc/greeter/pages/index.html.j2, mode: "0644"}
+    - {template: etc/systemd/system/greeter.service.j2, mode: "0600"}
+  units:
+    - {name: greeter.service, ready: [greeting], inputs: [/etc/systemd/system/greeter.service]}
+  checks:
+    greeting:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports.greeter.web }}/"
+      contains: "{{ greeter_text }}"
+      unit: greeter.service
+  leaves:
+    folders: [/etc/greeter]
+""".replace("PORT", str(PORT)),
+    "defaults/main.yml": "greeter_text: Good morning",
+    "meta/argument_specs.yml": """
+argument_specs:
+  main:
+    short_description: Greets other nodes
+    description: [Serves one page.]
+    options:
+      greeter_text: {type: str, description: The greeting., default: Good morning}
+""",
+    "tasks/main.yml": """
+- ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+- plainkube.cluster.component: {name: greeter}
+""",
+    "templates/etc/greeter/pages/index.html.j2": HEADER + "{{ greeter_text }}\n",
+    "templates/etc/systemd/system/greeter.service.j2": f"""{HEADER}[Service]
+ExecStart={SERVER} {{{{ cluster_ports.greeter.web }}}}
+[Install]
+WantedBy=multi-user.target
+""",
+}
+
+
+@pytest.fixture(scope="module")
+def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Return a copy of the checkout with the new role, which site.yml runs on all nodes."""
+    folder = tmp_path_factory.mktemp("new-component") / "checkout"
+    shutil.copytree(CHECKOUT, folder, symlinks=True, ignore=shutil.ignore_patterns(".*", "tests", "inventories"))
+    for name, text in ROLE.items():
+        path = folder / "roles/greeter" / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+    site, following = folder / "playbooks/site.yml", "    - name: Run kube-proxy\n"
+    task = "    - ansible.builtin.import_role: {name: plainkube.cluster.greeter}\n"
+    site.write_text(site.read_text().replace(following, task + following))
+    return folder
+
+
+def output(copy: Path, lab: Lab, playbook: str, variables: str = "{}", fails: bool = False) -> str:
+    """Run a playbook of the copy, and return its output as one line."""
+    command = [program("ansible-playbook"), "-i", str(lab.inventory), f"playbooks/{playbook}.yml", "-e", variables]
+    run = run_command(command, copy, {**environment(), "ANSIBLE_CONFIG": str(copy / "ansible.cfg")})
+    assert bool(run.code) == fails, run.output[-6000:]
+    return " ".join(run.output.split())
+
+
+def test_its_port_is_on_the_firewall_page(copy: Path) -> None:
+    subprocess.run([sys.executable, "tools/generate-docs"], cwd=copy, check=True)
+    assert f"| nodes | tcp | {PORT} | `python3` | greetings over HTTP |" in (copy / "docs/firewall.md").read_text()
+
+
+def test_the_contract_refuses_its_port_for_the_api(copy: Path, single: Lab) -> None:
+    said = output(copy, single, "site", f"plainkube_api_port={PORT}", fails=True)
+    assert "The inventory has 1 error" in said
+    assert f"plainkube_api_port: {PORT}" in said
+
+
+def test_preflight_finds_another_program_on_its_port(copy: Path, single: Lab) -> None:
+    single.ssh(HOST, f"systemd-run --unit=other systemd-socket-activate --listen=0.0.0.0:{PORT} true")
+    try:
+        wait_for("the other program listens", lambda: f":{PORT} " in single.ssh(HOST, "ss -ltn"), 30)
+        assert f"port {PORT}" in output(copy, single, "site", fails=True).lower()
+        assert single.ssh(HOST, "ls /opt") == ""
+    finally:
+        single.ssh(HOST, "systemctl stop other")
+
+
+def test_it_is_installed_explained_verified_and_removed(copy: Path, single: Lab) -> None:
+    output(copy, single, "site")
+    assert "Good morning" in single.ssh(HOST, f"curl -s http://127.0.0.1:{PORT}/")
+
+    explained = output(copy, single, "explain_host", f"host={HOST}")
+    for purpose in ("greets other nodes", "greetings over HTTP", "greeter, as a client of the API"):
+        assert purpose in explained
+
+    single.ssh(HOST, "echo Go away > /etc/greeter/pages/index.html")
+    verified = output(copy, single, "verify_cluster", "verify_deadline=10", fails=True)
+    assert "greeting" in verified
+    assert "Good morning" in verified
+
+    output(copy, single, "reset", "confirm=faults-single")
+    assert single.ssh(HOST, f"find /etc -name '*greeter*'; ss -Hltn sport = {PORT}") == ""
