@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What tests of several levels share."""
+"""Fixtures and settings shared by several test levels."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ from pathlib import Path
 import pytest
 from hypothesis import configuration, settings
 
-# What hypothesis remembers stands with the other caches; a busy machine is no reason to fail.
+# Keep the Hypothesis database with the other caches. No deadline: a busy machine must not fail a test.
 configuration.set_hypothesis_home_dir(Path(__file__).resolve().parents[1] / ".cache" / "hypothesis")
 settings.register_profile("plainkube", deadline=None)
-# CI tries the same cases each time: what it finds is of the change that it tests. People's runs look for new ones.
+# CI always tries the same cases, so a failure comes from the change under test. Local runs try new cases.
 settings.register_profile("ci", deadline=None, derandomize=True)
 settings.load_profile("ci" if os.environ.get("CI") else "plainkube")
 
 
 class WebServer:
-    """Serves bytes on loopback; can break off in mid-file and counts what it was asked for."""
+    """Serves files on loopback, records requests, and can cut a response short."""
 
     def __init__(self) -> None:
         self.files: dict[str, bytes] = {}
-        self.break_off: dict[str, int] = {}  # path -> how many answers from now on end half-way
-        self.hold: dict[str, threading.Event] = {}  # path -> the second half of an answer waits for this
+        self.break_off: dict[str, int] = {}  # path -> number of upcoming responses to cut off halfway
+        self.hold: dict[str, threading.Event] = {}  # path -> event that releases the second half of the response
         self.asked: list[str] = []
         self.ranges = True
         outer = self

@@ -34,10 +34,10 @@ ON_DEMAND = {
 }
 
 NEEDED_BY_LABS = ("packages", "prepare")
-# These need nothing of what is fetched or built, and run while that happens. What they print comes in their turn.
+# These stages need no artifacts, so they run in parallel with the preparation. Their output is still shown in order.
 BESIDE_PREPARE = ("unit", "repo")
 
-# Of a stage that failed, its end is shown again at the very end, where a person looks first.
+# The last lines of a failed stage are repeated at the end of the run, where you look first.
 KEPT_LINES = 8
 KEPT_BYTES = 8000
 
@@ -46,9 +46,9 @@ def stages() -> dict[str, list[str]]:
     """Return the stages in order, each with its command."""
     plain = {
         "unit": ["pytest", "tests/unit"],
-        # One of its tests is ansible-lint, which takes as long as all others.
+        # One of its tests is ansible-lint, which takes as long as all the others together.
         "repo": ["pytest", "--numprocesses=2", "tests/repo"],
-        # Its tests wait for servers most of the time; a file's tests share theirs.
+        # These tests mostly wait for servers, which the tests in one file share.
         "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "tests/integration"],
         "faults": ["pytest", "tests/faults"],
     }
@@ -59,13 +59,13 @@ def stages() -> dict[str, list[str]]:
 
 
 def needs_lab(stage: str) -> bool:
-    """Return whether a stage needs packages of this machine and a filled mirror."""
+    """Return whether a stage needs system packages and a populated mirror."""
     return stage.startswith("molecule:") or stage in ("faults", "integration")
 
 
 @dataclass
 class Outcome:
-    """How a stage ended. output: what it printed, if nobody has seen it yet; end: the last lines of that."""
+    """The result of a stage. output: its output, if not shown yet; end: the last lines it printed."""
 
     passed: bool
     seconds: float
@@ -74,12 +74,12 @@ class Outcome:
 
 
 def run(command: list[str], live: bool = True) -> Outcome:
-    """Run a command in the checkout; live: show what it prints at once."""
+    """Run a command in the checkout. With live, stream its output."""
     begin = time.monotonic()
     environment = {
         **os.environ,
         "PATH": f"{BIN}:{os.environ['PATH']}",
-        # Molecule's own place for scenarios of a collection is another one; ours is the plain one.
+        # By default, Molecule looks for a collection's scenarios in a different folder.
         "MOLECULE_GLOB": "molecule/*/molecule.yml",
         "ANSIBLE_FORCE_COLOR": "0",
         "PY_COLORS": "0",
@@ -89,7 +89,7 @@ def run(command: list[str], live: bool = True) -> Outcome:
         command, cwd=CHECKOUT, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     ) as process:
         assert process.stdout is not None
-        # Not line by line: a person watches the dots come.
+        # Do not wait for whole lines, so that progress dots appear immediately.
         while part := os.read(process.stdout.fileno(), 65536):
             if live:
                 show(part)
@@ -100,13 +100,13 @@ def run(command: list[str], live: bool = True) -> Outcome:
 
 
 def show(output: bytes) -> None:
-    """Print what a stage has printed."""
+    """Print the output of a stage."""
     sys.stdout.buffer.write(output)
     sys.stdout.buffer.flush()
 
 
 def run_all(chosen: list[str], commands: dict[str, list[str]]) -> dict[str, Outcome]:
-    """Run stages in order, some of them beside the preparation, and return how each ended."""
+    """Run stages in order, some in parallel with the preparation, and return their results."""
     outcomes: dict[str, Outcome] = {}
     begun: dict[str, Future[Outcome]] = {}
     with ThreadPoolExecutor(len(BESIDE_PREPARE)) as beside:

@@ -1,6 +1,6 @@
 # More cases, from paths to snippets. annotation-cases.yml explains the keys.
 
-# --- Paths and names ----------------------------------------------------------------------------------------------------
+# --- Paths and host names -----------------------------------------------------------------------------------------------
 - annotation: temporal-redirect-code
   value: "307"
   notes: {temporal-redirect: "https://new.example.net/"}
@@ -205,7 +205,7 @@
   unseen: opens a port of its own, not for the Ingress
   announced: true
   source: streamsnippet
-# --- Of older releases --------------------------------------------------------------------------------------------------
+# --- From older releases ------------------------------------------------------------------------------------------------
 - {annotation: enable-opentracing, unseen: is about traces of the controller itself, source: Changelog.md}
 - {annotation: opentracing-trust-incoming-span, unseen: is about traces of the controller itself, source: Changelog.md}
 - {annotation: global-rate-limit, value: "100", unseen: needs memcached; 1.15.1 no longer has it, announced: true, source: Changelog.md}

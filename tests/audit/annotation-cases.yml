@@ -1,17 +1,17 @@
-# What each annotation of ingress-nginx does for clients and applications, and whether they see a difference with Traefik. Read by
-# annotation_cases.py. Annotations that tests/audit/old-ingresses.yml has are not repeated here, unless a request there does not show them.
-#   annotation  its name; name: of the case, if the annotation has several; value: by default "true"; notes: other annotations. AUTH is the address
-#               of another service, and team/headers a ConfigMap
-#   tls         whether the Ingress has a certificate; global_auth: the authentication service of all Ingresses
-#   ask         requests, in this order and with the cookies of the answers: a path, or a mapping with path, method, headers, size (of the body),
-#               tls, certificate (whether the client has one), chain (how many CAs are between it and the trusted one), ciphers, times, together (how
-#               many at the same time), fresh (without cookies) and patience (in seconds). witness.py says what a path can ask of the answer
-#   shows       what is compared of the last answer: status, a header, or something that arrived. After "different", it is the number of different
-#               values in all answers
-#   nginx       what ingress-nginx answers; traefik: what Traefik answers if that is something else, and then the audit has to name the annotation
-#   cited       the tests' nginx cannot do it, so that only Traefik is asked
-#   unseen      why no request shows it; announced: whether the audit has to name it all the same
-#   source      where 1.15.1 says it: test/e2e/annotations/NAME.go, or another path
+# What each ingress-nginx annotation does for clients and applications, and whether Traefik behaves differently. Read by annotation_cases.py.
+# Annotations in tests/audit/old-ingresses.yml are repeated here only if no request there shows their effect.
+#   annotation  its name; name: the case's name, if the annotation has several; value: defaults to "true"; notes: other annotations. AUTH is the address
+#               of a helper service, and team/headers is a ConfigMap
+#   tls         whether the Ingress has a certificate; global_auth: the global authentication service
+#   ask         requests, sent in order with a shared cookie jar: a path, or a mapping with path, method, headers, size (of the body), tls, certificate
+#               (whether the client has one), chain (number of intermediate CAs), ciphers, times, together (number of concurrent requests), fresh (no
+#               cookies) and patience (timeout in seconds). witness.py describes the query parameters that control the response
+#   shows       the part of the last response to compare: the status, a header, or something the backend received. With the prefix "different", the
+#               number of distinct values across all responses
+#   nginx       the expected value with ingress-nginx; traefik: the value with Traefik if it differs, in which case the audit must report the annotation
+#   cited       the nginx used in tests cannot reproduce the behaviour, so only Traefik is tested
+#   unseen      why no request can show the effect; announced: whether the audit must report the annotation anyway
+#   source      the reference in ingress-nginx 1.15.1: test/e2e/annotations/NAME.go, or another path
 
 # --- Access control -----------------------------------------------------------------------------------------------------
 - annotation: auth-secret-type
@@ -156,7 +156,7 @@
   shows: service
   nginx: null
   source: proxyssl
-# Without a Secret, ingress-nginx reads none of the others (internal/ingress/annotations/proxyssl/main.go).
+# Without a Secret, ingress-nginx ignores the other proxy-ssl annotations (internal/ingress/annotations/proxyssl/main.go).
 - annotation: proxy-ssl-verify
   name: unverified
   value: "on"
@@ -274,7 +274,7 @@
   nginx: null
   traefik: none
   source: affinity
-# --- Behind the ingress -------------------------------------------------------------------------------------------------
+# --- Backends -----------------------------------------------------------------------------------------------------------
 - {annotation: load-balance, value: ewma, unseen: prefers pods that answer quickly, announced: true, source: test/e2e/loadbalance/ewma.go}
 - annotation: backend-protocol
   value: HTTPS
@@ -380,7 +380,7 @@
   value: "1"
   unseen: counts when a pod does not take connections
   source: proxy
-# Between many clients, a retry can get to the same pod again.
+# With many concurrent clients, a retry can hit the same pod again.
 - annotation: proxy-next-upstream
   value: http_502
   ask: [{path: "/?status=@failing", times: 6}]

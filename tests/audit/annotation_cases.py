@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cases of annotation-cases.yml: for each annotation of ingress-nginx, what it does, and what Traefik does instead.
+"""The cases in annotation-cases.yml: what each ingress-nginx annotation does, and what Traefik does instead.
 
-The unit tests hold the audit against them, tests/integration/tenancy/test_annotations.py running controllers.
+Unit tests check them against the audit; tests/integration/tenancy/test_annotations.py runs them on real controllers.
 """
 
 from __future__ import annotations
@@ -16,13 +16,13 @@ import yaml
 from ingress_examples import Object, ingress
 
 HERE = Path(__file__).parent
-# The annotations that only the canary has, not the Ingress beside which it stands.
+# Annotations that are set only on the canary, not on its main Ingress.
 OF_CANARIES = ("canary", "affinity-canary")
 
 
 @dataclass(frozen=True)
 class Case:
-    """An annotation, a request, and what both controllers answer."""
+    """An annotation, a request, and the expected response from each controller."""
 
     annotation: str
     source: str
@@ -37,7 +37,7 @@ class Case:
     announced: bool = False
     cited: bool = False
     unseen: str = ""
-    # The authentication service of all Ingresses.
+    # The global authentication service.
     global_auth: str = ""
 
     @property
@@ -45,7 +45,7 @@ class Case:
         return f"{self.name}.example.org"
 
     def things(self, *, without: bool = False) -> Iterator[Object]:
-        """Yield the Ingress, and for a canary the main one too. without: the same on another host, without the
+        """Yield the Ingress, plus the main Ingress for a canary. With `without`, use another host and omit the
         annotation."""
         notes = {**self.notes, **({} if without else {self.annotation: self.value})}
         name = f"{'without-' if without else ''}{self.name}"

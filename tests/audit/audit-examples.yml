@@ -1,5 +1,5 @@
-# For each shipped rule: objects in which it finds something in the first one (and which parts), and objects whose first one is a near miss.
-# Short forms are spelt out by audit_examples.py: a container has a name (app) and an image, a workload the labels and the selector app=shop.
+# For each built-in rule: a list of objects whose first one violates it (with the reported parts), and a list whose first one is a near miss.
+# audit_examples.py expands the shorthand: a container gets a name (app) and an image, a workload gets the label and selector app=shop.
 requests-missing:
   found: [{kind: Deployment, containers: [{resources: {requests: {cpu: 100m}}}]}]
   parts: ["app: memory"]
@@ -29,7 +29,7 @@ ephemeral-storage-limit-missing:
 restarts-often:
   found:
     - {kind: Deployment}
-    # 40 restarts in ten days are four in the window, the last of them six hours ago.
+    # 40 restarts in ten days average four per window; the last one was six hours ago.
     - kind: Pod
       name: shop-5d4f-x2x
       labels: {app: shop, pod-template-hash: 5d4f}
@@ -193,7 +193,7 @@ replicas-beside-autoscaler:
       spec: {minReplicas: 2, maxReplicas: 20, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}}
   parts: [shop]
   near_miss:
-    # What the API server filled in, and what the autoscaler writes, is nobody's wish.
+    # Replica counts defaulted by the API server or written by the autoscaler were not set by the user.
     - kind: Deployment
       annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"apiVersion":"apps/v1","kind":"Deployment","spec":{}}'}
       managedFields:

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""For each shipped audit rule an object that it finds and a near miss: audit-examples.yml, spelt out.
+"""A violating object and a near miss for each built-in audit rule, expanded from audit-examples.yml.
 
-Unit tests hold them against the audit, integration tests let a real API server judge them by the guard rails.
+Unit tests run the audit on them; integration tests submit them to a real API server with the guard rails installed.
 """
 
 from __future__ import annotations
@@ -15,18 +15,18 @@ from typing import Any
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 
-# The time that times in the examples are meant against.
+# The reference time for timestamps in the examples.
 NOW = datetime(2026, 6, 15, 12, tzinfo=timezone.utc)
 ROOT = Path(__file__).resolve().parents[2]
 NAMESPACE = "team"
 LABELS = {"app": "shop"}
-# Short for what an example does not spell out.
+# Kinds whose pod template is built from an example's shorthand.
 KEYS_OF_POD = {"Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicaSet"}
 
 
 @dataclass(frozen=True)
 class Example:
-    """Objects of which the first is in question, and the parts that the rule finds in it: None for a near miss."""
+    """Objects, the first of which is under test, and the parts that the rule reports for it (None for a near miss)."""
 
     objects: list[dict[str, Any]]
     parts: list[str] | None
@@ -45,7 +45,7 @@ def examples(namespace: str = NAMESPACE) -> dict[str, dict[str, Example]]:
 
 
 def whole(entry: dict[str, Any], namespace: str) -> dict[str, Any]:
-    """Return an object as the API has it, from what an example says of it."""
+    """Expand an example's shorthand into a full API object."""
     entry = dict(entry)
     kind = entry.pop("kind")
     resource = RESOURCES[kind]
@@ -75,7 +75,7 @@ def container(entry: dict[str, Any]) -> dict[str, Any]:
 
 
 def around(kind: str, pod: dict[str, Any], metadata: dict[str, Any], spec: dict[str, Any]) -> dict[str, Any]:
-    """Return the spec of an object that makes such pods."""
+    """Wrap a pod spec in the spec of the given kind."""
     template = {"metadata": {"labels": LABELS, **metadata}, "spec": pod}
     if kind == "Pod":
         return {**pod, **spec}

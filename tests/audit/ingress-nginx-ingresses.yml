@@ -1,9 +1,9 @@
-# Ingresses of ingress-nginx' own documentation and tests, reduced to what decides who answers and how. Read by ingress_nginx_examples.py.
-# By file of ingress-nginx 1.15.1. Each item is what a test or a page has at the same time, on a host of its own.
-#   host   only where there are several ("" is every host); paths: each with its type, by default Prefix; "/" without any
+# Ingresses from the ingress-nginx documentation and tests, reduced to the fields that affect routing and responses. Read by ingress_nginx_examples.py.
+# Keyed by source file in ingress-nginx 1.15.1. Each item lists the Ingresses that a test or page uses together, and gets its own host.
+#   host   only if there are several ("" matches every host); paths: each with its type (default Prefix); defaults to "/"
 #   tls    whether it has a certificate; default: whether it has a default backend
 #   notes  annotations, without their prefix
-#   gets   requests that it answers, according to that test or page
+#   gets   requests that it serves, according to that test or page
 test/e2e/annotations/affinity.go:
   - [{notes: {affinity: cookie, session-cookie-name: shop}}]
   - [{paths: [/something], notes: {affinity: cookie, session-cookie-name: shop}}]

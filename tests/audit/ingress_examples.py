@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ingresses for unit tests, in a cluster with classes of all controllers, and what the audit finds in them."""
+"""Ingresses for unit tests, a cluster with an IngressClass for each controller, and helpers to audit them."""
 
 from __future__ import annotations
 

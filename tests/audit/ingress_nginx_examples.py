@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The Ingresses of ingress-nginx-ingresses.yml as objects, and those of large clusters."""
+"""The Ingresses in ingress-nginx-ingresses.yml as objects, and generated Ingresses that simulate large clusters."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ PATHS = ("/", "/api", "/api/v1", "/login", "/static", "/health", "/admin/users")
 
 
 def documented() -> Iterator[tuple[Object, list[str]]]:
-    """Yield each Ingress with the paths of requests that it answers according to ingress-nginx."""
+    """Yield each Ingress with the request paths that ingress-nginx routes to it."""
     groups = [group for found in yaml.safe_load(FILE.read_text(encoding="utf-8")).values() for group in found]
     for number, group in enumerate(groups):
         for place, entry in enumerate(group):
@@ -37,9 +37,9 @@ def documented() -> Iterator[tuple[Object, list[str]]]:
 
 
 def generated(count: int) -> Iterator[Object]:
-    """Yield so many Ingresses as a company's teams would have them, the same ones each time.
+    """Yield `count` realistic Ingresses, deterministically.
 
-    Three on each host, some with expressions, some on a wildcard, and none with the same path as another.
+    There are three per team domain. Some use regular expressions or a wildcard host; no two share a host and path.
     """
     chance = random.Random(1)
     for number in range(count):

@@ -3,11 +3,11 @@
 """A configuration for plain nginx that serves Ingresses as ingress-nginx 1.15.1 does.
 
 ingress-nginx is retired, and its image is not available to the tests. It is nginx with a generated configuration and
-some Lua. This module generates the same servers and locations from the same Ingresses, according to
+some Lua. This module generates the same servers and locations from the same Ingresses, following
 internal/ingress/controller (controller.go, location.go, template/template.go) and rootfs/etc/nginx/template/nginx.tmpl.
-What the original does in Lua is written as directives: redirects to HTTPS, session cookies and canaries.
-So nginx itself decides about locations, expressions, redirects and access; what is read wrong here is wrong in the
-tests. It shares no code with the audit.
+The Lua parts are expressed as directives: redirects to HTTPS, session cookies and canaries.
+nginx itself therefore evaluates locations, regular expressions, redirects and access rules, but any misreading of the
+upstream source here carries over to the tests. This module shares no code with the audit.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from ingress_processes import temporary_folders
 
 Object = dict[str, Any]
 PREFIX = "nginx.ingress.kubernetes.io/"
-# Where the template writes the value of an annotation into a directive as it is.
+# Annotations whose value the template copies verbatim into a directive.
 DIRECTIVES = {
     "configuration-snippet": "{}",
     "limit-rate": "limit_rate {}k;",
@@ -46,7 +46,7 @@ DIRECTIVES = {
 }
 # Directives for annotations that are "true".
 SWITCHES = {"relative-redirects": "absolute_redirect off;", "use-port-in-redirects": "port_in_redirect on;"}
-# Browsers that do not know SameSite=None (util/same_site.lua), as far as tests need them.
+# Browsers that do not support SameSite=None (util/same_site.lua); only those that the tests need.
 OLD_BROWSERS = "iPhone OS 12"
 CORS_HEADERS = {
     "Methods": ("cors-allow-methods", "GET, PUT, POST, DELETE, PATCH, OPTIONS"),
@@ -77,14 +77,14 @@ http {{
 
 @dataclass
 class Location:
-    """A location of a server. service: NAMESPACE/NAME, empty for the controller's own default backend."""
+    """An nginx location block. service: NAMESPACE/NAME, or empty for the controller's default backend."""
 
     path: str
     exact: bool
     ingress: Object
     service: str
     is_default: bool = False
-    # The path as the Ingress has it, if that is another one.
+    # The path as written in the Ingress, if it differs.
     written: str = ""
 
     def note(self, name: str, default: str = "") -> str:
@@ -97,7 +97,7 @@ class Location:
 
 @dataclass
 class Server:
-    """The server of a host."""
+    """The nginx server block for a host."""
 
     locations: list[Location]
     aliases: list[str] = field(default_factory=list)
@@ -105,7 +105,7 @@ class Server:
 
 
 def note(thing: Object, name: str, default: str = "") -> str:
-    """Return the value of an annotation of ingress-nginx."""
+    """Return the value of an ingress-nginx annotation."""
     return str((thing.get("metadata", {}).get("annotations") or {}).get(PREFIX + name, default))
 
 
@@ -120,7 +120,7 @@ def paths_of(thing: Object) -> Iterator[tuple[str, Object]]:
 
 
 def servers_of(ingresses: Iterable[Object]) -> dict[str, Server]:
-    """Return the server of each host; that of an empty host answers for all unknown ones."""
+    """Return the server block for each host. The empty host is the catch-all."""
     # The oldest first, then by name in reverse.
     ordered = sorted(ingresses, key=lambda thing: "{namespace}/{name}".format(**thing["metadata"]), reverse=True)
     ordered.sort(key=lambda thing: str(thing["metadata"].get("creationTimestamp", "")))
@@ -147,7 +147,7 @@ def servers_of(ingresses: Iterable[Object]) -> dict[str, Server]:
 
 
 def _add(locations: list[Location], thing: Object, path: Object) -> None:
-    """Add a path, unless the server has it (getBackendServers)."""
+    """Add a path unless the server already has it (getBackendServers)."""
     exact = path["pathType"] == "Exact"
     added = Location(path.get("path") or "/", exact, thing, service_of(thing, path["backend"]))
     there = next((number for number, item in enumerate(locations) if item.path == added.path), None)
@@ -158,7 +158,7 @@ def _add(locations: list[Location], thing: Object, path: Object) -> None:
 
 
 def _with_exact(locations: list[Location]) -> list[Location]:
-    """Return locations in order, each prefix as a folder and as an exact path (updateServerLocations)."""
+    """Return sorted locations, with each prefix split into "path/" and an exact match (updateServerLocations)."""
     ordered = sorted(locations, key=lambda item: item.path, reverse=True)
     ordered.sort(key=lambda item: len(item.path), reverse=True)
     exact = {item.path for item in ordered if item.exact}
@@ -175,11 +175,11 @@ def _with_exact(locations: list[Location]) -> list[Location]:
 
 
 class Rules:
-    """Writes the configuration.
+    """Renders the nginx configuration.
 
-    addresses: by service, without those that have no pods; several are separated by spaces. With /service after its
-    name, it is the address of the Service itself. config_maps: the data of ConfigMaps, by namespace/name. global_auth:
-    the option global-auth-url.
+    addresses: space-separated pod addresses by Service, omitting Services without pods; a key that ends in /service
+    gives the address of the Service itself. config_maps: ConfigMap data by namespace/name. global_auth: the
+    global-auth-url option.
     """
 
     def __init__(
@@ -195,11 +195,11 @@ class Rules:
         self.folder = folder
         self.config_maps = config_maps
         self.global_auth = global_auth
-        # What belongs outside of servers, by name.
+        # Directives that go outside the server blocks, by name.
         self.zones: dict[str, str] = {}
 
     def render(self, http: int, https: int, user: str = "") -> str:
-        """Return the configuration for two ports."""
+        """Return the configuration for the given HTTP and HTTPS ports."""
         servers = servers_of(self.ingresses)
         text = ""
         for host, server in servers.items():
@@ -231,7 +231,7 @@ class Rules:
         return "  server {\n" + "".join(f"    {line}\n" for line in lines) + "  }\n"
 
     def _tls(self, server: Server) -> Iterator[str]:
-        """Yield what an Ingress sets for the whole server of its host."""
+        """Yield the server-level directives that Ingresses set for their host."""
         for item in server.locations:
             if item.note("ssl-ciphers"):
                 yield f"ssl_ciphers {item.note('ssl-ciphers')};"
@@ -296,7 +296,7 @@ class Rules:
         yield from self._backend(item, number, server)
 
     def _backend(self, item: Location, number: int, server: Server) -> Iterator[str]:
-        """Yield where requests go."""
+        """Yield the directives that redirect or proxy requests."""
         for code in self._intercepted(item):
             intercepts = "off" if item.note("disable-proxy-intercept-errors") == "true" else "on"
             yield f"proxy_intercept_errors {intercepts}; error_page {code} = @custom_{number}_{code};"
@@ -330,7 +330,7 @@ class Rules:
         yield f"proxy_pass {'https' if secure else 'http'}://$upstream;"
 
     def _upstream(self, addresses: str, item: Location) -> str:
-        """Return an address, or the name of a group of several."""
+        """Return a single address, or the name of an upstream block if there are several."""
         key = item.note("upstream-hash-by")
         if " " not in addresses:
             return addresses
@@ -343,7 +343,7 @@ class Rules:
         return self.zones[known].split()[1]
 
     def _proxy_ssl(self, item: Location) -> Iterator[str]:
-        """Yield how a service is asked over TLS: none of the annotations counts without proxy-ssl-secret (Parse)."""
+        """Yield the backend TLS directives. The annotations are ignored without proxy-ssl-secret (Parse)."""
         if item.note("proxy-ssl-secret"):
             yield f"proxy_ssl_trusted_certificate {self.folder}/ca.crt;"
             yield f"proxy_ssl_certificate {self.folder}/tls.crt; proxy_ssl_certificate_key {self.folder}/tls.key;"
@@ -360,7 +360,7 @@ class Rules:
         return wanted or item.note("force-ssl-redirect") == "true"
 
     def _canaries(self, item: Location, main: str) -> Iterator[str]:
-        """Yield what sends some requests to the canary of a location (balancer.lua). What counts most comes last."""
+        """Yield the directives that route requests to a location's canary (balancer.lua). Later ones win."""
         hosts = {name for name, _path in paths_of(item.ingress)}
         for thing in self.ingresses:
             for host, path in paths_of(thing) if note(thing, "canary") == "true" else ():
@@ -373,7 +373,7 @@ class Rules:
                             yield f'if ({session} ~ "{name}$") {{ set $upstream {name}; }}'
 
     def _shares(self, thing: Object, canary: str, main: str) -> Iterator[str]:
-        """Yield which requests a canary gets: by weight, cookie and header."""
+        """Yield the directives that select requests for a canary: by weight, cookie and header."""
         there, here = f"{{ set $upstream {canary}; }}", f"{{ set $upstream {main}; }}"
         share = 100 * int(note(thing, "canary-weight", "0")) / max(100, int(note(thing, "canary-weight-total", "0")))
         if share:
@@ -393,7 +393,7 @@ class Rules:
                 yield f"if ({header} = always) {there} if ({header} = never) {here}"
 
     def _limit(self, item: Location) -> Iterator[str]:
-        """Yield the limits of a location; clients in limit-allowlist have none (buildRateLimitZones)."""
+        """Yield a location's rate limits; clients in limit-allowlist are exempt (buildRateLimitZones)."""
         name = item.ingress.get("metadata", {}).get("name")
         allowed = item.note("limit-allowlist") or item.note("limit-whitelist")
         client = "$binary_remote_addr"
@@ -417,7 +417,7 @@ class Rules:
 
     @staticmethod
     def _session_cookie(item: Location) -> Iterator[str]:
-        """Yield what sets the cookie (balancer/sticky.lua)."""
+        """Yield the directives that set the session cookie (balancer/sticky.lua)."""
         name = item.note("session-cookie-name", "INGRESSCOOKIE")
         value = f"{name}=pod|$upstream; Path={item.note('session-cookie-path', item.written or item.path)}; HttpOnly"
         for annotation, attribute in (("max-age", "Max-Age"), ("domain", "Domain")):
@@ -459,7 +459,7 @@ class Rules:
         return item.note("auth-url") or (self.global_auth if item.note("enable-global-auth", "true") == "true" else "")
 
     def _authentication(self, item: Location, number: int) -> Iterator[str]:
-        """Yield the locations that an authentication service and a mirror are asked with."""
+        """Yield the internal locations for authentication and mirror subrequests."""
         if self._auth_url(item):
             yield f"location = /_external-auth-{number} {{"
             yield '  internal; proxy_pass_request_body off; proxy_set_header Content-Length "";'
@@ -490,7 +490,7 @@ class Rules:
         return [code for code in item.note("custom-http-errors").split(",") if code and item.service]
 
     def _error_pages(self, item: Location, number: int) -> Iterator[str]:
-        """Yield the locations that ask the default backend for error pages (CUSTOM_ERRORS)."""
+        """Yield the locations that fetch error pages from the default backend (CUSTOM_ERRORS)."""
         for code in self._intercepted(item):
             service = f"{item.ingress['metadata']['namespace']}/{item.note('default-backend')}"
             yield f"location @custom_{number}_{code} {{"

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The Ingresses of old-ingresses.yml as objects, what their clients ask, and how answers are compared.
+"""The Ingresses in old-ingresses.yml as objects, the requests sent to them, and helpers to compare responses.
 
-Shared by the drill with a cluster (tests/faults) and the test with processes (tests/integration/tenancy).
+Shared by the cluster drill (tests/faults) and the test that uses local processes (tests/integration/tenancy).
 """
 
 from __future__ import annotations
@@ -35,14 +35,14 @@ Address = tuple[str, tuple[int, int]]
 NAMESPACE = "old-sites"
 CLASS = "nginx"
 NETWORKING = "networking.k8s.io/v1"
-# joe, whose password is secret.
+# User "joe" with password "secret".
 USERS = "joe:$apr1$plainkub$UBzLqOft4vdShKmYTZ/Dm.\n"
-# Services that no Ingress has as its own.
+# Services that are not named after an Ingress.
 MORE_SERVICES = ("members", "errors")
 CLIENTS = 4
-# Without pods.
+# A Service without pods.
 EMPTY = "no-pods"
-# What is compared of an answer, and of what arrived at the service.
+# The headers to compare: in the response, and in the request that the backend received.
 HEADERS = re.compile(r"location|set-cookie|www-authenticate|access-control-allow-.*|x-team")
 ARRIVED = re.compile(r"host|authorization|x-forwarded-(?:host|proto|prefix)|x-user|x-code")
 PLAIN_PATH = re.compile(r"[\w/.-]*")
@@ -73,7 +73,7 @@ class Question:
 
 
 def entries() -> list[Object]:
-    """Return what the file says."""
+    """Return the entries of old-ingresses.yml."""
     found: list[Object] = yaml.safe_load(Path(__file__).with_name("old-ingresses.yml").read_text(encoding="utf-8"))
     return found
 
@@ -88,7 +88,7 @@ def services() -> list[str]:
 
 
 def service(name: str, port: int, **spec: Any) -> Object:
-    """Return a Service, whose pods listen on a port."""
+    """Return a Service whose pods listen on the given port."""
     return {
         "apiVersion": "v1",
         "kind": "Service",
@@ -98,7 +98,7 @@ def service(name: str, port: int, **spec: Any) -> Object:
 
 
 def ingresses(auth: str) -> list[Object]:
-    """Return the Ingresses. auth: the address of that service, which both controllers ask."""
+    """Return the Ingresses. auth: the address of the authentication service that both controllers use."""
     found = []
     for entry in entries():
         backend = _backend(entry.get("service", entry["name"]))
@@ -125,7 +125,7 @@ def _backend(service: str) -> Object:
 
 
 def files() -> dict[str, bytes]:
-    """Return a certificate for all hosts, its key, the authority and the users, as the old controller has them."""
+    """Return the old controller's files: a certificate for all hosts, its key, the CA and the htpasswd file."""
     now = datetime.now(timezone.utc)
     authority = x509.make_authority("sites", "sites", timedelta(days=90), 0, None, now)
     key = x509.new_key()
@@ -141,7 +141,7 @@ def files() -> dict[str, bytes]:
 
 
 def secrets(held: Mapping[str, bytes]) -> list[Object]:
-    """Return the Secrets that Ingresses name, with these files."""
+    """Return the Secrets that the Ingresses reference, built from these files."""
     contents = {
         "tls": {name: held[name] for name in ("tls.crt", "tls.key")},
         "clients": {"ca.crt": held["ca.crt"]},
@@ -173,7 +173,7 @@ def questions() -> Iterator[Question]:
 
 
 def ask(address: str, ports: tuple[int, int], question: Question) -> Object:
-    """Return what a client sees that asks once; its status is 0 when a server refuses to speak TLS with it.
+    """Send one request and return the response. The status is 0 if the TLS handshake requires a client certificate.
 
     Raises OSError or HTTPException for a lost request.
     """
@@ -195,18 +195,18 @@ def ask(address: str, ports: tuple[int, int], question: Question) -> Object:
 
 
 def seen(status: int, headers: Iterable[tuple[str, str]], body: bytes) -> Object:
-    """Return what is compared of an answer. The controllers' own pages say the same in other words."""
+    """Return the comparable parts of a response. Pages that controllers generate differ in wording and are ignored."""
     found: Object = {"status": status}
     for name, value in headers:
         if HEADERS.fullmatch(name.lower()):
             found[name.lower()] = value
-    # These mean the same page, and every session is another one.
+    # Normalize equivalent URLs, and drop the cookie value, which differs for every session.
     if "location" in found:
         found["location"] = unquote(found["location"]).rstrip("/")
     if "set-cookie" in found:
         name, *attributes = found["set-cookie"].split("; ")
         found["set-cookie"] = [name.partition("=")[0], *sorted(attributes)]
-    # Browsers never send credentials to a site that lets everybody in.
+    # Browsers do not allow credentials with a wildcard origin, so the header has no effect.
     if found.get("access-control-allow-origin") == "*":
         found.pop("access-control-allow-credentials", None)
     try:
@@ -218,7 +218,7 @@ def seen(status: int, headers: Iterable[tuple[str, str]], body: bytes) -> Object
 
 
 def answers(address: str, ports: tuple[int, int]) -> dict[str, Object]:
-    """Return all answers of a controller, by request."""
+    """Return all responses from a controller, by request."""
     found = {}
     for question in questions():
         for _number in range(question.times):
@@ -227,25 +227,25 @@ def answers(address: str, ports: tuple[int, int]) -> dict[str, Object]:
 
 
 def corrections(report: Object) -> str:
-    """Return the commands of a report as a script, which its reader would paste."""
+    """Return the report's fix commands as the script that a user would paste."""
     return "\n".join(command for row in report["ingresses"] for command in row["corrections"])
 
 
 class Clients:
-    """Clients of all hosts that ask without a pause and never again for the same, while hosts change their address."""
+    """Clients that send requests to all hosts continuously, without retries, while the hosts move to a new address."""
 
     def __init__(self, old: Address, before: Mapping[str, Object], after: Mapping[str, Object]) -> None:
         self._old, self._before, self._after = old, before, after
         self._moved: dict[str, Address] = {}
         self._ended = threading.Event()
-        # A client who is limited gets another answer each time.
+        # Responses from rate-limited Ingresses vary between requests.
         limited = {entry["name"] for entry in entries() if "limit-rpm" in entry.get("notes", {})}
         self._questions = [question for question in questions() if question.ingress not in limited]
         self.asked = 0
         self.lost: list[str] = []
 
     def switch(self, new: Address, pause: float) -> None:
-        """Let the names of all hosts lead to another address, one after the other, while clients ask."""
+        """Point the host names at a new address, one at a time, while the clients keep sending requests."""
         hosts = list(dict.fromkeys(question.host for question in self._questions))
         with ThreadPoolExecutor(CLIENTS) as pool:
             asking = [pool.submit(self._ask, number) for number in range(CLIENTS)]
@@ -257,7 +257,7 @@ class Clients:
         self.asked = sum(one.result() for one in asking)
 
     def _ask(self, number: int) -> int:
-        """Ask until the end, and return how often."""
+        """Send requests until stopped, and return how many were sent."""
         asked = 0
         begin = number * len(self._questions) // CLIENTS
         for question in itertools.islice(itertools.cycle(self._questions), begin, None):
@@ -276,7 +276,7 @@ class Clients:
 
 
 def faults(before: Mapping[str, Object], after: Mapping[str, Object], report: Object) -> list[str]:
-    """Return what a reader of the report was not told, or was told in vain."""
+    """Return the differences that the report missed, and those that it predicted but that did not occur."""
     said = {
         (item["name"], item["rule"]): "; ".join(item["parts"])
         for item in report["findings"]
@@ -297,7 +297,7 @@ def faults(before: Mapping[str, Object], after: Mapping[str, Object], report: Ob
 
 
 def own_address() -> str:
-    """Return an address of this machine that the API takes for a pod's: not loopback."""
+    """Return a non-loopback address of this machine, which the API server accepts as a pod address."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
         # Nothing is sent.
         probe.connect(("192.0.2.1", 9))

@@ -1,12 +1,12 @@
-# Ingresses of ingress-nginx of all kinds, and what their clients ask before and after a migration to Traefik. Read by leaving_ingress_nginx.py.
-#   host       by default NAME.example.org; "" is every host
-#   paths      each with its type, by default Prefix; "/" without any
-#   service    by default one with the name of the Ingress; default: the service of its default backend
-#   notes      annotations of ingress-nginx, without their prefix; AUTH is the address of the service members
-#   ask        requests besides those for each plain path, a path below it, and one that is not there: a path, or a mapping with path, host,
-#              method, headers, size (of the body), tls and times (how often; the last answer counts)
-#   announced  what the audit still says of the Ingress when its corrections are applied, by rule, with a part of the text. Without it, no client may
-#              see a difference; with it, one of them must
+# A variety of ingress-nginx Ingresses, and the requests sent to them before and after a migration to Traefik. Read by leaving_ingress_nginx.py.
+#   host       defaults to NAME.example.org; "" matches every host
+#   paths      each with its type (default Prefix); defaults to "/"
+#   service    defaults to the name of the Ingress; default: the Service of its default backend
+#   notes      ingress-nginx annotations, without their prefix; AUTH is the address of the Service "members"
+#   ask        extra requests (each literal path, a subpath and an unknown path are always requested): a path, or a mapping with path, host,
+#              method, headers, size (of the body), tls and times (number of requests; only the last response is compared)
+#   announced  the audit findings that remain after its fixes are applied: rule and part of the message. If absent, no response may differ;
+#              if present, at least one must
 
 # --- Hosts and paths ----------------------------------------------------------------------------------------------------
 - {name: plain, ask: [{host: PLAIN.example.org, path: /}, /a%20b, /a%2Fb, {path: /, method: HEAD}]}
@@ -29,7 +29,7 @@
 - {name: www, notes: {from-to-www-redirect: "true"}, ask: [{host: example.org, path: /page}]}
 - {name: empty, service: no-pods}
 - {name: fallback, service: no-pods, notes: {default-backend: errors}, announced: {annotation-differs: X-Code}}
-# --- Expressions and rewrites -------------------------------------------------------------------------------------------
+# --- Regular expressions and rewrites -----------------------------------------------------------------------------------
 - {name: regex, paths: ["/users/[0-9]+ ImplementationSpecific"], notes: {use-regex: "true"}, ask: [/users/12, /users/12/more, /users/joe, /USERS/12]}
 - {name: page-end, paths: ["/page$ ImplementationSpecific"], notes: {use-regex: "true"}, ask: [/page, /page/, /pages]}
 - name: rewrite
@@ -72,7 +72,7 @@
 - {name: unforced, tls: true, notes: {ssl-redirect: "false"}}
 - {name: half-secure, host: half.example.org, tls: true}
 - {name: half-plain, host: half.example.org, paths: [/two]}
-# --- Who may ------------------------------------------------------------------------------------------------------------
+# --- Access control -----------------------------------------------------------------------------------------------------
 - {name: allowed, notes: {whitelist-source-range: "10.0.0.0/8,127.0.0.0/8,172.16.0.0/12,192.168.0.0/16"}}
 - {name: refused, notes: {allowlist-source-range: 198.51.100.0/24}}
 - {name: denied, notes: {denylist-source-range: "10.0.0.0/8,127.0.0.0/8,172.16.0.0/12,192.168.0.0/16"}}
@@ -109,7 +109,7 @@
 - {name: sticky-one, host: sticky-two.example.org, paths: [/one], notes: {affinity: cookie}}
 - {name: sticky-two, paths: [/two], notes: {affinity: cookie}}
 - {name: cookie-path, notes: {proxy-cookie-path: /app/ /}, ask: ["/?header=Set-Cookie:a=b%3BPath=/app/"], announced: {annotation-ignored: proxy-cookie-path}}
-# --- Behind the ingress -------------------------------------------------------------------------------------------------
+# --- Backends -----------------------------------------------------------------------------------------------------------
 - {name: prefix, notes: {x-forwarded-prefix: /shop}}
 - {name: vhost, notes: {upstream-vhost: inner.example.net, proxy-read-timeout: "120"}}
 - name: pages

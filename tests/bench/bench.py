@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench: seconds and task counts of a first and a second run, for 1, 3 and 6 hosts in the lab.
+"""make bench: duration and task counts of a first and a second run, on 1, 3 and 6 lab hosts.
 
-Every size gets fresh, booted, empty hosts and a filled mirror; the clock runs over `ansible-playbook site.yml` alone,
-which ends with the proof.
-The second run is done three times and the median counts, since machines are noisy. The last line is the same as JSON.
+Each size starts with freshly booted, empty hosts and a filled mirror. Only `ansible-playbook site.yml` is timed,
+including its final verification. The second run is measured three times and the median is reported, because timings are
+noisy. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ import yaml
 CHECKOUT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 LAB = CHECKOUT / "tests" / "lab" / "lab.py"
-# Two hosts, by hand, with the same binaries on the same kind of machine: no Ansible, no checks, no proof.
+# Baseline: a manual install of the same binaries on two similar hosts, without Ansible, checks or verification.
 FLOOR_SECONDS = 32
 SECOND_RUNS = 3
 RECAP = re.compile(
@@ -38,19 +38,19 @@ RECAP = re.compile(
 
 
 def write_inventory(folder: Path, name: str, groups: Mapping[str, Any], **variables: Any) -> Path:
-    """Write the inventory of a lab of this name into a new folder. variables: of all hosts."""
+    """Write the inventory of the named lab to a new folder. The variables apply to all hosts."""
     shutil.copytree(CHECKOUT / "inventories" / "lab" / "group_vars", folder / "group_vars")
     (folder / "hosts.yml").write_text(
         yaml.safe_dump({"all": {"vars": {"lab_name": name, **variables}, "children": dict(groups)}})
     )
-    # The folder's lab name would win over the file's.
+    # The lab name in group_vars would override the one in hosts.yml.
     lab = folder / "group_vars" / "all" / "lab.yml"
     lab.write_text(re.sub(r"^lab_name: .*$", f"lab_name: {name}", lab.read_text(), flags=re.MULTILINE))
     return folder
 
 
 def inventory(folder: Path, size: int, **variables: Any) -> Path:
-    """Write an inventory of so many hosts: up to three hold etcd and the control plane, all are workers."""
+    """Write an inventory of `size` workers, of which up to three also run etcd and the control plane."""
     names = [f"node{number}" for number in range(1, size + 1)]
     control_plane = names[: 3 if size >= 3 else 1]
     groups = {
@@ -63,7 +63,7 @@ def inventory(folder: Path, size: int, **variables: Any) -> Path:
 
 @contextlib.contextmanager
 def fresh_lab(hosts: Path) -> Iterator[None]:
-    """Have an inventory's hosts as on their first day, and remove them at the end."""
+    """Create the inventory's hosts from scratch, and destroy them on exit."""
     lab = [BIN / "python", LAB]
     subprocess.run([*lab, "destroy", "--inventory", hosts], cwd=CHECKOUT, check=True, capture_output=True)
     try:
@@ -74,7 +74,7 @@ def fresh_lab(hosts: Path) -> Iterator[None]:
 
 
 def play(hosts: Path, playbook: str = "site.yml", *options: str) -> tuple[float, dict[str, dict[str, int]]]:
-    """Run a playbook and return its seconds and each host's counts. Ends the program when the run fails."""
+    """Run a playbook and return its duration in seconds and each host's recap counts. Exit if it fails."""
     begin = time.monotonic()
     done = subprocess.run(
         [BIN / "ansible-playbook", "-i", hosts, playbook, *options],
@@ -92,7 +92,7 @@ def play(hosts: Path, playbook: str = "site.yml", *options: str) -> tuple[float,
 
 
 def measure(size: int) -> dict[str, Any]:
-    """Return the figures for so many hosts."""
+    """Return the results for a cluster of `size` hosts."""
     with tempfile.TemporaryDirectory() as folder:
         hosts = inventory(Path(folder) / "inventory", size)
         with fresh_lab(hosts):
@@ -120,10 +120,10 @@ def measured_in_a_lab(
     table: Callable[[dict[str, Any]], str],
     **variables: Any,
 ) -> dict[str, Any]:
-    """Read the command line of a bench that needs a cluster, print what it measured, and return that.
+    """Parse the command line of a benchmark that needs a cluster, run it, and print and return the results.
 
-    measure gets the inventory: of a new lab of size hosts, which is removed at the end, or the one that is named.
-    variables: of all hosts of a new lab.
+    `measure` receives the inventory given on the command line, or that of a temporary lab with `size` hosts.
+    `variables` apply to all hosts of the temporary lab.
     """
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--inventory", type=Path, help="of a running lab; nothing is made or removed then but objects")
@@ -143,7 +143,7 @@ def measured_in_a_lab(
 
 
 def table(figures: list[dict[str, Any]]) -> str:
-    """Return the figures for people."""
+    """Format the results as a table."""
     lines = [
         "hosts   first run   second run   tasks on a control-plane host   changed",
         f"  2        {FLOOR_SECONDS:4.0f} s            -                              -         -   by hand: the floor",

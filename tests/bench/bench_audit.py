@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-tenancy: how long an audit of 5,000 pods and their owners takes, and how much memory it needs.
+"""make bench-tenancy: time and memory needed to audit 5,000 pods and their owners.
 
-The module runs as Ansible runs it, against a real kube-apiserver with etcd on loopback; the median of some runs counts,
-since machines are noisy. The last line is the same as JSON.
+The module runs as it does under Ansible, against a real kube-apiserver with etcd on loopback. The median of several
+runs is reported, because timings are noisy. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ main()
 
 @dataclass
 class Generated:
-    """Objects of a cluster that was lived in for a while; the same ones each time."""
+    """A deterministic set of objects that resembles a cluster in everyday use."""
 
     deployments: int = 500
     replicas: int = 10
@@ -92,7 +92,7 @@ class Generated:
         spec = {"replicas": self.replicas, "selector": {"matchLabels": selector}, "template": template}
         yield thing("apps/v1", "Deployment", name, team, labels=labels, spec=spec), None
         ports = [{"port": 80, "targetPort": 8080}]
-        # Without addresses of their own: there are more Services than a small network has.
+        # Headless, because a small Service CIDR does not have enough addresses for all of them.
         service = {"selector": selector, "ports": ports, "clusterIP": "None"}
         yield thing("v1", "Service", name, team, spec=service), None
         if self._often():
@@ -174,7 +174,7 @@ class Generated:
 
 
 def thing(version: str, kind: str, name: str, namespace: str = "", labels: Object | None = None, **rest: Any) -> Object:
-    """Return an object."""
+    """Return a Kubernetes object."""
     metadata = {
         "name": name,
         **({"namespace": namespace} if namespace else {}),
@@ -184,7 +184,7 @@ def thing(version: str, kind: str, name: str, namespace: str = "", labels: Objec
 
 
 def fill(api: Api, generated: Generated) -> None:
-    """Make the objects in an API server, with their statuses."""
+    """Create the objects through the API and set their status."""
 
     def make(pair: tuple[Object, Object | None]) -> None:
         item, status = pair
@@ -199,7 +199,7 @@ def fill(api: Api, generated: Generated) -> None:
 
     described = list(generated.objects())
     for first in (True, False):
-        # Namespaces are there before anything is made in them.
+        # Create namespaces before the objects in them.
         pairs = [pair for pair in described if ("namespace" not in pair[0]["metadata"]) == first]
         for answer in api.at_the_same_time(make, pairs):
             if isinstance(answer, Exception):
@@ -207,7 +207,7 @@ def fill(api: Api, generated: Generated) -> None:
 
 
 def audit(kubeconfig: Path, reports: Path) -> tuple[Object, float, float]:
-    """Run the module as Ansible does; return its answer, the seconds and the MiB that it took."""
+    """Run the module as Ansible does; return its result, duration in seconds and peak memory in MiB."""
     arguments = {
         "kubeconfig": str(kubeconfig),
         "fail_on": "never",
@@ -236,7 +236,7 @@ def audit(kubeconfig: Path, reports: Path) -> tuple[Object, float, float]:
 
 
 def main() -> int:
-    """Measure the audit and say whether its limits hold."""
+    """Measure the audit and report whether it stays within the limits."""
     with tempfile.TemporaryDirectory() as folder:
         server = ApiServer(Path(folder))
         try:

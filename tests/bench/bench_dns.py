@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-dns: questions at the cluster's name servers for 10,000 look-ups of 50 names, with and without cache.
+"""make bench-dns: queries that reach CoreDNS for 10,000 lookups of 50 names, with and without the node-local cache.
 
-Look-ups are glibc's, in the network and with the resolv.conf of pods. Then look-ups go on while the cache restarts and
-reads a changed configuration, and while the cluster has no name server; failed ones are counted. Uses a lab of one host
-that it makes and removes, or the running lab of --inventory. The last line is the same as JSON.
+Lookups use glibc, with a pod's network namespace and resolv.conf. The benchmark then counts failed lookups while the
+cache restarts, while it reloads its configuration, and while CoreDNS is down. It uses a temporary one-host lab, or the
+running lab given by --inventory. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from plainkube_lab.cli import read_inventory  # noqa: E402
 NAMESPACE = "bench-dns"
 NAMES = 50
 LOOKUPS = 10_000
-# Each makes eight questions, two of which go on to the name servers of the site. They may allow few in a second.
+# Each lookup sends eight queries. Two are forwarded to the upstream DNS servers, which may be rate-limited.
 LOOKUPS_OUTSIDE = 250
 THREADS = 4
 CACHE, CLUSTER_DNS = "169.254.20.10", "10.96.0.10"
@@ -40,7 +40,7 @@ WITHOUT, ALONE, USUAL = "without cache", "cache alone", "cache and cluster DNS"
 PODS: dict[str, list[str]] = {WITHOUT: [CLUSTER_DNS], ALONE: [CACHE], USUAL: [CACHE, CLUSTER_DNS]}
 PAUSE_IMAGE = "registry.k8s.io/pause:3.10.2"
 LOOK_UP = CHECKOUT / "tests" / "bench" / "dns_lookups.py"
-# Until the name servers' pods and their endpoints have gone or come, and for one command on a host.
+# Timeout for scaling CoreDNS up or down, and for a single command on a host.
 WAIT_SECONDS = 90
 DISTURBED_SECONDS = 10
 DISTURBANCES = 3
@@ -53,7 +53,7 @@ class Cluster:
         self.node = read_inventory(folder).nodes[0]
 
     def run(self, command: str, text: str = "", seconds: float = WAIT_SECONDS) -> str:
-        """Return what a command printed on the host. Ends the program when it fails."""
+        """Run a command on the host and return its output. Exit if it fails."""
         done = subprocess.run(
             ssh_command(self.node, command), input=text, capture_output=True, text=True, timeout=seconds, check=False
         )
@@ -62,11 +62,11 @@ class Cluster:
         return done.stdout
 
     def kubectl(self, words: str, text: str = "") -> str:
-        """Return what kubectl printed."""
+        """Run kubectl and return its output."""
         return self.run(f"kubectl --kubeconfig=/etc/kubernetes/admin.conf {words}", text)
 
     def until(self, what: str, true: Callable[[], bool]) -> None:
-        """Return when something is true. Ends the program when it takes too long."""
+        """Wait until the condition is true. Exit on timeout."""
         end = time.monotonic() + WAIT_SECONDS
         while not true():
             if time.monotonic() > end:
@@ -74,7 +74,7 @@ class Cluster:
             time.sleep(1)
 
     def questions(self) -> int:
-        """Return how many questions all pods of the cluster's name server have been asked."""
+        """Return the total number of queries that the CoreDNS pods have received."""
         addresses = self.kubectl(
             "-n kube-system get pods -l k8s-app=kube-dns -o jsonpath={.items[*].status.podIP}"
         ).split()
@@ -82,7 +82,7 @@ class Cluster:
         return int(sum(map(float, re.findall(r"^coredns_dns_requests_total\{.*\} (\S+)$", metrics, re.MULTILINE))))
 
     def scale(self, replicas: int) -> None:
-        """Have so many name servers, and wait until they answer or are gone."""
+        """Scale CoreDNS and wait until it has exactly that many ready endpoints."""
         self.kubectl(f"-n kube-system scale deployment coredns --replicas={replicas}")
         ready = (
             "get endpointslices -n kube-system -l kubernetes.io/service-name=kube-dns -o jsonpath={..conditions.ready}"
@@ -123,7 +123,7 @@ def objects() -> str:
             "automountServiceAccountToken": False,
         }
         if pod == USUAL:
-            # As every pod has it: this one proves that the two others are like it.
+            # Uses the default DNS settings, as a control for the other two pods.
             spec.update(dnsPolicy="ClusterFirst")
             del spec["dnsConfig"]
         metadata = {"namespace": NAMESPACE, "name": pod.replace(" ", "-").lower()}
@@ -133,7 +133,7 @@ def objects() -> str:
 
 @contextlib.contextmanager
 def running(cluster: Cluster) -> Iterator[None]:
-    """Have the objects for a while, and the name servers as they were afterwards."""
+    """Create the test objects. On exit, delete them and restore the number of CoreDNS replicas."""
     replicas = int(cluster.kubectl("-n kube-system get deployment coredns -o jsonpath={.spec.replicas}"))
     try:
         cluster.kubectl("apply -f -", objects())
@@ -145,14 +145,14 @@ def running(cluster: Cluster) -> Iterator[None]:
 
 
 def counted(cluster: Cluster, pod: str, names: list[str], lookups: int) -> dict[str, Any]:
-    """Look so many names up and return how many questions the cluster's name servers saw meanwhile."""
+    """Run the lookups and return their results, with the number of queries that reached CoreDNS."""
     before = cluster.questions()
     found = cluster.look_up(pod, names, lookups=lookups)
     return {**found, "questions": cluster.questions() - before}
 
 
 def disturbed(cluster: Cluster, pod: str, names: list[str], command: str) -> dict[str, Any]:
-    """Look names up for some seconds while a command is run a few times."""
+    """Look up names for DISTURBED_SECONDS while running a disruptive command several times."""
     times = [DISTURBED_SECONDS * number / (DISTURBANCES + 1) for number in range(1, DISTURBANCES + 1)]
 
     def disturb(delay: float) -> None:
@@ -169,7 +169,7 @@ def disturbed(cluster: Cluster, pod: str, names: list[str], command: str) -> dic
 
 
 def measure(cluster: Cluster) -> dict[str, Any]:
-    """Return all figures."""
+    """Run all measurements and return the results."""
     inside = [f"name-{number}" for number in range(NAMES)]
     outside = [f"name-{number}.example.org" for number in range(NAMES)]
     figures: dict[str, Any] = {"count": {}, "disturbed": {}}
@@ -202,7 +202,7 @@ def measure(cluster: Cluster) -> dict[str, Any]:
 
 
 def table(figures: dict[str, Any]) -> str:
-    """Return the figures for people."""
+    """Format the results as a table."""
     lines = [f"{'':60s} {'questions':>10s} {'median':>10s} {'slowest':>10s}"]
     lines += [
         f"{title:60s} {found['questions']:10d} {found['median_milliseconds']:7.2f} ms"
@@ -218,7 +218,7 @@ def table(figures: dict[str, Any]) -> str:
 
 
 def main() -> None:
-    """Measure on a lab of its own, or on the one that is named."""
+    """Run the benchmark on a temporary lab, or on the one given by --inventory."""
     measured_in_a_lab(__doc__, 1, lambda hosts: measure(Cluster(hosts)), table)
 
 

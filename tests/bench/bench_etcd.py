@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-etcd: snapshots of a database of 600 MB, ours with their proof against etcdctl's without.
+"""make bench-etcd: compare our verified snapshots of a 600 MB database with etcdctl's unverified ones.
 
-One server on loopback; both write to the same disk, in turns, each process timed from its start to its end. Machines
-are noisy: medians of three rounds count, and ratios more than seconds. On a machine that others use too, seconds of its
-processors, those of the server included, say more than both. The last line is the same as JSON.
+Both take turns against one server on loopback and write to the same disk. Each process is timed from start to exit.
+Timings are noisy, so the median of three rounds is reported, and ratios matter more than seconds. On a shared machine,
+CPU time (including the server's) is the best measure. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -37,13 +37,13 @@ assert take_snapshot(connection, Wish(sys.argv[3], name="ours.db")).changed
 """
 VERIFY = f"{IMPORTS}.proofs import verify_snapshot; verify_snapshot(sys.argv[1])"
 VALUE_BYTES = 1100
-BYTES_OF_A_KEY = 1378  # of the file, with the pages' own part
+BYTES_OF_A_KEY = 1378  # in the database file, including page overhead
 LIMITS = {"speed": 0.4, "resident_mb": 40, "verify_seconds": 4}
 WATCH_SECONDS = 0.03
 
 
 class Watched:
-    """A process, how long it took, and what it and those of its children that are Python held in memory at most."""
+    """Runs a process and records its duration and the peak memory of each Python process in its tree."""
 
     def __init__(self, command: list[str], stdin: str = "") -> None:
         began = time.monotonic()
@@ -68,7 +68,7 @@ class Watched:
 
     def _look(self, number: int) -> None:
         try:
-            # Before it is what it is told to be, a child is a copy of its parent under its parent's name.
+            # Between fork and exec, a child is a copy of its parent and has the same command line.
             command = Path(f"/proc/{number}/cmdline").read_bytes().split(b"\0")
             lines = Path(f"/proc/{number}/status").read_text().splitlines()
             children = Path(f"/proc/{number}/task/{number}/children").read_text().split()
@@ -83,17 +83,17 @@ class Watched:
 
     @property
     def largest_mb(self) -> float:
-        """What the largest of its processes held."""
+        """Peak resident memory of the largest process."""
         return max(self.resident.values()) / 1000
 
     @property
     def together_mb(self) -> float:
-        """What all of them held, pages that they share counted for each."""
+        """Sum of the peak resident memory of all processes. Shared pages count once per process."""
         return sum(self.resident.values()) / 1000
 
 
 class Bench:
-    """The rounds and what they found."""
+    """Runs the benchmark rounds and collects their results."""
 
     def __init__(self, servers: EtcdServers, folder: Path) -> None:
         self.servers = servers
@@ -106,14 +106,14 @@ class Bench:
         self.found.setdefault(name, []).append(value)
 
     def server_processor(self) -> float:
-        """Return the seconds of a processor that the server has used until now."""
+        """Return the CPU seconds that the server has used so far."""
         process = self.servers.member(0).process
         assert process
         fields = Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def timed(self, name: str, command: list[str]) -> Watched:
-        """Run a command that takes a snapshot; note its seconds, and those of processors that it and the server use."""
+        """Run a snapshot command; record its wall time, and the CPU time that it and the server use."""
         before = self.server_processor()
         run = Watched(command)
         self.note(name, run.seconds)
@@ -121,7 +121,7 @@ class Bench:
         return run
 
     def fresh(self) -> Path:
-        """Return an empty folder, with nothing left to be written by whoever was before."""
+        """Return an empty folder, after flushing pending writes from earlier runs to disk."""
         target = self.folder / "target"
         shutil.rmtree(target, ignore_errors=True)
         target.mkdir(0o700)
@@ -142,7 +142,7 @@ class Bench:
         return target / "ours.db"
 
     def module(self) -> None:
-        """Run the module as Ansible does, for its memory; its time is mostly Ansible's own start."""
+        """Run the module as Ansible does, to measure its memory. Its time is mostly Ansible's startup."""
         arguments = self.servers.arguments(dest=str(self.fresh()), _ansible_remote_tmp="/tmp")
         stdin = json.dumps({"ANSIBLE_MODULE_ARGS": arguments})
         run = Watched([sys.executable, "-m", f"{MODULES}.modules.etcd_snapshot"], stdin)
@@ -222,7 +222,7 @@ def main() -> int:
     ):
         fill(servers, options.megabytes, lambda text: print(text, flush=True))
         bench = Bench(servers, Path(temporary))
-        # The first snapshot of a server reads from the disk what all others find in memory.
+        # Warm-up: the first snapshot reads from disk, while later ones read from the page cache.
         bench.theirs()
         bench.found.clear()
         for _round in range(options.rounds):

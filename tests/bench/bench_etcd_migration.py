@@ -1,9 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The move from v2 to v3 of three members on loopback under a writer, beside `etcdctl migrate` on the same data.
+"""Compare the v2 to v3 migration of three loopback members under write load with `etcdctl migrate` on the same data.
 
-Prints a table for people and one line of JSON. Run through `make bench-etcd`, or by hand, on a machine that does
-nothing else.
+Prints a table and one line of JSON. Run it directly or with `make bench-etcd`, on an otherwise idle machine.
 """
 
 from __future__ import annotations
@@ -59,7 +58,7 @@ def migrate(folders: list[Path]) -> float:
 
 
 def measure(count: int) -> dict[str, Any]:
-    """Return what a migration of this many keys under a writer takes, and that nothing was lost."""
+    """Migrate `count` keys under write load, check that none were lost, and return the timings."""
     with old_cluster(V3_4, V3_6) as cluster, tempfile.TemporaryDirectory() as scratch:
         cluster.fill(count, VALUE_BYTES, folders=max(20, count // 200))
         reference = etcdctl_migrate(cluster, Path(scratch))
@@ -101,7 +100,7 @@ def main() -> None:
     results = []
     for count in parser.parse_args().keys:
         results.append(measure(count))
-        # A long measurement may be cut short; what is known by then is worth something.
+        # Print partial results in case a long measurement is interrupted.
         print(json.dumps(results[-1]), file=sys.stderr, flush=True)
     rows = [name for name in results[0] if name != "seconds"]
     for name in rows:

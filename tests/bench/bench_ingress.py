@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-ingress: requests that are lost while an ingress' configuration changes, and what others lose beside it.
+"""make bench-ingress: count requests lost while the ingress configuration changes, compared with other proxies.
 
-A load of clients that do not retry runs while 20 routes are added and removed, a certificate is changed, the backend is
-rolled and scaled. For comparison, the same is done to Debian's nginx and haproxy on loopback. The last line is the same
-as JSON.
+Clients that never retry send requests while 20 routes are added and removed, a certificate is replaced, and the backend
+is rolled out and scaled. For comparison, the same changes are made to Debian's nginx and haproxy on loopback. The last
+line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ COMPARED: dict[str, tuple[str, str, Make]] = {
 
 
 def compare(key: str) -> dict[str, Any]:
-    """Make all changes to a proxy on loopback and return the load's figures."""
+    """Apply all changes to a proxy on loopback and return the load generator's results."""
     title, _program, make = COMPARED[key]
     print(f"\n{title}", flush=True)
     with tempfile.TemporaryDirectory() as name:
@@ -63,7 +63,7 @@ def compare(key: str) -> dict[str, Any]:
 
 @contextlib.contextmanager
 def cluster_of_the_bench(folder: Path, authority: Authority) -> Iterator[Path]:
-    """Have a lab of two ingress hosts behind one edge host, with a cluster on it; yield its inventory."""
+    """Create a lab cluster with two ingress hosts behind one edge host, and yield its inventory."""
     subprocess.run([sys.executable, "tools/cluster", "prepare"], cwd=CHECKOUT, check=True)
     files = {"certificate": folder / "edge.crt", "key": folder / "edge.key"}
     for file, content in zip(files.values(), authority.issue()):
@@ -92,7 +92,7 @@ def cluster_of_the_bench(folder: Path, authority: Authority) -> Iterator[Path]:
 
 
 def measure_cluster(chosen: Sequence[str], running: Path | None) -> Iterator[dict[str, Any]]:
-    """Make the changes to the ingress of a running cluster, or of one of the bench's own, one after the other."""
+    """Run the chosen ingress measurements in turn, on an existing cluster or a temporary one."""
     with tempfile.TemporaryDirectory() as name, contextlib.ExitStack() as stack:
         authority = Authority(Path(name))
         inventory = running or stack.enter_context(cluster_of_the_bench(Path(name), authority))
@@ -109,14 +109,14 @@ def measure_cluster(chosen: Sequence[str], running: Path | None) -> Iterator[dic
 
 
 def measure_changes(cluster: Cluster, authority: Authority) -> dict[str, Any]:
-    """Make all changes, while websockets and the slow transfers last."""
+    """Apply all changes while WebSockets are open and slow transfers are in progress."""
     with load(cluster.targets, authority.file, f"--slow-seconds={SLOW_SECONDS}") as run:
         change_everything(cluster, run, authority)
         return run.stop()
 
 
 def measure_backend(cluster: Cluster, authority: Authority) -> dict[str, Any]:
-    """Change the backend alone."""
+    """Change only the backend."""
     with load(cluster.targets, authority.file) as run:
         time.sleep(STEADY_SECONDS)
         change_backend(cluster, run)
@@ -124,7 +124,7 @@ def measure_backend(cluster: Cluster, authority: Authority) -> dict[str, Any]:
 
 
 def measure_roll(cluster: Cluster, authority: Authority, targets: Sequence[str]) -> dict[str, Any]:
-    """Replace Traefik itself behind the edge. Streams leave by themselves here, since a roll-out waits for them."""
+    """Roll out Traefik behind the edge. Streams have a limited lifetime here, because the rollout waits for them."""
     with load(targets, authority.file, "--slow-seconds=20", "--stream-seconds=20") as run:
         time.sleep(STEADY_SECONDS)
         run.phase("Traefik rolled")
@@ -146,12 +146,12 @@ OWN: dict[str, tuple[str, Callable[[Cluster, Authority], dict[str, Any]]]] = {
     ),
     "traefik-no-pre-stop": ("Traefik, backend without preStop", measure_backend),
 }
-# What must lose nothing.
+# Measurements that must not lose any request.
 LOSSLESS = {OWN[key][0] for key in ("traefik", "traefik-rolled", "traefik-rolled-tcp")}
 
 
 def phases_table(figures: dict[str, Any]) -> str:
-    """Return one line for each phase: what was lost in it."""
+    """Return a table of failures and latencies, with one line per phase."""
     lines = ["phase                       seconds  requests    failed    strict   streams cut   p50     p99 ms"]
     for phase in figures["phases"]:
         kinds = phase["kinds"]
@@ -187,12 +187,12 @@ def summary(everything: list[dict[str, Any]]) -> str:
 
 
 def cut(kinds: dict[str, dict[str, Any]], kind: str) -> str:
-    """Return how many of a kind of streams were cut; - for none that was there."""
+    """Return the number of interrupted streams of a kind, or "-" if that kind was not used."""
     return str(kinds[kind]["failed"]) if kind in kinds else "-"
 
 
 def shown(figures: dict[str, Any]) -> dict[str, Any]:
-    """Print a measurement, with its first failures one by one, and return it."""
+    """Print a measurement and its first few failures, and return it."""
     samples = [f"  {sample}" for sample in figures.pop("samples")[:SAMPLES]]
     print(phases_table(figures), *samples, sep="\n", flush=True)
     return figures
@@ -209,7 +209,7 @@ def main() -> int:
     )
     options = parser.parse_args()
     chosen = options.only or [*OWN, *COMPARED]
-    # So that what was started is ended then too.
+    # Clean up on SIGTERM too.
     signal.signal(signal.SIGTERM, lambda *_arguments: sys.exit("ended"))
     everything = []
     if own := [key for key in chosen if key in OWN]:

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-ingress-audit: how long it takes to compare who answers with ingress-nginx and with Traefik.
+"""make bench-ingress-audit: time needed to compare how ingress-nginx and Traefik route requests.
 
-For the Ingresses of ingress-nginx' own documentation and tests, and for 5,000 generated ones. Without an API server:
-reading takes a few requests. The last line is the same as JSON.
+Uses the Ingresses from the ingress-nginx documentation and tests, and 5,000 generated ones. There is no API server,
+since reading them takes only a few requests. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ LIMITS = {"documented": 5.0, "generated": 60.0}
 
 
 def main() -> int:
-    """Measure both sets of Ingresses and say whether the limits hold."""
+    """Measure both sets of Ingresses and report whether they stay within the limits."""
     figures = {}
     sets = {"documented": [thing for thing, _gets in documented()], "generated": [*generated(5000)]}
     for name, things in sets.items():

@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Time and memory that the controller needs for 83 hosts that exist only as answers (replayed_hosts.py).
+"""Time and memory that the controller needs for 83 simulated hosts (replayed_hosts.py).
 
-Three control-plane hosts and two workers are installed first. Measured are a run that adds 78 workers, and one that has
-nothing to do. The API is a real one, with etcd, on loopback. The smoke test is left out, since there are no pods. Needs
-no lab. The last line is the same as JSON.
+Three control-plane hosts and two workers are installed first. The benchmark then measures a run that adds 78 workers
+and a run with nothing to do. It needs no lab: a real API server and etcd run on loopback. The smoke test is skipped,
+since there are no pods. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ def names(workers: int) -> dict[str, str]:
 
 
 def inventory(folder: Path, state: Path, workers: int) -> Path:
-    """Write the inventory of so many workers and the control plane. state: the cluster's state folder."""
+    """Write an inventory with the control plane and this many workers. state: the cluster's state folder."""
     hosts = {name: {"ansible_host": address} for name, address in names(workers).items()}
     control_plane = dict(list(hosts.items())[:CONTROL_PLANE])
     groups = {
@@ -61,7 +61,7 @@ def inventory(folder: Path, state: Path, workers: int) -> Path:
         "workers": {"hosts": {name: values for name, values in hosts.items() if name not in control_plane}},
     }
     write_inventory(folder, "bench-replay", groups)
-    # Read after the lab's own files, which derive the folder from the environment again for each task.
+    # Overrides the lab's own files, which would derive the folder from the environment again for each task.
     values = {"plainkube_state_dir": str(state), "lab_folder": str(state.parent)}
     (folder / "group_vars" / "all" / "replay.yml").write_text(yaml.safe_dump(values))
     return folder
@@ -74,7 +74,7 @@ def empty_hosts(folder: Path) -> None:
 
 
 def register_nodes(server: ApiServer) -> None:
-    """Create the nodes as kubelets do, and note that their smoke test has passed."""
+    """Register the nodes as kubelets do, and record that their smoke test has passed."""
     now = datetime.now(timezone.utc)
     moment = now.strftime("%Y-%m-%dT%H:%M:%SZ")
     for name, address in names(WORKERS).items():
@@ -85,7 +85,7 @@ def register_nodes(server: ApiServer) -> None:
             "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": moment}],
         }
         server.set_status(node, status)
-    # As the module verify_workload reads them: the client of the API writes times in another format than kubectl.
+    # Read the nodes as the verify_workload module does: the API client formats times differently from kubectl.
     api = config.new_client_from_config(str(server.kubeconfig))
     nodes = api.sanitize_for_serialization(client.CoreV1Api(api).list_node().items)
     metadata = {"name": workload.PROOF_NAME, "namespace": workload.PROOF_NAMESPACE}
@@ -94,7 +94,7 @@ def register_nodes(server: ApiServer) -> None:
 
 
 def memory(process: int) -> float:
-    """Return the MiB of a process and its descendants. Pages that they share count once."""
+    """Return the memory of a process and its descendants in MiB. Shared pages count once."""
     parents = {}
     for path in Path("/proc").glob("[0-9]*/stat"):
         with suppress(OSError):
@@ -141,7 +141,7 @@ def run(hosts: Path, folder: Path, server: ApiServer, *options: str) -> dict[str
 
 
 def check_one_answer(hosts: Path, folder: Path, server: ApiServer) -> None:
-    """Change an answer of one host, and end the program unless that changes the plan for this host alone."""
+    """Modify a file on one replayed host, and exit unless check mode reports changes for that host only."""
     name, address = list(names(WORKERS_BEFORE).items())[-1]
     path = folder / f"{address}.json"
     before = path.read_bytes()
@@ -178,7 +178,7 @@ def measure() -> dict[str, dict[str, Any]]:
 
 
 def table(figures: dict[str, dict[str, Any]]) -> str:
-    """Return the figures for people."""
+    """Format the results as a table."""
     lines = [f"{CONTROL_PLANE + WORKERS} replayed hosts       time   processor time     memory   changed hosts"]
     lines += [
         f"{name.replace('_', ' '):20s}   {row['seconds']:5.0f} s          {row['processor_seconds']:5.0f} s"
@@ -189,7 +189,7 @@ def table(figures: dict[str, dict[str, Any]]) -> str:
 
 
 def main() -> int:
-    """Measure, and say whether the limits hold."""
+    """Run the benchmark and report whether it stays within the limits."""
     argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter).parse_args()
     figures = measure()
     print(f"\n{table(figures)}\n")

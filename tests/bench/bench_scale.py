@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make scale: what the size of a real cluster changes, with 80 hollow nodes and 4,000 pods (NODES=..., PODS=...).
+"""make scale: measure a cluster of realistic size, with 80 hollow nodes and 4,000 pods (NODES=..., PODS=...).
 
 Hollow nodes are kubelets that only pretend to run containers (hollow_nodes.py). They run on the lab's three hosts and
-ask the API through the proxies there, as real ones do. Everything is measured before they come and while all pods run.
-Uses a lab of three hosts that it makes and removes, or the running lab of --inventory. The last line is the same as
-JSON.
+reach the API through the local proxies, like real kubelets. Everything is measured before they join and again with all
+pods running. The benchmark uses a temporary three-host lab, or the running lab given by --inventory. The last line
+repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ PODS_OF_A_DEPLOYMENT = 100
 PATIENCE_SECONDS = 3600
 # MiB for each of the lab's hosts: a third of the hollow nodes, 60 MiB each, and the control plane with all pods.
 HOST_MEMORY = 3072 + 20 * NODES + PODS // 4
-# The kernel cuts names of processes after 15 characters.
+# The kernel truncates process names to 15 characters.
 PROCESSES = (
     "kube-apiserver", "etcd", "kube-controller", "kube-scheduler", "haproxy", "kubelet", "kube-proxy", "kube-router",
     "containerd",
@@ -48,7 +48,7 @@ READS, LISTS, WRITES = {"GET"}, {"LIST"}, {"POST", "PUT", "PATCH", "APPLY", "DEL
 
 
 def wait(is_true: Callable[[], bool], what: str) -> float:
-    """Return the seconds until something is true. Ends the program when it takes too long."""
+    """Wait until the condition is true and return the elapsed seconds. Exit on timeout."""
     begin = time.monotonic()
     while not is_true():
         if time.monotonic() - begin > PATIENCE_SECONDS:
@@ -62,7 +62,7 @@ def wait(is_true: Callable[[], bool], what: str) -> float:
 
 @contextmanager
 def hollow(cluster: Cluster, count: int = NODES) -> Iterator[float]:
-    """Have so many hollow nodes, and yield the seconds until all were ready."""
+    """Start `count` hollow nodes and yield the seconds until all were ready. Remove them on exit."""
     version = json.loads(cluster.kubectl("version -o json"))["serverVersion"]["gitVersion"]
     program = hollow_nodes.kubemark(version.lstrip("v"))
     try:
@@ -81,7 +81,7 @@ def hollow(cluster: Cluster, count: int = NODES) -> Iterator[float]:
 
 
 def deployment(name: str, replicas: int) -> dict[str, Any]:
-    """Return a deployment of pods that run on hollow nodes alone."""
+    """Return a Deployment whose pods run only on hollow nodes."""
     labels = {"app": name}
     spec = {
         "containers": [{"name": "pause", "image": "registry.k8s.io/pause:3.10.2"}],
@@ -102,7 +102,7 @@ def deployment(name: str, replicas: int) -> dict[str, Any]:
 
 
 def deploy(cluster: Cluster, things: list[dict[str, Any]]) -> float:
-    """Make deployments and return the seconds until all their pods were ready."""
+    """Create Deployments and return the seconds until all their pods were ready."""
     wanted = sum(thing["spec"]["replicas"] for thing in things)
     cluster.kubectl("create -f -", listed(things))
     names = " ".join(thing["metadata"]["name"] for thing in things)
@@ -114,7 +114,7 @@ def deploy(cluster: Cluster, things: list[dict[str, Any]]) -> float:
 
 
 def requests(pages: list[str], verbs: set[str]) -> Histogram:
-    """Return how long the API servers took for requests with these verbs. Watches are not among them."""
+    """Return the API servers' latency histogram for these verbs, excluding watches."""
     buckets: dict[float, float] = {}
     for page in pages:
         for labels, bound, count in REQUESTS.findall(page):
@@ -125,7 +125,7 @@ def requests(pages: list[str], verbs: set[str]) -> Histogram:
 
 
 def memory(cluster: Cluster) -> dict[str, int]:
-    """Return MiB of resident memory by process, that of the host where it needs most."""
+    """Return the resident memory in MiB by process name, taking the maximum over all hosts."""
     found: dict[str, int] = {}
     for host in cluster.nodes:
         used = dict.fromkeys(PROCESSES, 0)
@@ -155,7 +155,7 @@ def pages(cluster: Cluster) -> list[str]:
 
 
 def runs(hosts: Path) -> dict[str, float]:
-    """Return the seconds of playbooks that change nothing. Logs and commands of hollow pods cannot be proven."""
+    """Time playbooks that change nothing. Verification skips hollow nodes, whose pods support neither logs nor exec."""
     options = ["-e", json.dumps({"__verify_left_out": hollow_nodes.names(NODES), "audit_fail_on": "never"})]
     return {
         name: round(play(hosts, playbook, *options)[0], 1)
@@ -169,7 +169,7 @@ def runs(hosts: Path) -> dict[str, float]:
 
 
 def state(cluster: Cluster, hosts: Path, before: list[str] | None = None) -> dict[str, Any]:
-    """Return how the cluster is now. before: the API servers' metrics when its present load began."""
+    """Return the cluster's current measurements. before: the API servers' metrics at the start of the load."""
     now = pages(cluster)
     latency = {}
     for name, verbs in (("get", READS), ("list", LISTS), ("write", WRITES)):
@@ -189,7 +189,7 @@ def state(cluster: Cluster, hosts: Path, before: list[str] | None = None) -> dic
 
 
 def measure(hosts: Path) -> dict[str, Any]:
-    """Return all figures."""
+    """Run all measurements and return the results."""
     cluster = Cluster(hosts)
     print("The empty cluster", flush=True)
     figures: dict[str, Any] = {"nodes": NODES, "pods": PODS, "empty": state(cluster, hosts)}
@@ -211,7 +211,7 @@ def measure(hosts: Path) -> dict[str, Any]:
 
 
 def table(figures: dict[str, Any]) -> str:
-    """Return the figures for people."""
+    """Format the results as a table."""
     lines = [f"{'':34s} {'empty':>9s} {str(figures['nodes']) + ' nodes':>9s}"]
     for group, unit in (
         ("api_p99_milliseconds", "ms"),

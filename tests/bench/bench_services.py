@@ -1,11 +1,11 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-services: kube-proxy's rules on each host with 10 and with 1,000 Services, and how soon a new one answers.
+"""make bench-services: kube-proxy rules per host with 10 and 1,000 Services, and how soon a new Service responds.
 
-All Services lead to the same two pods, so that what grows is theirs alone. A new Service is asked for at its address,
-on every host, from before it is made until it answers. The cluster's own Services count too: ports says for how many
-ports of Services a host has rules. Uses a lab of three hosts that it makes and removes, or the running lab of
---inventory. The last line is the same as JSON.
+All Services select the same two pods, so any growth is due to the Services. Every host polls a new Service's address
+from before it is created until it responds. The "ports" column is the number of Service ports that a host has rules
+for, including the cluster's own. The benchmark uses a temporary three-host lab, or the running lab given by
+--inventory. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ PORT = 8080
 SIZES = (10, 1000)
 NEW_SERVICES = 10
 WAIT_SECONDS = 180
-# What one port of a Service with two endpoints may cost; kube-proxy of 1.37 needs one rule, of 1.35 seven.
+# Limit per Service port with two endpoints. kube-proxy 1.37 needs one rule; 1.35 needs seven.
 RULES_FOR_EACH_AT_MOST = 7
 LABELS = {"app": "bench"}
 
@@ -52,7 +52,7 @@ class Cluster:
         self.network = ".".join(api.split(".")[:2])
 
     def run(self, host: Any, command: str, text: str = "") -> str:
-        """Return what a command printed on a host. Ends the program when it fails."""
+        """Run a command on the host and return its output. Exit if it fails."""
         done = subprocess.run(
             ssh_command(host, command), input=text, capture_output=True, text=True, timeout=WAIT_SECONDS, check=False
         )
@@ -61,11 +61,11 @@ class Cluster:
         return done.stdout
 
     def kubectl(self, words: str, text: str = "") -> str:
-        """Return what kubectl printed."""
+        """Run kubectl and return its output."""
         return self.run(self.first, f"kubectl --kubeconfig=/etc/kubernetes/admin.conf {words}", text)
 
     def rules(self, host: Any) -> proxy_rules.Counts:
-        """Return why kube-proxy has as many rules on a host as it has."""
+        """Return a breakdown of kube-proxy's rules on a host."""
         listing = json.loads(self.run(host, "nft -j -t list table ip kube-proxy"))
         return proxy_rules.count(proxy_rules.Table(listing))
 
@@ -81,7 +81,7 @@ def service(name: str, address: str = "") -> dict[str, Any]:
 
 
 def pods() -> list[dict[str, Any]]:
-    """Return the namespace and the two pods that all Services lead to."""
+    """Return the namespace and the Deployment of the two pods that back all Services."""
     container = {
         "name": "web",
         "image": IMAGE,
@@ -109,7 +109,7 @@ def listed(items: list[dict[str, Any]]) -> str:
 
 @contextlib.contextmanager
 def running(cluster: Cluster) -> Iterator[None]:
-    """Have the pods for a while."""
+    """Run the backend pods, and delete their namespace on exit."""
     try:
         cluster.kubectl("apply -f -", listed(pods()))
         cluster.kubectl(f"-n {NAMESPACE} rollout status deployment/web --timeout={WAIT_SECONDS - 10}s")
@@ -119,7 +119,7 @@ def running(cluster: Cluster) -> Iterator[None]:
 
 
 def wait_for_rules(cluster: Cluster, services: int) -> dict[str, proxy_rules.Counts]:
-    """Return the counts of every node once it has so many Services of ours with both endpoints."""
+    """Wait until every node has chains for this many benchmark Services, and return each node's rule counts."""
     end = time.monotonic() + WAIT_SECONDS
     found: dict[str, proxy_rules.Counts] = {}
     for host in cluster.nodes:
@@ -135,7 +135,7 @@ def wait_for_rules(cluster: Cluster, services: int) -> dict[str, proxy_rules.Cou
 
 
 def first_answers(cluster: Cluster, number: int) -> dict[str, float]:
-    """Make a Service and return for each node the milliseconds until it answered there."""
+    """Create a Service and return the milliseconds until it first responded on each node."""
     address = f"{cluster.network}.250.{number + 1}"
     asking = f"echo asking; until curl -sf -m 0.5 -o /dev/null http://{address}/hostname; do sleep 0.02; done; echo"
     answered: dict[str, float] = {}
@@ -165,7 +165,7 @@ def first_answers(cluster: Cluster, number: int) -> dict[str, float]:
 
 
 def create(cluster: Cluster, thing: dict[str, Any]) -> float:
-    """Make an object and return when the API was asked for it: kubectl's own start would count for half of it."""
+    """Create a Service and return when the request was sent. Uses curl: kubectl's startup would double the result."""
     own = cluster.first.address
     command = (
         "body=$(cat); echo asking; curl -sf -o /dev/null -X POST -H 'Content-Type: application/json' --data \"$body\" "
@@ -187,7 +187,7 @@ def create(cluster: Cluster, thing: dict[str, Any]) -> float:
 
 
 def measure(cluster: Cluster) -> dict[str, Any]:
-    """Return all figures."""
+    """Run all measurements and return the results."""
     figures: dict[str, Any] = {"hosts": [host.name for host in cluster.nodes], "sizes": {}}
     made = 0
     with running(cluster):
@@ -222,7 +222,7 @@ def measure(cluster: Cluster) -> dict[str, Any]:
 
 
 def table(figures: dict[str, Any]) -> str:
-    """Return the figures for people."""
+    """Format the results as a table."""
     lines = [
         f"{'Services':>8s}  {'host':10s} {'rules':>6s} {'chains':>7s} {'fixed':>6s} {'ports':>6s}"
         "   new Service: median, slowest"
@@ -240,7 +240,7 @@ def table(figures: dict[str, Any]) -> str:
 
 
 def main() -> int:
-    """Measure on a lab of its own, or on the one that is named; fail when rules grow more than Services explain."""
+    """Run the benchmark on a temporary or given lab. Fail if there are too many rules per Service."""
     figures = measured_in_a_lab(__doc__, 3, lambda hosts: measure(Cluster(hosts)), table)
     if figures["rules_for_each_service"] > RULES_FOR_EACH_AT_MOST:
         print(f"more than {RULES_FOR_EACH_AT_MOST} rules for each Service", file=sys.stderr)

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make bench-tenancy: a quota and a LimitRange in each of 1,000 namespaces, by this collection and by kubernetes.core.
+"""make bench-tenancy: apply a quota and a LimitRange to 1,000 namespaces, with this collection and kubernetes.core.
 
-Both sides run as playbooks against a real kube-apiserver with etcd on loopback, which writes to the disk. The second
-run is done three times and the median counts, since machines are noisy. The last line is the same as JSON.
+Both run as playbooks against a real kube-apiserver with a disk-backed etcd on loopback. Our second run is measured
+three times and the median is reported, because timings are noisy. The last line repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ RECAP = re.compile(r"changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)")
 LIMITS = {"first_run_seconds": 8.0, "second_run_seconds": 2.5, "second_run_requests": 6, "module_mib": 80}
 
 
-# What a profile can give beside a quota and a LimitRange.
+# Everything a profile supports besides a quota and a LimitRange.
 EVERYTHING: dict[str, Any] = {
     "disruption_budget": {"max_unavailable": 1},
     "default_deny": ["ingress", "egress"],
@@ -48,7 +48,7 @@ EVERYTHING: dict[str, Any] = {
 
 
 def document(namespaces: int, everything: bool) -> dict[str, Any]:
-    """Return a tenants document with a quota and a LimitRange for each of so many namespaces, or with everything."""
+    """Return a tenants document that gives each namespace a quota and a LimitRange, and optionally EVERYTHING."""
     each = namespaces // TENANTS
     profile: dict[str, Any] = {
         **(EVERYTHING if everything else {}),
@@ -76,7 +76,7 @@ def document(namespaces: int, everything: bool) -> dict[str, Any]:
 
 
 def play(folder: Path, playbook: Path, *options: str) -> tuple[float, str]:
-    """Run a playbook and return its seconds and output. Ends the program when it fails."""
+    """Run a playbook and return its duration in seconds and its output. Exit if it fails."""
     inventory = folder / "hosts.yml"
     inventory.write_text("all: {hosts: {controller: {ansible_connection: local}}}\n")
     environment = {
@@ -100,8 +100,8 @@ def play(folder: Path, playbook: Path, *options: str) -> tuple[float, str]:
 
 
 def module_run(server: ApiServer, file: Path) -> tuple[dict[str, Any], float]:
-    """Run the module alone; return its result and its memory in MiB, the interpreter's included."""
-    # The kernel's own figure for the program: that of wait4 begins with the memory of whoever started it.
+    """Run the module directly; return its result and its peak memory in MiB, including the interpreter."""
+    # Use VmHWM, because the peak that wait4 reports includes memory inherited from the parent process.
     program = (
         "import atexit, pathlib, sys\n"
         "from ansible.module_utils import basic\n"
@@ -177,7 +177,7 @@ def theirs(server: ApiServer, folder: Path, wanted: dict[str, Any], group: str) 
 
 
 def main() -> int:
-    """Measure both sides and say whether the limits hold."""
+    """Measure both collections and report whether ours stays within the limits."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--namespaces", type=int, default=1000)
     parser.add_argument(

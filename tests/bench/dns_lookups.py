@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Looks names up as a program in a pod does, through glibc, and prints what came of it as JSON.
+"""Looks up names through glibc, as a program in a pod does, and prints the results as JSON.
 
-Runs on a node, in a pod's network namespace and with the pod's resolv.conf. Argument: a JSON object with names, lookups
-(how many), seconds (instead of them; 0: none) and threads.
+Runs on a node, with a pod's network namespace and resolv.conf. The argument is a JSON object with names, lookups (a
+count), seconds (a duration that overrides lookups unless it is 0) and threads.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ from mirror.fill import CACHE, HOST_ARCH, Builder, Mirror, alone, missing_tools 
 from mirror.progress import Progress  # noqa: E402
 from mirror.recipes import group_builds  # noqa: E402
 
-# Hollow nodes have it as a label and as a taint, so that pods run there only when they mean to.
+# Both a label and a taint on hollow nodes, so that only pods that opt in run there.
 MARK = "plainkube.io/hollow"
 FIRST_PORT = 20250
 PROGRAM = "/usr/local/bin/kubemark"
@@ -27,7 +27,7 @@ KUBECONFIG = "/etc/kubernetes/hollow.conf"
 
 
 def kubemark(version: str) -> Path:
-    """Return the program for a release of Kubernetes, built if it is not there yet."""
+    """Return the path of kubemark for a Kubernetes release, building it if necessary."""
     kubelet = resolve(load(), "kubelet", version, HOST_ARCH)
     build = {**kubelet.build, "packages": {"kubemark": "k8s.io/kubernetes/cmd/kubemark"}}
     wanted = replace(kubelet, name="kubemark", file="kubemark", build=build)
@@ -42,7 +42,7 @@ def kubemark(version: str) -> Path:
 
 
 def names(count: int) -> list[str]:
-    """Return the names of so many hollow nodes."""
+    """Return the names of `count` hollow nodes."""
     return [f"hollow-{number:03}" for number in range(count)]
 
 
@@ -63,8 +63,8 @@ def arguments(number: int, kubeconfig: str = KUBECONFIG) -> list[str]:
 def start_command(numbers: list[int]) -> str:
     """Return the shell command that starts hollow nodes on a control-plane host.
 
-    They ask the API as the host's kubelet does, through its proxy. Real nodes have their own processors, so these leave
-    the lab's to everything else. What they log is dropped: two errors whenever they look at a pod, which has no cgroup.
+    They reach the API through the host's proxy, like its kubelet. They run at low priority, since real nodes have their
+    own CPUs. Their logs are discarded: hollow pods have no cgroup, which causes two errors each time one is checked.
     """
     lines = [
         "set -e",

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What make bench-ingress changes under load, the same for every proxy, and how it sees that a change came to pass."""
+"""The changes that make bench-ingress applies to every proxy under load, and the checks that they took effect."""
 
 from __future__ import annotations
 
@@ -39,26 +39,26 @@ class World(Protocol):
     pause: float
 
     def add_route(self, name: str) -> None:
-        """Serve another host name."""
+        """Add a route for a host name."""
 
     def remove_route(self, name: str) -> None:
-        """Serve it no more."""
+        """Remove the route for a host name."""
 
     def statuses(self, name: str) -> set[int]:
-        """Return what is answered to a request for a host name, wherever it can be sent."""
+        """Return the HTTP status codes that the proxy's instances give for a host name."""
 
     def change_certificate(self, certificate: bytes, key: bytes) -> None:
-        """Serve another certificate."""
+        """Replace the serving certificate."""
 
     def roll(self) -> None:
         """Replace all backends."""
 
     def scale(self, count: int) -> None:
-        """Have so many backends."""
+        """Scale the backend to `count` replicas."""
 
 
 class Authority:
-    """Certificates for the host name, by an authority of the bench's own."""
+    """A throwaway CA that issues certificates for the benchmark's host name."""
 
     def __init__(self, folder: Path) -> None:
         self.now = datetime.now(timezone.utc)
@@ -84,7 +84,7 @@ class Authority:
 
 
 def wait_until(what: str, holds: Callable[[], bool], seconds: float = PATIENCE) -> None:
-    """Wait until something holds. Raises TimeoutError."""
+    """Wait until the condition is true. Raises TimeoutError."""
     deadline = time.monotonic() + seconds
     while not holds():
         if time.monotonic() > deadline:
@@ -93,7 +93,7 @@ def wait_until(what: str, holds: Callable[[], bool], seconds: float = PATIENCE) 
 
 
 def status_of(url: str, name: str) -> int:
-    """Return the status that a host name's request gets by plain HTTP, 0 for no answer."""
+    """Return the status of a plain HTTP request for a host name, or 0 if there is no response."""
     connection = http.client.HTTPConnection(url.partition("//")[2], timeout=3)
     with contextlib.closing(connection), contextlib.suppress(OSError, http.client.HTTPException):
         connection.request("GET", "/echo/look", headers={"Host": name, "Connection": "close"})
@@ -102,7 +102,7 @@ def status_of(url: str, name: str) -> int:
 
 
 def certificate_at(url: str) -> bytes:
-    """Return the certificate that a TLS server shows, as DER; nothing when it shows none."""
+    """Return the certificate that a TLS server presents as DER, or empty bytes if there is none."""
     address, _colon, port = url.partition("//")[2].partition(":")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
@@ -118,26 +118,26 @@ def certificate_at(url: str) -> bytes:
 
 @dataclass
 class LoadRun:
-    """The load as a process of its own, so that it has its turn while changes are made."""
+    """The load generator, in a separate process so that making changes does not block it."""
 
     process: subprocess.Popen[str]
 
     def phase(self, name: str) -> None:
-        """Count under another name from now on."""
+        """Start a new phase. Outcomes from now on are counted under its name."""
         assert self.process.stdin
         print(f"    {name}", flush=True)
         self.process.stdin.write(f"phase {name}\n")
         self.process.stdin.flush()
 
     def stop(self) -> dict[str, Any]:
-        """End it and return its figures."""
+        """Stop the load generator and return its results."""
         output, _nothing = self.process.communicate()
         return dict(json.loads(output.splitlines()[-1]))
 
 
 @contextlib.contextmanager
 def load(targets: Sequence[str], trust: Path, *options: str) -> Iterator[LoadRun]:
-    """Run a load that ends with the block at the latest."""
+    """Start the load generator, and kill it on exit if it is still running."""
     command = [sys.executable, str(LOAD), *targets, "--trust", str(trust), "--name", NAME, "--control"]
     process = subprocess.Popen(
         [*command, "--phase", "steady", "--seconds", "600", *options],
@@ -147,7 +147,7 @@ def load(targets: Sequence[str], trust: Path, *options: str) -> Iterator[LoadRun
     )
     try:
         assert process.stdout
-        process.stdout.readline()  # it has begun
+        process.stdout.readline()  # wait until it has started
         yield LoadRun(process)
     finally:
         if process.poll() is None:

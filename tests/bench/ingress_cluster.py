@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster with an ingress as make bench-ingress changes it: Ingresses, a Secret, a Deployment, and Traefik itself.
+"""The cluster objects that make bench-ingress changes: Ingresses, a Secret, a Deployment, and Traefik itself.
 
-The backend is Python that the pods borrow from their host, so that no image has to be built.
+The backend pods mount Python from their host, so that no image has to be built.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from ingress_changes import CHECKOUT, NAME, REPLICAS, status_of, wait_until
 NAMESPACE = "bench-ingress"
 MANAGER = "bench-ingress"
 CODE = CHECKOUT / "tests" / "load" / "plainkube_load"
-# Of the host: the interpreter, and what links lead to in a system whose /lib is part of /usr.
+# Mounted from the host: the interpreter, and the targets of the /lib symlinks on a merged-/usr system.
 BORROWED = {"/usr": "/usr", "/lib": "/usr/lib", "/lib64": "/usr/lib64"}
 PRE_STOP_SECONDS = 5
 GRACE_SECONDS = 600
@@ -30,7 +30,7 @@ SECURE_EDGE_PORT = 8443
 
 
 def describe(inventory: Path, ansible_playbook: Path) -> Object:
-    """Return what playbooks/describe_cluster.yml says of an inventory."""
+    """Return the output of playbooks/describe_cluster.yml for an inventory."""
     done = subprocess.run(
         [ansible_playbook, "-i", inventory, "playbooks/describe_cluster.yml"],
         cwd=CHECKOUT,
@@ -39,7 +39,7 @@ def describe(inventory: Path, ansible_playbook: Path) -> Object:
         text=True,
         check=True,
     )
-    # The collection's summary of a run comes after it.
+    # Ignore the collection's run summary, which follows the JSON.
     tasks = json.JSONDecoder().raw_decode(done.stdout[done.stdout.index("{") :])[0]["plays"][0]["tasks"]
     results = [result for task in tasks for result in task["hosts"].values()]
     found: Object = next(result["msg"] for result in results if isinstance(result.get("msg"), dict))
@@ -47,7 +47,7 @@ def describe(inventory: Path, ansible_playbook: Path) -> Object:
 
 
 class Cluster:
-    """The ingress of a running cluster, with a backend of its own behind it."""
+    """The ingress controller of a running cluster, with a test backend behind it."""
 
     # Slow enough that changes are made for as long as the slow transfers last.
     pause = 1.0
@@ -62,7 +62,7 @@ class Cluster:
         self.targets = [
             f"{scheme}://{host}:{port}" for host in self.ingress for scheme, port in (("http", 80), ("https", 443))
         ]
-        # At the edge: requests, with TLS that ends there if it has a certificate of ours; and connections as they are.
+        # The edge proxies HTTP requests (terminating TLS if it has our certificate) and passes TCP connections through.
         self.edge_requests = [f"http://{host}:80" for host in self.edge]
         if secure_edge:
             self.edge_requests += [f"https://{host}:{SECURE_EDGE_PORT}" for host in self.edge]
@@ -70,8 +70,8 @@ class Cluster:
         self.generation = 0
 
     def begin(self, certificate: tuple[bytes, bytes]) -> None:
-        """Make the backend, its Ingress and its certificate, and wait until all ingress hosts serve it."""
-        # Its pods borrow folders of their hosts.
+        """Create the backend, its Ingress and its certificate, and wait until all ingress hosts serve it."""
+        # The pods need hostPath volumes.
         labels = {"pod-security.kubernetes.io/enforce": "privileged"}
         self._apply("v1", "Namespace", NAMESPACE, metadata={"labels": labels})
         files = {path.name: path.read_text() for path in sorted(CODE.glob("*.py"))}
@@ -85,7 +85,7 @@ class Cluster:
         wait_until("the backend answers everywhere", lambda: {status_of(to, NAME) for to in http(targets)} == {200})
 
     def end(self) -> None:
-        """Remove everything again, pods that still wait for their connections too."""
+        """Delete everything, including pods that are still draining connections."""
         self.api.delete(self._thing("v1", "Namespace", NAMESPACE))
         wait_until("the namespace is gone", self._is_gone)
 
@@ -105,15 +105,15 @@ class Cluster:
         self._apply("networking.k8s.io/v1", "Ingress", name, spec={"rules": [rule], "tls": tls})
 
     def remove_route(self, name: str) -> None:
-        """Remove its Ingress."""
+        """Delete the Ingress for a host name."""
         self.api.delete(self._thing("networking.k8s.io/v1", "Ingress", name))
 
     def statuses(self, name: str) -> set[int]:
-        """Return what the ingress hosts answer to a request for a host name."""
+        """Return the HTTP status codes that the ingress hosts give for a host name."""
         return {status_of(target, name) for target in http(self.targets)}
 
     def change_certificate(self, certificate: bytes, key: bytes) -> None:
-        """Write another certificate into the Ingress' Secret."""
+        """Replace the certificate in the Ingress's Secret."""
         data = {"tls.crt": certificate, "tls.key": key}
         encoded = {name: base64.b64encode(content).decode() for name, content in data.items()}
         self._apply("v1", "Secret", "app", type="kubernetes.io/tls", data=encoded)
@@ -124,11 +124,11 @@ class Cluster:
         self._deploy(REPLICAS)
 
     def scale(self, count: int) -> None:
-        """Have so many pods of the backend."""
+        """Scale the backend to `count` replicas."""
         self._deploy(count)
 
     def roll_ingress(self) -> None:
-        """Replace Traefik's pods, host after host, as a change of what it reads at its start would."""
+        """Replace Traefik's pods one host at a time, as a change to its static configuration would."""
         for found in [*self.api.list(RESOURCES["DaemonSet"].path("plainkube-ingress"))]:
             name = found["metadata"]["name"]
             annotations = {"bench-ingress/rolled": str(time.time())}
@@ -158,7 +158,7 @@ class Cluster:
         }
         self._apply("apps/v1", "Deployment", "backend", spec=spec)
         wait_until(f"{count} backends are ready and others leave", lambda: self._is_deployed(count))
-        # Those that leave are told to stop only now.
+        # Terminating pods receive SIGTERM only after their preStop hook.
         time.sleep(PRE_STOP_SECONDS + 1)
 
     def _pod(self) -> Object:
@@ -185,7 +185,7 @@ class Cluster:
             "volumeMounts": [{"name": "code", "mountPath": "/app/plainkube_load"}, *mounts],
         }
         if self.pre_stop:
-            # Until the last ingress host knows that this pod leaves, it answers as before.
+            # Keep serving until every ingress host has seen that this pod is terminating.
             container["lifecycle"] = {"preStop": {"sleep": {"seconds": PRE_STOP_SECONDS}}}
         return {
             "terminationGracePeriodSeconds": GRACE_SECONDS,

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Debian's nginx and haproxy as processes on loopback with backends of their own, for make bench-ingress to compare.
+"""Debian's nginx and haproxy on loopback, with their own backends, as baselines for make bench-ingress.
 
-nginx, and haproxy in its first form, read their configuration anew at each change, as controllers that are built upon
-them do. haproxy in its second form is told each change at its runtime socket, and never reloads.
+Nginx and Haproxy reload their configuration on every change, like the ingress controllers built on them. HaproxyRuntime
+receives each change through its runtime API and never reloads.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ from pathlib import Path
 from ingress_changes import CHECKOUT, MOST_REPLICAS, NAME, REPLICAS, status_of, wait_until
 from mirror.fill import CACHE
 
-# As an application's preStop: the proxies stop using a backend before it is told to stop.
+# Mimics a preStop hook: the proxies stop using a backend before it receives SIGTERM.
 PRE_STOP_SECONDS = 1.0
 SLOTS = MOST_REPLICAS + REPLICAS
-# nginx makes these folders at its start, wherever it is told to.
+# nginx creates these folders at startup, at the configured paths.
 TEMPORARY_FOLDERS = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
 NGINX = """\
 daemon off;
@@ -83,14 +83,14 @@ backend app
 
 
 def temporary_folders(folder: Path) -> str:
-    """Return the directives that keep nginx' temporary files in a folder."""
+    """Return the directives that keep nginx's temporary files in a folder."""
     return "".join(f"  {name}_temp_path {folder}/{name};\n" for name in TEMPORARY_FOLDERS)
 
 
 def program(name: str) -> str:
-    """Return the path of nginx or haproxy, empty when it cannot be had.
+    """Return the path of nginx or haproxy, or an empty string if it is unavailable.
 
-    Debian's nginx needs no other package, so its file is fetched and unpacked: to install it would start a service.
+    Debian's nginx needs no other package, so it is only downloaded and unpacked. Installing it would start a service.
     """
     installed = shutil.which(name, path="/usr/local/sbin:/usr/sbin:/usr/bin")
     if installed or name != "nginx":
@@ -106,7 +106,7 @@ def program(name: str) -> str:
 
 
 class Backends:
-    """Backends as processes."""
+    """A set of backend processes."""
 
     def __init__(self) -> None:
         self._numbers = itertools.count(1)
@@ -114,7 +114,7 @@ class Backends:
         self._leaving: list[subprocess.Popen[str]] = []
 
     def start(self) -> int:
-        """Start one and return its port once it listens."""
+        """Start a backend and return its port once it is listening."""
         process = subprocess.Popen(
             [sys.executable, "-m", "plainkube_load.backend", "--name", f"backend-{next(self._numbers)}"],
             env={**os.environ, "PYTHONPATH": str(CHECKOUT / "tests" / "load")},
@@ -127,7 +127,7 @@ class Backends:
         return port
 
     def stop(self, ports: Sequence[int]) -> None:
-        """Tell some to stop; they end what is open first."""
+        """Stop these backends gracefully, letting them drain open connections."""
         time.sleep(PRE_STOP_SECONDS)
         for port in ports:
             process = self.running.pop(port)
@@ -135,14 +135,14 @@ class Backends:
             self._leaving.append(process)
 
     def end(self) -> None:
-        """End all at once."""
+        """Kill all backends."""
         for process in (*self.running.values(), *self._leaving):
             process.kill()
             process.wait()
 
 
 def free_ports(count: int) -> list[int]:
-    """Return ports of loopback that nothing listens on."""
+    """Return unused loopback ports."""
     sockets = [socket.create_server(("127.0.0.1", 0)) for _number in range(count)]
     ports = [int(server.getsockname()[1]) for server in sockets]
     for server in sockets:
@@ -151,7 +151,7 @@ def free_ports(count: int) -> list[int]:
 
 
 class Proxy:
-    """A proxy on loopback; a subclass says how it is told of a change."""
+    """A proxy on loopback. Subclasses define how changes are applied."""
 
     program = ""
     pause = 0.3
@@ -175,15 +175,15 @@ class Proxy:
             raise RuntimeError(f"{title}: {(folder / 'output.log').read_text()[-2000:]}") from None
 
     def command(self) -> list[str]:
-        """Return the command that runs it in the foreground."""
+        """Return the command that runs the proxy in the foreground."""
         raise NotImplementedError
 
     def _configure(self) -> None:
-        """Write its files."""
+        """Write the proxy's configuration files."""
         raise NotImplementedError
 
     def _tell(self) -> None:
-        """Let it know that its files are others now."""
+        """Make the proxy reload its configuration."""
         raise NotImplementedError
 
     def _set_servers(self, ports: Sequence[int]) -> None:
@@ -201,24 +201,24 @@ class Proxy:
         (self.folder / "tls.pem").write_bytes(certificate + key)
 
     def add_route(self, name: str) -> None:
-        """Serve another host name."""
+        """Add a route for a host name."""
         self._set_names([*self.names, name])
 
     def remove_route(self, name: str) -> None:
-        """Serve it no more."""
+        """Remove the route for a host name."""
         self._set_names([known for known in self.names if known != name])
 
     def statuses(self, name: str) -> set[int]:
-        """Return what it answers to a request for a host name."""
+        """Return the HTTP status code that the proxy gives for a host name."""
         return {status_of(self.targets[0], name)}
 
     def change_certificate(self, certificate: bytes, key: bytes) -> None:
-        """Serve another certificate."""
+        """Replace the serving certificate."""
         self._write_certificate(certificate, key)
         self._tell()
 
     def roll(self) -> None:
-        """Replace the backends one by one: a new one is there before an old one leaves."""
+        """Replace the backends one at a time, starting each new one before stopping an old one."""
         for old in self.ports:
             self._set_servers([*self.ports, self.backends.start()])
             time.sleep(self.pause)
@@ -226,7 +226,7 @@ class Proxy:
             self.backends.stop([old])
 
     def scale(self, count: int) -> None:
-        """Have so many backends, which come and go one by one."""
+        """Scale to `count` backends, adding or removing one at a time."""
         while len(self.ports) < count:
             self._set_servers([*self.ports, self.backends.start()])
             time.sleep(self.pause)
@@ -236,14 +236,14 @@ class Proxy:
             self.backends.stop([leaving])
 
     def end(self) -> None:
-        """End it and its backends at once."""
+        """Stop the proxy and its backends immediately."""
         self.process.terminate()
         self.process.wait()
         self.backends.end()
 
 
 class Nginx(Proxy):
-    """nginx that reloads."""
+    """nginx, reloaded on every change."""
 
     program = "nginx"
 
@@ -272,7 +272,7 @@ class Nginx(Proxy):
 
 
 class Haproxy(Proxy):
-    """haproxy that reloads: a new process takes the listeners over, the old one ends with its last connection."""
+    """haproxy, reloaded on every change: a new process takes over the listeners while the old one drains."""
 
     program = "haproxy"
 
@@ -290,13 +290,13 @@ class Haproxy(Proxy):
         (self.folder / "hosts.map").write_text("".join(f"{name} app\n" for name in self.names))
 
     def _tell(self) -> None:
-        # One reload after the other: a signal that meets a reload can be lost on a busy machine.
+        # Wait for each reload to finish: on a busy machine, a signal that arrives during a reload can be lost.
         before = self._worker()
         self.process.send_signal(signal.SIGUSR2)
         wait_until(f"{self.title}: a new process serves", lambda: self._worker() not in ("", before))
 
     def _worker(self) -> str:
-        """Return the number of the process that answers at the runtime socket, nothing while none does."""
+        """Return the "Pid:" line of the process serving the runtime socket, or an empty string if there is none."""
         with contextlib.suppress(OSError):
             return next((line for line in self._say("show info").splitlines() if line.startswith("Pid:")), "")
         return ""
@@ -312,7 +312,7 @@ class Haproxy(Proxy):
 
 
 class HaproxyRuntime(Haproxy):
-    """haproxy that is told what changes at its runtime socket."""
+    """haproxy, reconfigured through its runtime API."""
 
     def __init__(self, title: str, folder: Path, certificate: tuple[bytes, bytes]) -> None:
         self.slots: list[int] = []
@@ -347,7 +347,7 @@ class HaproxyRuntime(Haproxy):
         self.names = [*names]
 
     def change_certificate(self, certificate: bytes, key: bytes) -> None:
-        """Serve another certificate."""
+        """Replace the serving certificate."""
         file = self.folder / "tls.pem"
         self._say(f"set ssl cert {file} <<\n{(certificate + key).decode()}")
         answer = self._say(f"commit ssl cert {file}")

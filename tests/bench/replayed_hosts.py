@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hosts that exist only as answers to the controller.
+"""Simulated hosts that return canned module results to the controller.
 
-A replayed host is healthy, and has all packages and artifacts, so that no mirror is needed. It notes the files,
-certificates and units that the controller installs, and shows them from then on: the next run finds nothing to do.
+A replayed host is healthy and has all packages and artifacts, so no mirror is needed. It records the files,
+certificates and units that the controller installs and reports them afterwards, so the next run has nothing to do.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ MACHINE = "x86_64"
 # Every process started long after the last change of its files.
 MOMENT = {"realtime": 1_000_000, "monotonic": 1_000_000}
 CLOCK = {"realtime": 9_000_000, "monotonic": 9_000_000}
-# Files that tell the cluster of a host.
+# Files that identify the cluster a host belongs to.
 TELLING = {path for paths in identity.AUTHORITIES.values() for path in paths} | {
     identity.SERVICE_ACCOUNT_PUBLIC_KEY,
     identity.ENCRYPTION,
 }
 
 
-# What preflight_facts tells of any host: see its documentation.
+# The preflight_facts values that all hosts share; see the module's documentation.
 SOUND: Answer = {
     "first_process": "systemd",
     "systemd_booted": True,
@@ -103,7 +103,7 @@ class Host:
         temporary.replace(path)
 
     def answer(self, module: str, arguments: Mapping[str, Any]) -> Answer:
-        """Return what a module says on this host."""
+        """Return a module's result on this host."""
         if module == f"{COLLECTION}component":
             asked, _run = unpack(arguments["payload"])
             steps: dict[str, Callable[[Any], Any]] = {
@@ -139,10 +139,10 @@ class Host:
             "machine_id": self.name,
             "addresses": ["127.0.0.1", self.address],
             "identity": found,
-            # As on a new host: the inventory's versions count.
+            # Empty, as on a new host, so that the inventory's versions apply.
             "kubernetes_version": "",
             "versions": dict.fromkeys(("kubernetes", "etcd", "containerd"), ""),
-            # Data of a cluster to which the host does not belong yet would be refused.
+            # Preflight would reject etcd data on a host that has not joined the cluster yet.
             "etcd_data": {**ETCD_DATA, "database": bool(found)},
         }
         known = {
@@ -167,7 +167,7 @@ class Host:
             "ended": now,
         }
 
-    # What component and artifacts ask for
+    # Steps requested by the component and artifacts plugins
 
     def _look(self, order: Mapping[str, Any]) -> Answer:
         paths = [item["certificate"] for item in order["certificates"]]
@@ -263,14 +263,14 @@ def _artifact(item: dict[str, Any]) -> Answer:
 
 
 def _file_facts(found: files.Found) -> Answer:
-    """Return what facts_io tells of a path."""
+    """Return the facts that facts_io reports for a path."""
     facts = {**asdict(found), "leftover": False}
     del facts["content"]
     return facts
 
 
 def answer(folder: Path, address: str, module: str, arguments: Mapping[str, Any]) -> Answer:
-    """Return what a module says on the host with this address, and note what it changes there."""
+    """Return a module's result on the host with this address, and save any changes to the host."""
     path = folder / f"{address}.json"
     host = Host.load(path)
     said = host.answer(module, arguments)

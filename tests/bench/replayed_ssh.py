@@ -1,10 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Runs ansible-playbook with replayed hosts: FOLDER of hosts, then its arguments.
+"""Runs ansible-playbook against replayed hosts. Arguments: the hosts' folder, then those of ansible-playbook.
 
-Everything on the controller is real: plugins, templates, certificates, and modules that are packed and addressed. Only
-the ssh program is not started: replayed_hosts.py answers instead. Modules that run on the controller itself run as
-always.
+Everything on the controller is real: plugins, templates, certificates and module packaging. Only the ssh process is
+replaced, by replayed_hosts.py. Modules that run on the controller itself run as usual.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ def question(program: bytes) -> tuple[str, dict[str, Any]]:
 
 
 def stand_in(folder: Path) -> None:
-    """Replace what starts the ssh program, for all workers of this process."""
+    """Patch the connection method that runs ssh, for all workers of this process."""
     # Ansible must have found its collections before anything imports one of them.
     from ansible.plugins.connection import ssh
     from replayed_hosts import answer
@@ -43,7 +42,7 @@ def stand_in(folder: Path) -> None:
 
 
 def main(folder: Path, arguments: list[str]) -> None:
-    """Run ansible-playbook with another ssh."""
+    """Run ansible-playbook with the patched ssh connection."""
     from ansible.cli.playbook import PlaybookCLI
 
     class RecordedPlaybook(PlaybookCLI):

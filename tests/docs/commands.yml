@@ -13,7 +13,7 @@ programs:
     apt-get cat chown cp crictl curl dnf echo etcd-backup etcdctl etcdutl ip ipset iptables journalctl mount nft openssl
     restic rm rsyslogd set setsebool skopeo socat ss stat sysctl systemctl systemd-analyze tcpdump umount wg
 
-# What a reader replaces, on every page.
+# Placeholder values that apply to every page.
 values:
   <inventory>: inventories/mine
   <cluster name>: faults-documentation
@@ -51,7 +51,7 @@ last:
   - {command: .venv/bin/pytest tests/repo/test_plugins.py, add: --collect-only --quiet}
   - .venv/bin/python tools/generate-docs
   - make docs
-  # In an environment of its own. To build the image, it would need a registry.
+  # In a separate virtual environment. Building the image would need a registry.
   - command: pip install ansible-builder
     before: python3 -m venv builder; PATH="$PWD/builder/bin:$PATH"
   - command: ansible-builder build --tag registry.example.org/plainkube-ee
@@ -107,12 +107,12 @@ last:
   - {command: kubectl delete node <node>, add: --dry-run=server}
   - {command: kubectl delete pods --all --all-namespaces, add: --dry-run=server}
   - kubectl drain <node> --ignore-daemonsets
-  # The connection may end before its answer comes.
+  # The connection may close before the command returns.
   - {command: systemctl reboot, where: beta, status: 255}
   - {shell: tests/lab/lab.py restart --inventory inventories/mine beta}
   - kubectl uncordon <node>
 
-  # The network of a host
+  # Host networking
   - {command: "curl -v telnet://10.96.0.10:53", add: --max-time 5, status: 28}
   - command: curl --connect-to shop.example.org:443:192.0.2.21:8443 https://shop.example.org/
     values: {"192.0.2.21:8443": "10.89.84.11:443"}
@@ -172,7 +172,7 @@ last:
 
   # etcd
   - command: journalctl -u etcd | grep -e 'slow fdatasync' -e 'apply request took too long' | tail
-    # Nothing was slow.
+    # grep finds nothing if no request was slow.
     status: 1
   - {command: etcdctl alarm disarm, before: &settings set -a; . /etc/etcd/etcdctl.env}
   - command: etcdctl get /registry --prefix --keys-only | cut -d/ -f3 | sort | uniq -c | sort -n | tail
@@ -200,7 +200,7 @@ last:
     where: alpha
   - systemctl start etcd
 
-  # Backups, and a restore of one
+  # Backup and restore
   - systemctl start etcd-backup@backup
   - journalctl -u 'etcd-backup@*'
   - command: /usr/local/lib/plainkube/etcd-backup fetch --snapshot 2026-11-21T17:00:00Z --to /root/etcd.db
@@ -232,7 +232,7 @@ last:
     before: *repository
     values: {<cluster>: faults-documentation, <lineage>: none, "24 ...": "24"}
 
-  # Everything installed again, and the cluster as it was at the start
+  # Reinstall everything and return the cluster to its initial state
   - ansible -i <inventory> all -b -m ansible.builtin.shell -a 'rm -f /opt/plainkube/*/*/.plainkube.json'
   - ansible-playbook -i <inventory> site.yml
   - ansible-playbook -i inventories/mine site.yml
@@ -300,7 +300,7 @@ elsewhere:
       ansible-playbook -i <inventory> playbooks/migrate_etcd.yml -e etcd_migrate_name=<cluster name>
       -e confirm=<cluster name>
 
-# Run by no test: at most one command in ten.
+# Not run by any test: at most one command in ten.
 never:
   It measures for many minutes, up to hours:
     - make bench

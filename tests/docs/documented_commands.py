@@ -21,12 +21,12 @@ SHELLS = ("", "bash", "console", "sh", "shell")
 ASSIGNMENT = re.compile(r"[A-Za-z_]+=")
 COMMENT = re.compile(r"\s+# .*$", re.MULTILINE)
 CODE = re.compile(r"`([^`\n]+)`")
-# What a reader replaces: <host>, and ... for anything.
+# Placeholders that the reader fills in, such as <host> or an ellipsis.
 PLACEHOLDER = re.compile(r"<[a-zA-Z][^<>|&;\n]*>|\.\.\.")
 
 
 def program(line: str) -> str:
-    """Return the name of the program that a line starts, without folders and variables before it."""
+    """Return the name of the program that a line runs, without its path or leading variable assignments."""
     word = next((word for word in line.split() if not ASSIGNMENT.match(word)), "")
     return word.rstrip(";").rpartition("/")[2]
 
@@ -49,7 +49,7 @@ def blocks(text: str) -> Iterator[list[str]]:
 def commands(text: str, programs: set[str]) -> Iterator[str]:
     """Yield the commands of a page as a reader copies them, without comments."""
     for block in blocks(text):
-        # Other blocks show what a program prints, or files.
+        # Other blocks show program output or file contents.
         if program(block[0]) not in programs:
             continue
         for command in re.split(r"(?<![\\|])\n", "\n".join(block)):
@@ -67,7 +67,7 @@ def name_of(command: str) -> str:
 
 
 def subject(name: str) -> str:
-    """Return what a test that runs this command must name: its playbook, or what the program is asked to do."""
+    """Return what a test of this command must mention: its playbook, target or subcommand."""
     playbook = re.search(r"playbooks/(\w+\.yml)", name)
     words = [word for word in name.split() if not ASSIGNMENT.match(word) and not word.startswith("-")]
     return playbook[1] if playbook else words[1]
@@ -77,10 +77,10 @@ def subject(name: str) -> str:
 class Step:
     """A command to run.
 
-    command: the name of a documented one. shell: one that is not documented, to prepare the next or clean up.
-    where: a host, or `controller`; by default where its program belongs. values: what to replace, besides what is
-    replaced everywhere. before: what to run before it in the same shell. add: arguments that the page leaves to the
-    reader. status: an exit status besides 0 that is as good.
+    command: the name of a documented command. shell: an undocumented command, for setup or cleanup.
+    where: a host or `controller`; the default depends on the program. values: replacements in addition to the global
+    ones. before: commands to run first in the same shell. add: arguments that the page leaves to the reader.
+    status: an exit status to accept besides 0.
     """
 
     command: str = ""
@@ -97,7 +97,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Plan:
-    """commands.yml. See there."""
+    """The contents of commands.yml, which documents the fields."""
 
     programs: dict[str, list[str]]
     values: dict[str, str]
@@ -116,12 +116,12 @@ class Plan:
         return found
 
     def listed(self) -> list[str]:
-        """Return the names of all commands for which commands.yml says something."""
+        """Return the names of all commands listed in commands.yml."""
         steps = [step.command for step in [*self.first, *self.last] if step.command]
         return [*steps, *(name for part in (self.elsewhere, self.never) for names in part.values() for name in names)]
 
     def steps(self) -> list[Step]:
-        """Return everything to run, in order: the commands that are not listed come between the first and the last."""
+        """Return all steps in order. Unlisted commands run between `first` and `last`."""
         listed = set(self.listed())
         return [*self.first, *(Step(name) for name in self.documented() if name not in listed), *self.last]
 
@@ -131,17 +131,17 @@ class Plan:
         return step.where or next((place for place, names in self.programs.items() if starts in names), "controller")
 
     def script(self, step: Step, text: str) -> str:
-        """Return what the shell gets for a step whose command has this text on its page."""
+        """Return the shell script for a step, given the text of its command in the documentation."""
         values = {**self.values, **step.values}
         script = step.shell or text
-        # The longest first: one may be a part of another.
+        # Longest first: one placeholder may contain another.
         for wanted in sorted(values, key=len, reverse=True):
             script = script.replace(wanted, values[wanted])
         return "\n".join(part for part in (step.before, f"{script} {step.add}".strip()) if part)
 
 
 def load() -> Plan:
-    """Return what commands.yml says."""
+    """Load commands.yml."""
     data: dict[str, Any] = yaml.safe_load(Path(__file__).with_name("commands.yml").read_text(encoding="utf-8"))
     for part in ("first", "last"):
         data[part] = [Step(**({"command": item} if isinstance(item, str) else item)) for item in data[part]]

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A play of its own for each role, on the hosts that docs/roles.md names."""
+"""A separate play for each role, on the hosts listed in docs/roles.md."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 ROW = re.compile(r"^\| (`[^|]+) \| `([^`]+)` \|([^|]*)\|$", re.MULTILINE)
-# Roles that tests do not run alone: why, and the test that runs them.
+# Roles that are not tested on their own, each with the reason and the test that covers it.
 ELSEWHERE = {
     "awx_setup": (
         "needs an AWX server",
@@ -25,18 +25,18 @@ ELSEWHERE = {
 
 
 def documented() -> dict[str, tuple[str, str]]:
-    """Return the hosts of each role in docs/roles.md, and what else it needs."""
+    """Return the hosts and prerequisites of each role in docs/roles.md."""
     rows = ROW.findall((ROOT / "docs" / "roles.md").read_text(encoding="utf-8"))
     return {role: (hosts, needed) for roles, hosts, needed in rows for role in re.findall(r"`(\w+)`", roles)}
 
 
-# In this order a test can run them on one cluster: the last ones replace its data, and remove it.
+# This order lets one cluster serve all roles: the last two replace its data and then remove it.
 LAST = ["etcd_restore", "reset"]
 ALONE = [role for role in documented() if role not in (*ELSEWHERE, *LAST)] + LAST
 
 
 def play(role: str, inputs: Mapping[str, Any] | None = None) -> dict[str, Any]:
-    """Return a play that runs one role as the page says."""
+    """Return a play that runs one role as documented."""
     hosts, needed = documented()[role]
     before = ["plainkube.cluster.preflight"] if "`preflight`" in needed else []
     roles = [*before, {"role": f"plainkube.cluster.{role}", **(inputs or {})}]

@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Runs on a node: asks something twice a second until standard input ends, and prints its findings as JSON.
+"""Runs on a node: probes a target twice a second until standard input closes, then prints the results as JSON.
 
-Arguments: kind (api, dns or http), target (a path of the API, with //SERVER:PORT before it if not at loopback;
-SERVER/NAME; or a URL), tries (a question is asked again at once, over a new connection, until it was asked so often),
-patience (seconds for one try), at most (seconds until the script ends by itself).
+Arguments: kind (api, dns or http), target (an API path, prefixed with //SERVER:PORT unless on loopback; SERVER/NAME; or
+a URL), tries (maximum attempts per probe; retries are immediate and use a new connection), patience (timeout per
+attempt in seconds), and the maximum run time in seconds.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ PAUSE = 0.5
 
 
 class Api:
-    """The API as this node, through loopback or where the target says.
+    """Probes the API with this node's credentials, on loopback or at the server named in the target.
 
-    First tries go in turns over a connection that is kept, as clients with watches have it, and over a new one.
+    First attempts alternate between a persistent connection, as used by clients with watches, and a new one.
     """
 
     def __init__(self, target: str, patience: float) -> None:
@@ -60,7 +60,7 @@ class Api:
 
 
 class Dns:
-    """One name server, asked over UDP from a new port each time."""
+    """Queries one DNS server over UDP, from a new source port each time."""
 
     def __init__(self, target: str, patience: float) -> None:
         self.server, _separator, name = target.partition("/")
@@ -79,7 +79,7 @@ class Dns:
 
 
 class Http:
-    """A plain web server."""
+    """Probes a plain HTTP server."""
 
     def __init__(self, target: str, patience: float) -> None:
         self.target, self.patience = target, patience
@@ -90,7 +90,7 @@ class Http:
 
 
 def fault_of(ask: Callable[[int], None], attempt: int) -> str:
-    """Return what is wrong with the answer to one try, or nothing."""
+    """Make one attempt and return its error, or an empty string on success."""
     try:
         ask(attempt)
     except (OSError, http.client.HTTPException) as error:

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Playbooks as jobs of AWX run them: ansible-runner in the execution environment, with the files that AWX writes.
+"""Runs playbooks as AWX jobs do: with ansible-runner in the execution environment, and the files that AWX writes.
 
-Each job has a container and a folder of its own. All that they share is the credentials of their template.
+Each job has its own container and folder. Jobs share only the credentials of their template.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ from plainkube_lab.access import lab_cache, login_key
 from plainkube_lab.system import cache_folder
 
 IMAGE = "localhost/plainkube-ee"
-# The image's user: no sudo, and nothing of the machine that runs the tests.
+# The image's user, who has no sudo and no access to the machine that runs the tests.
 OWNER = "1000:0"
-# What the lab's inventory says of files that only this machine has.
+# Inventory variables that refer to files that exist only on this machine.
 OF_THIS_MACHINE = {"ansible_ssh_private_key_file", "ansible_ssh_common_args", "lab_folder", "plainkube_state_dir"}
 MIRROR = "/srv/plainkube-mirror"
 ENVIRONMENT = {
@@ -38,18 +38,18 @@ ENVIRONMENT = {
     "ANSIBLE_HOST_KEY_CHECKING": "False",
     "ANSIBLE_RETRY_FILES_ENABLED": "False",
     "ANSIBLE_SSH_CONTROL_PATH_DIR": "/runner/cp",
-    # AWX has colours.
+    # Unlike in AWX, which uses colours.
     "ANSIBLE_NOCOLOR": "True",
 }
 
 
 class Jobs:
-    """The jobs of one cluster, one after the other."""
+    """Runs jobs for one cluster, one at a time."""
 
     def __init__(self, lab: Lab, folder: Path) -> None:
         self.lab, self.folder, self.number = lab, folder, 0
         self.passphrase = secrets.token_hex(32)
-        # What credentials add to the extra variables of each job. AWX also passes the fields that are empty.
+        # Extra variables that credentials inject into each job. AWX passes empty fields too.
         self.credentials = {
             "plainkube_state_passphrase": self.passphrase,
             "plainkube_state_former_passphrase": "",
@@ -68,7 +68,7 @@ class Jobs:
         folder = self.private_data
         for name in ("cp", "env", "inventory"):
             (folder / name).mkdir(parents=True)
-        # As a project that AWX has fetched: what is not committed is not in it.
+        # Like a project that AWX has fetched, the clone contains only committed files.
         source = f"file://{CHECKOUT}"
         subprocess.run(["git", "clone", "--quiet", "--depth=1", source, str(folder / "project")], check=True)
         about = {f"{program}_job_id": self.number for program in ("awx", "tower")}
@@ -108,12 +108,12 @@ class Jobs:
         return f"plainkube-awx-{self.lab.description.name}-{self.number}"
 
     def forget(self) -> None:
-        """Remove all that the last job has left."""
+        """Remove the last job's container and folder."""
         podman.podman("rm", "--force", "--ignore", "--time", "0", self.container)
         shutil.rmtree(self.private_data)
 
     def run(self, playbook: str, *words: str, **answers: Any) -> Run:
-        """Run a job, which must end well. Its whole output stays in a file. words: more options of ansible-playbook."""
+        """Run a job, assert that it succeeds, and keep its output in a file. words: extra ansible-playbook options."""
         command, begin = self.command(playbook, *words, **answers), time.monotonic()
         log = self.folder / f"job-{self.number}.log"
         print(f"{playbook} {' '.join(words)}: {log}")
@@ -136,7 +136,7 @@ class Jobs:
         return Run(done.returncode, output, time.monotonic() - begin, changed)
 
     def journals(self) -> str:
-        """Return what the hosts have complained about last, since a lab is removed after its tests."""
+        """Return the hosts' failed units and recent warnings, which are lost when the lab is destroyed."""
         command = (
             "systemctl list-units --failed --no-legend; journalctl --no-pager --quiet --priority=warning --lines=20"
         )
@@ -157,7 +157,7 @@ class KilledJob(KilledRun):
         super().__init__(jobs.command(playbook, **answers))
 
     def _kill(self) -> None:
-        # What podman kill does, without the second that it takes.
+        # Equivalent to podman kill, which would take a second.
         os.kill(int((self.jobs.private_data / "pid").read_text()), signal.SIGKILL)
         self.process.wait()
         self.jobs.forget()

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Certificates as they are a year after somebody forgot them: signed again by the same CA, but expired."""
+"""Simulates a missed renewal by reissuing certificates from the same CA with an expiry date in the past."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ ENCODED = re.compile(r"(?<=client-certificate-data: )\S+")
 
 
 class Past:
-    """Signs leaf certificates again, with the keys of the CAs in a cluster's state folder."""
+    """Re-signs leaf certificates with the CA keys in a cluster's state folder."""
 
     def __init__(self, state: Path) -> None:
         self.authorities = {}
@@ -27,7 +27,7 @@ class Past:
             self.authorities[certificate.subject] = serialization.load_pem_private_key(path.read_bytes(), None)
 
     def expired(self, pem: str) -> str:
-        """Return a certificate that ended a minute ago, or the given one if it belongs to a CA."""
+        """Return a copy of the certificate that expired a minute ago. CA certificates are returned unchanged."""
         certificate = x509.load_pem_x509_certificate(pem.encode())
         if certificate.subject in self.authorities:
             return pem
@@ -45,7 +45,7 @@ class Past:
         return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()  # type: ignore[arg-type]
 
     def text(self, text: str) -> str:
-        """Return a file's text with expired certificates, also in a kubeconfig."""
+        """Return the text with its leaf certificates expired, including those embedded in a kubeconfig."""
         text = BLOCK.sub(lambda block: self.expired(block[0]), text)
         return ENCODED.sub(
             lambda word: base64.b64encode(self.expired(base64.b64decode(word[0]).decode()).encode()).decode(), text
@@ -53,12 +53,12 @@ class Past:
 
 
 def expire_leaf_certificates(lab: Lab, state: Path) -> dict[str, list[str]]:
-    """Let all leaf certificates of all hosts, and the administrator's, be expired. Return the paths for each host."""
+    """Expire the leaf certificates of all hosts and of the administrator. Return the changed paths by host."""
     past = Past(state)
     admin = state / "admin.conf"
     admin.write_text(past.text(admin.read_text()))
     changed: dict[str, list[str]] = {}
-    # Workers have no folder of etcd.
+    # /etc/etcd does not exist on workers.
     folders = "/etc/kubernetes /etc/etcd /var/lib/kubelet/pki"
     search = f"grep -rlsE 'BEGIN CERTIFICATE|client-certificate-data' {folders} || true"
     for host, paths in lab.each([*lab.nodes], search).items():

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Labs for tests of faults. Each module has one lab of its own, made before its first test and removed after its last.
+"""Lab fixtures for fault tests. Each module's lab is created before its first test and destroyed after its last.
 
-LAB_INVENTORY names a lab to use for the cluster instead, which is then left standing; FAULTS=all runs every case.
+Set LAB_INVENTORY to use another lab for the cluster and keep it afterwards. FAULTS=all runs every case.
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ from kubernetes import client
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Make the mark known."""
+    """Register the marker."""
     config.addinivalue_line("markers", "long: only with FAULTS=all")
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Take out what takes long, and say so in the count of deselected tests."""
+    """Deselect long tests unless FAULTS=all is set."""
     if ALL:
         return
     long = [item for item in items if item.get_closest_marker("long")]
@@ -33,7 +33,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 @pytest.fixture(scope="module")
 def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
-    """A running, verified cluster: three hosts that are everything and a worker, or the module's INVENTORY."""
+    """A running, verified cluster: three hosts with all roles plus a worker, or the module's INVENTORY."""
     given = os.environ.get("LAB_INVENTORY")
     name = getattr(request.module, "INVENTORY", "faults")
     found = Lab(Path(given).resolve() if given else FOLDER / "inventories" / name)

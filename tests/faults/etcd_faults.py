@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What tests of backups and restores do to a lab: objects to lose, members to destroy, playbooks to run, a store."""
+"""Helpers for backup and restore tests: create objects, destroy members, run playbooks and serve an S3 store."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from plainkube_lab.access import lab_folder, ssh_command
 from plainkube_lab.system import cache_folder
 
 NAMESPACE = "default"
-# With what restic opens the store of the lab.
+# restic's credentials for the lab's S3 store.
 STORE_ACCESS = {"AWS_ACCESS_KEY_ID": "plainkube", "AWS_SECRET_ACCESS_KEY": "kept-by-the-store"}
 ETCDCTL = "set -a; . /etc/etcd/etcdctl.env; ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 etcdctl"
 
 
 def api(lab: Lab) -> client.CoreV1Api:
-    """Return the API as the administrator sees it through whichever API server the kubeconfig names."""
+    """Return an admin client for the API server on the first control-plane host."""
     settings = client.Configuration()
     config.load_kube_config(
         str(lab_folder(lab.description.name) / "state" / "admin.conf"), client_configuration=settings
@@ -46,7 +46,7 @@ def names(lab: Lab) -> set[str]:
 
 
 def cluster_name(lab: Lab) -> str:
-    """Return what playbooks want as confirm: a lab's cluster has the lab's name."""
+    """Return the value that playbooks expect for `confirm`: a lab's cluster is named after the lab."""
     return lab.description.name
 
 
@@ -59,7 +59,7 @@ def command(lab: Lab, playbook: str, *words: str, **extra: Any) -> list[str]:
 
 
 def play(lab: Lab, playbook: str, *words: str, **extra: Any) -> Run:
-    """Run a playbook to its end, whatever that is."""
+    """Run a playbook and return the result, even if it fails."""
     done = subprocess.run(
         command(lab, playbook, *words, **extra),
         cwd=CHECKOUT,
@@ -74,14 +74,14 @@ def play(lab: Lab, playbook: str, *words: str, **extra: Any) -> Run:
 
 
 def restore(lab: Lab, *words: str, **extra: Any) -> Run:
-    """Run the restore, which must end well."""
+    """Run the restore and assert that it succeeds."""
     run = play(lab, "restore_etcd.yml", *words, **extra)
     assert run.code == 0, run.output[-6000:]
     return run
 
 
 def hashes(lab: Lab) -> set[int]:
-    """Return HashKV of each member; one means that they hold the same."""
+    """Return the members' distinct HashKV values. A single value means that their data is identical."""
     found = {}
     for host in lab.members("etcd"):
         found[host] = json.loads(lab.ssh(host, f"{ETCDCTL} endpoint status -w json"))[0]["Status"]["header"]["revision"]
@@ -93,7 +93,7 @@ def hashes(lab: Lab) -> set[int]:
 
 
 def save_snapshot(lab: Lab, host: str, folder: Path) -> Path:
-    """Return a snapshot that a host's member made, copied to the controller."""
+    """Take a snapshot on a host, copy it to the controller and return its path."""
     lab.ssh(host, f"{ETCDCTL} snapshot save /root/faults.db")
     path = folder / "etcd.db"
     copied = subprocess.run(ssh_command(lab.nodes[host], "cat /root/faults.db"), capture_output=True, check=True)
@@ -103,13 +103,13 @@ def save_snapshot(lab: Lab, host: str, folder: Path) -> Path:
 
 
 def destroy(lab: Lab, host: str) -> None:
-    """Take a member's data away as a broken disk does."""
+    """Kill a member and delete its data to simulate a disk failure."""
     lab.ssh(host, "systemctl kill --signal=SIGKILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/member")
 
 
 @contextmanager
 def backup_store(lab: Lab, folder: Path) -> Iterator[str]:
-    """Run an S3 server at the lab's own gateway, with its files in a folder; yield the address of a repository."""
+    """Run an S3 server on the lab's gateway address, backed by a folder, and yield a restic repository URL."""
     fill = [sys.executable, str(CHECKOUT / "tools" / "artifacts"), "fill", "--only", "versitygw"]
     subprocess.run(fill, check=True, cwd=CHECKOUT)
     (server, *_others) = (cache_folder() / "mirror" / "versitygw").glob("*/linux/amd64/versitygw")
@@ -117,7 +117,7 @@ def backup_store(lab: Lab, folder: Path) -> Iterator[str]:
     gateway = lab.nodes[lab.worker].address.rpartition(".")[0] + ".1"
     with socket.create_server((gateway, 0)) as probe:
         port = probe.getsockname()[1]
-    # The mirror's files are not executable; the loader runs them as they are.
+    # The file in the mirror may not be executable, so run a copy.
     binary = folder / "versitygw"
     binary.write_bytes(server.read_bytes())
     binary.chmod(0o755)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A lab to be broken on purpose: its nodes, runs of site.yml against them, and what their units do meanwhile."""
+"""A lab for fault injection: controls its nodes, runs site.yml against them and observes their units."""
 
 from __future__ import annotations
 
@@ -43,16 +43,16 @@ UNITS = [
     "kube-router.service",
     "node-routes.service",
 ]
-# Everything, with the cases that differ in their moment or their host alone; without it one or a few of each kind.
+# Run all cases, including those that differ only in timing or host. By default, only a few of each kind run.
 ALL = os.environ.get("FAULTS") == "all"
-# Seconds: a run of site.yml on a busy machine must end some time.
+# Timeout in seconds for a run of site.yml, long enough for a busy machine.
 RUN_AT_MOST = 1800
 RECAP = re.compile(r"^(\S+)\s+: ok=\d+\s+changed=(\d+)", re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Run:
-    """A run of site.yml that ended. changed: the hosts that its recap says were changed."""
+    """A finished run of site.yml. changed: the hosts that its recap reports as changed."""
 
     code: int
     output: str
@@ -61,15 +61,15 @@ class Run:
 
     @property
     def changed_themselves(self) -> set[str]:
-        """Return the hosts on which something changed; the recap also counts what the controller did for a host."""
+        """Return the hosts that changed. Unlike the recap, this ignores tasks delegated to the controller."""
         return set(re.findall(r"^changed: \[(\S+)\]", self.output, re.MULTILINE))
 
 
 @dataclass(frozen=True)
 class Process:
-    """A unit's process. Times in microseconds of the host's realtime clock; 0 is never.
+    """A unit's main process. Times are the host's wall-clock timestamps to the microsecond; 0 means never.
 
-    stopped: when the process before this one was told to stop; ready: when this one was up.
+    stopped: when the previous process was told to stop; ready: when this one became active.
     """
 
     pid: int
@@ -80,12 +80,12 @@ class Process:
 def restarted(
     before: Mapping[tuple[str, str], Process], after: Mapping[tuple[str, str], Process]
 ) -> set[tuple[str, str]]:
-    """Return host and unit of every process that is not the same as before."""
+    """Return the host and unit of every process whose PID changed."""
     return {key for key, process in after.items() if process.pid != before[key].pid}
 
 
 def at_once(processes: Iterable[Process]) -> list[tuple[Process, Process]]:
-    """Return the processes of one unit that were stopped before the host before theirs was ready again."""
+    """Return overlapping restarts of one unit: pairs in which the second stopped before the first was ready again."""
     turns = sorted(processes, key=lambda process: process.stopped)
     return [(first, second) for first, second in zip(turns, turns[1:], strict=False) if first.ready > second.stopped]
 
@@ -108,7 +108,7 @@ class Lab:
 
     @property
     def worker(self) -> str:
-        """Return a host that is nothing but a worker, or the last one if there is none."""
+        """Return a worker outside the control plane, or the last host if there is none."""
         return (
             [host for host in self.members("workers") if host not in self.members("control_plane")] or [*self.nodes]
         )[-1]
@@ -120,7 +120,7 @@ class Lab:
         assert done.returncode == 0, done.stdout + done.stderr
 
     def renew(self) -> None:
-        """Make every host anew: as empty as on its first day."""
+        """Recreate all hosts from scratch."""
         self.lab("destroy")
         self.lab("create")
 
@@ -129,16 +129,16 @@ class Lab:
     def site_command(
         self, *words: str, extra: Mapping[str, Any] | None = None, playbook: str = "site.yml"
     ) -> list[str]:
-        """Return the command line of a run, with variables if wanted."""
+        """Return the ansible-playbook command line, with optional extra variables."""
         variables = ["--extra-vars", json.dumps(extra)] if extra else []
         return [program("ansible-playbook"), "-i", str(self.inventory), *variables, *words, str(CHECKOUT / playbook)]
 
     def site(self, *words: str, extra: Mapping[str, Any] | None = None, playbook: str = "site.yml") -> Run:
-        """Run site.yml, or another playbook, to its end, whatever that is."""
+        """Run site.yml or another playbook and return the result, even if it fails."""
         return run_command(self.site_command(*words, extra=extra, playbook=playbook), CHECKOUT, environment())
 
     def converge(self, *words: str, extra: Mapping[str, Any] | None = None, playbook: str = "site.yml") -> Run:
-        """Run site.yml, or another playbook, which must end well."""
+        """Run site.yml or another playbook and assert that it succeeds."""
         run = self.site(*words, extra=extra, playbook=playbook)
         assert run.code == 0, run.output[-6000:]
         return run
@@ -168,7 +168,7 @@ class Lab:
         subprocess.run(command, input=data, check=True, capture_output=True, timeout=120)
 
     def each(self, hosts: list[str], command: str) -> dict[str, str]:
-        """Return what a command prints on each of these hosts, asked all at once."""
+        """Run a command on these hosts in parallel and return each host's output."""
         with ThreadPoolExecutor(len(hosts)) as pool:
             return dict(zip(hosts, pool.map(lambda host: self.ssh(host, command), hosts), strict=True))
 
@@ -186,22 +186,22 @@ class Lab:
         return found
 
     def stop_node(self, host: str) -> None:
-        """Switch a host off, in order."""
+        """Shut down a host gracefully."""
         podman.podman("stop", self.nodes[host].container)
 
     def cut_power(self, host: str) -> None:
-        """End all that runs on a host at once."""
+        """Kill a host to simulate a power failure."""
         podman.podman("kill", self.nodes[host].container)
 
     def start_node(self, host: str) -> None:
-        """Switch a host on again and wait for nothing."""
+        """Start a host without waiting for it to boot."""
         podman.podman("start", self.nodes[host].container)
 
     @contextmanager
     def asking(
         self, host: str, kind: str, target: str, tries: int = 2, patience: float = 10
     ) -> Iterator[Callable[[], dict[str, Any]]]:
-        """Let a host ask something twice a second (see ask.py); yield what ends this and returns the findings."""
+        """Probe a target from a host (see ask.py). Yield a function that stops the probes and returns the results."""
         words = [(FOLDER / "ask.py").read_text(), kind, target, str(tries), str(patience), str(RUN_AT_MOST)]
         process = subprocess.Popen(
             ssh_command(self.nodes[host], "python3 -c " + shlex.join(words)),
@@ -212,7 +212,7 @@ class Lab:
         )
 
         def findings() -> dict[str, Any]:
-            # The end of its input ends the script.
+            # The script exits when its standard input closes.
             output, errors = process.communicate(timeout=60)
             assert process.returncode == 0, errors
             found: dict[str, Any] = json.loads(output)
@@ -228,7 +228,7 @@ class Lab:
 
 
 def run_command(command: list[str], folder: Path, variables: Mapping[str, str]) -> Run:
-    """Run ansible-playbook in a folder to its end, with these environment variables and no others."""
+    """Run ansible-playbook in a folder with exactly these environment variables, and return the result."""
     begin = time.monotonic()
     done = subprocess.run(
         command,
@@ -246,7 +246,7 @@ def run_command(command: list[str], folder: Path, variables: Mapping[str, str]) 
 
 
 def api_at(lab: Lab, host: str) -> client.CoreV1Api:
-    """Return the API as the administrator sees it at one host's API server."""
+    """Return an admin client for the API server on the given host."""
     settings = client.Configuration()
     kubeconfig = lab_folder(lab.description.name) / "state" / "admin.conf"
     config.load_kube_config(str(kubeconfig), client_configuration=settings)
@@ -255,7 +255,7 @@ def api_at(lab: Lab, host: str) -> client.CoreV1Api:
 
 
 def is_ready(api: client.CoreV1Api, name: str) -> bool:
-    """Return whether a node says that it is Ready."""
+    """Return whether a node is Ready."""
     try:
         conditions = api.read_node(name).status.conditions
     except client.ApiException as error:
@@ -274,7 +274,7 @@ def overlay(lab: Lab, folder: Path, hosts: dict[str, dict[str, str]]) -> Lab:
 
 
 class KilledRun:
-    """A run of ansible-playbook that ends by SIGKILL to its whole process group, not by its own will."""
+    """An ansible-playbook run that is interrupted by sending SIGKILL to its process group."""
 
     def __init__(self, command: list[str]) -> None:
         self.output = ""
@@ -290,7 +290,7 @@ class KilledRun:
         )
 
     def near_task(self, name: str, seconds: float = 0) -> str:
-        """Kill it some seconds after the beginning of a task; return what it said meanwhile."""
+        """Kill the run `seconds` after a task starts, and return the output since that start."""
         assert self.process.stdout is not None
         for line in self.process.stdout:
             self.output += line
@@ -303,12 +303,12 @@ class KilledRun:
         return self.process.stdout.read()
 
     def at_task(self, name: str, seconds: float = 0) -> None:
-        """Kill it when it has been in a task for some seconds. Fails if the task was done by then."""
+        """Kill the run `seconds` into a task. Fails if the task had already finished."""
         rest = self.near_task(name, seconds)
         assert not re.search(r"^(ok|changed|skipping|included): ", rest, re.MULTILINE), f"killed too late:\n{rest}"
 
     def after(self, seconds: float) -> None:
-        """Kill it some seconds after its start."""
+        """Kill the run after `seconds`, unless it has finished by then."""
         try:
             self.output, _errors = self.process.communicate(timeout=seconds)
         except subprocess.TimeoutExpired:
@@ -320,12 +320,12 @@ class KilledRun:
 
 
 def program(name: str) -> str:
-    """Return a program of the virtual environment that runs the tests."""
+    """Return the path of a program in the tests' virtual environment."""
     return str(Path(sys.executable).parent / name)
 
 
 def environment() -> dict[str, str]:
-    """Return the environment that every user of this checkout has, with colours off."""
+    """Return the current environment with this checkout's ansible.cfg and colours disabled."""
     return {
         **os.environ,
         "ANSIBLE_NOCOLOR": "1",
@@ -335,12 +335,12 @@ def environment() -> dict[str, str]:
 
 
 def microseconds(timestamp: str) -> int:
-    """Return a time as systemctl prints it with --timestamp=us+utc as a number that can be compared."""
+    """Convert a timestamp from systemctl --timestamp=us+utc to a sortable number."""
     return int(re.sub(r"\D", "", timestamp.partition(" ")[2]) or 0)
 
 
 def wait_for(what: str, condition: Callable[[], bool], seconds: float, pause: float = 1) -> float:
-    """Wait until the condition holds, asked after each pause; return the seconds that took."""
+    """Poll until the condition is true, and return the elapsed seconds."""
     begin = time.monotonic()
     while not condition():
         assert time.monotonic() - begin < seconds, f"not within {seconds:.0f} s: {what}"

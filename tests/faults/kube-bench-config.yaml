@@ -1,5 +1,5 @@
 ---
-# Where kube-bench finds what its own configuration does not know: every process of a Plainkube host is a systemd unit.
+# Paths that kube-bench's default configuration lacks: on a Plainkube host, every component is a systemd unit.
 master:
   components: [apiserver, scheduler, controllermanager, etcd, kubelet, kubernetes]
   kubernetes:

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Jobs of AWX build a cluster and keep it. Nothing outlives a job but the passphrase of the sealed state.
+"""AWX jobs create and maintain a cluster. Only the passphrase of the sealed state persists between jobs.
 
-All tests but the last share a cluster of three hosts, in this order. Each can also run alone.
+All tests but the last share a three-host cluster and run in this order. Each can also run on its own.
 """
 
 from __future__ import annotations
@@ -23,11 +23,11 @@ TENANTS = {
     "tenants": {"shop": {"profile": "small", "create_namespaces": True, "namespaces": ["shop"]}},
     "profiles": {"small": {"quotas": {"few": {"hard": {"pods": 3}}}}},
 }
-# Read as YAML, this would be another number.
+# Parsed as YAML, this would turn into an octal number.
 BACKUP_PASSWORD = "01234567012345670"
-# Where jobs are killed: seconds after the beginning of a task, in the order of site.yml, so that no job repeats what
-# former ones have finished. Without FAULTS=all, only the first of each. Those in the second task, and at the beginning
-# of the third, are the five between the making of the CAs and the first change of a host.
+# When to kill jobs, in seconds after a task starts. Tasks follow the order of site.yml, so no job repeats finished
+# work. Without FAULTS=all, only the first delay of each task is used. Five kills fall between creating the CAs and the
+# first change to a host: those in the second task and the one at the start of the third.
 KILLS: dict[str, tuple[float, ...]] = {
     "authorities : Create the CAs": (0.5, 0, 1),
     "cluster : Seal the state of the cluster": (0.5, 0, 0.25, 1),
@@ -39,13 +39,13 @@ KILLS: dict[str, tuple[float, ...]] = {
 
 @pytest.fixture(scope="module")
 def execution_environment() -> None:
-    """Build the image of the jobs."""
+    """Build the image that the jobs run in."""
     build_execution_environment()
 
 
 @pytest.fixture(scope="module")
 def jobs(execution_environment: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Jobs]:
-    """Jobs for three hosts that are everything. The first one has made a cluster of them."""
+    """Jobs for three hosts with all roles. The first job has already created the cluster."""
     lab = Lab(FOLDER / "inventories/faults-members")
     lab.renew()
     found = Jobs(lab, tmp_path_factory.mktemp("awx"))
@@ -80,7 +80,7 @@ def test_a_changed_answer_rolls_over_the_api_servers(jobs: Jobs) -> None:
     assert changed == {(host, "kube-apiserver.service") for host in lab.members("control_plane")}, run.output[-6000:]
     assert at_once(after[key] for key in changed) == []
     assert found["failed"] == [], found
-    # It asked during the whole run, twice a second unless an answer took longer.
+    # Probes covered the whole run, at two per second unless a response was slow.
     assert found["asked"] > run.seconds / 2, found
 
 
@@ -95,7 +95,7 @@ def repository(jobs: Jobs, tmp_path_factory: pytest.TempPathFactory) -> Iterator
 
 
 def survey_of_the_restore() -> dict[str, str]:
-    """Return an empty answer to each question: AWX also passes those that nobody has answered."""
+    """Return an empty answer to each survey question, because AWX passes unanswered ones too."""
     templates = (CHECKOUT / "roles/awx_setup/files/controller.yml").read_text(encoding="utf-8")
     questions = re.findall(r"'(etcd_restore_\w+)'", templates)
     assert len(questions) > 5
@@ -164,7 +164,7 @@ def test_the_job_after_a_killed_one_goes_on_with_the_same_authority(
             print(kill)
             found, said = jobs.authority(host), f"{kill}:\n{(job.output + rest)[-6000:]}"
             assert found == authority or not authority, said
-            # Keys that nobody has any more must not be in use.
+            # The host must not use a CA whose key was lost with the job.
             assert found or single.ssh(host, "ls -d /etc/etcd /etc/kubernetes || true") == "", said
             authority = found
     assert authority

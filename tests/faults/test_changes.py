@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A change that does not work out: the first host goes back to what it had, and no other host is touched."""
+"""When a change fails, the first host is rolled back and no other host is touched."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ from kubernetes import client
 from plainkube_lab.system import cache_folder
 
 CONTAINERD = "containerd"
-# Of the minor release that the cluster runs, so that the contract takes them for patches.
+# Same minor version as the cluster runs, so that validation accepts them as patch releases.
 CRASHES, SILENT = "2.3.998", "2.3.999"
 PROGRAMS = {
     CRASHES: "#!/bin/sh\necho no usable runtime >&2\nexit 1\n",
-    # systemd takes it for well, and its clients do not.
+    # Looks healthy to systemd, but never responds to clients.
     SILENT: "#!/bin/sh\nsystemd-notify --ready\nexec sleep infinity\n",
 }
 
 
 @pytest.fixture(scope="module")
 def releases() -> Iterator[dict[str, Any]]:
-    """Put two broken releases of containerd into the mirror, as an operator adds a patch; yield the variables."""
+    """Add two broken containerd patch releases to the mirror, as an operator would, and yield their variables."""
     folder = cache_folder() / "mirror" / CONTAINERD
     sums = {}
     for version, program in PROGRAMS.items():
@@ -52,7 +52,7 @@ def releases() -> Iterator[dict[str, Any]]:
         shutil.rmtree(folder / version)
 
 
-# What somebody changes -> the unit that does not bear it, and words of the cause.
+# Mistake -> the variables that cause it, the unit that fails, and the expected error text.
 MISTAKES: dict[str, tuple[dict[str, Any], str, str]] = {
     "a flag that the API server does not know": (
         {"control_plane_apiserver_extra_arguments": {"no-such-flag": "x"}},
@@ -136,12 +136,12 @@ def patch() -> Iterator[dict[str, Any]]:
 
 
 def containers(lab: Lab) -> set[str]:
-    """Return the IDs of all containers that run."""
+    """Return the IDs of all running containers."""
     return {word for output in lab.each([*lab.nodes], "crictl ps --quiet").values() for word in output.split()}
 
 
 def installed(lab: Lab) -> set[str]:
-    """Return the versions of the kubelet that the nodes have."""
+    """Return the kubelet versions installed on the nodes."""
     return {link.split("/")[-2] for link in lab.each([*lab.nodes], "readlink /usr/local/bin/kubelet").values()}
 
 
@@ -173,7 +173,7 @@ def test_a_patch_release_comes_and_goes_without_a_lost_request(
 
 
 def test_a_newer_default_upgrades_no_cluster_by_itself(lab: Lab, patch: dict[str, Any]) -> None:
-    """As after an update of the collection: the cluster runs an older patch release than the newest one."""
+    """Simulates a collection update: the cluster runs an older patch release than the default."""
     older = patch["plainkube_kubernetes_version"]
     (present,) = installed(lab)
     lab.converge(extra=patch)
@@ -183,11 +183,11 @@ def test_a_newer_default_upgrades_no_cluster_by_itself(lab: Lab, patch: dict[str
     attention = " ".join(kept.output.partition("NEEDS ATTENTION")[2].split())
     assert f"Kubernetes {present} (running: {older})" in attention
     assert f"run site.yml with -e plainkube_kubernetes_version={present}." in attention
-    # A host that has no kubelet gets the one of the others.
+    # A host without a kubelet gets the version that the others run.
     lab.ssh(lab.worker, "systemctl stop kubelet && rm /usr/local/bin/kubelet")
     lab.converge(extra=known)
     assert installed(lab) == {older}
-    # The next release of the collection no longer has it.
+    # Simulate a later release of the collection that has dropped this version.
     before = lab.processes()
     refused = lab.site()
     assert refused.code != 0

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The commands of the documentation, run as a reader would. tests/docs/commands.yml says how, and in which order.
+"""Runs the documented commands as a reader would. tests/docs/commands.yml defines how, and in which order.
 
--k selects commands by their words, for example -k "etcdctl or make"; most others need what the first ones prepare.
+Select commands by their text with -k, for example -k "etcdctl or make". Most others depend on earlier commands.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ from faults_lab import CHECKOUT, RUN_AT_MOST, Lab
 from plainkube_lab.access import lab_folder, ssh_command
 from plainkube_lab.system import cache_folder
 
-# The lab of this module: see the fixture lab.
+# Read by the `lab` fixture.
 INVENTORY = "faults-documentation"
 PLAN = load()
 DOCUMENTED = PLAN.documented()
 NOT_COPIED = shutil.ignore_patterns(".venv", ".git", ".ansible", ".cache", ".*_cache", "output", "*.tar.gz")
-# A pipe whose reader has seen enough ends its writer.
+# Exit status after SIGPIPE, when the reader of a pipe exits early.
 ENDED_BY_READER = 141
 
 Shell = Callable[[str, str], subprocess.CompletedProcess[str]]
@@ -35,12 +35,12 @@ Shell = Callable[[str, str], subprocess.CompletedProcess[str]]
 
 @pytest.fixture(scope="module")
 def checkout(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A copy of the checkout, in which the inventories that readers use are the lab's."""
+    """A copy of the checkout in which the documented inventories point to the lab."""
     assert lab.inventory.name == INVENTORY, f"LAB_INVENTORY must name the lab {INVENTORY}: commands.yml is for it"
     copy = tmp_path_factory.mktemp("docs") / "plainkube.cluster"
     shutil.copytree(CHECKOUT, copy, symlinks=True, ignore=NOT_COPIED)
     (copy / ".venv").symlink_to(Path(sys.prefix))
-    # This environment has what these files ask for, whenever they were checked out.
+    # Backdate the requirements files: the virtual environment already satisfies them.
     for path in copy.glob("*.txt"):
         os.utime(path, (0, 0))
     for name in ("lab", "mine"):
@@ -53,7 +53,7 @@ def checkout(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def shell(lab: Lab, checkout: Path) -> Shell:
-    """What runs a script on the controller or a host. Pages repeat some commands: each runs once."""
+    """A function that runs a script on the controller or a host. Commands repeated across pages run only once."""
     environment = {
         **os.environ,
         "PATH": f"{checkout}/.venv/bin:{os.environ['PATH']}",

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The API through the edge, with real API servers: a control-plane host that goes costs a client one retry at most."""
+"""Real API servers behind the edge: losing a control-plane host costs a client at most one retry."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ import pytest
 from faults_lab import ALL, FOLDER, Lab, wait_for
 
 EDGE = "front"
-# On each host that stays, so many clients ask twice a second, in turns over a connection that is kept and a new one.
+# Clients per surviving host. Each sends two requests a second, alternating between persistent and new connections.
 CLIENTS = 4
-# New connections after the edge knows of the loss: about ten seconds of all clients.
+# New connections to wait for after the edge detects the loss: about ten seconds of traffic.
 CONNECTIONS_AFTER = 80
 ASK_HAPROXY = """
 import socket
@@ -27,7 +27,7 @@ print(channel.makefile().read())
 
 @pytest.fixture(scope="module")
 def edge_lab() -> Iterator[Lab]:
-    """A running, verified cluster of three hosts, and an edge host that passes its API on."""
+    """A running, verified three-host cluster, and an edge host that load-balances its API."""
     found = Lab(FOLDER / "inventories/faults-edge")
     found.lab("create")
     found.converge()
@@ -36,7 +36,7 @@ def edge_lab() -> Iterator[Lab]:
 
 
 def servers(lab: Lab) -> dict[str, dict[str, str]]:
-    """Return what haproxy of the edge says of each API server."""
+    """Return the edge's haproxy statistics for each API server."""
     said = lab.ssh(EDGE, "python3 -", ASK_HAPROXY).lstrip("# ").strip()
     return {row["svname"]: row for row in csv.DictReader(said.splitlines()) if row["pxname"] == "api"}
 
@@ -46,7 +46,7 @@ def up(lab: Lab) -> set[str]:
 
 
 def connections(lab: Lab) -> int:
-    """Return how many connections the edge has passed on so far."""
+    """Return how many connections the edge has forwarded so far."""
     return sum(int(row["stot"]) for row in servers(lab).values())
 
 
@@ -62,7 +62,7 @@ def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(
             for host in staying
             for _number in range(CLIENTS)
         ]
-        # Connections that are kept are there, and some of them go to the host that is about to be lost.
+        # Wait until persistent connections are open, including some to the host that will be stopped.
         wait_for("all clients ask", lambda: connections(lab) > 4 * len(clients), 60)
         wait_for("some ask the host to be lost", lambda: int(servers(lab)[lost]["scur"]) > 0, 30)
         lab.stop_node(lost)
@@ -73,7 +73,7 @@ def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(
             found = [findings() for findings in clients]
         finally:
             lab.start_node(lost)
-    # With two tries for each question, what failed needed more than one retry.
+    # Each request gets two attempts, so a failure means that one retry was not enough.
     assert [client["failed"] for client in found] == [[]] * len(clients)
     assert all(client["asked"] for client in found)
     assert any(client["retried"] for client in found), "nobody's connection was cut: the test has shown nothing"

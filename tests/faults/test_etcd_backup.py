@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster that its own timers back up to a store of the lab, and that comes back from there."""
+"""Timers back up a cluster to the lab's S3 store, and the cluster is restored from there."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ PASSWORD = "only-for-this-lab"
 
 @pytest.fixture(scope="module")
 def store(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """The address of a repository."""
+    """The URL of a backup repository."""
     with backup_store(lab, tmp_path_factory.mktemp("store")) as address:
         yield address
 
 
 @pytest.fixture(scope="module")
 def settings(lab: Lab, store: str) -> dict[str, Any]:
-    """What the inventory says of backups: every 20 seconds one if anything was written."""
+    """Backup variables, applied to the lab: one backup every 20 seconds if anything was written."""
     found = {
         "plainkube_backup_repository": store,
         "plainkube_backup_password": PASSWORD,
@@ -39,7 +39,7 @@ def settings(lab: Lab, store: str) -> dict[str, Any]:
 
 
 def stored(lab: Lab) -> list[dict[str, Any]]:
-    """Return the snapshots in the repository, as a host tells them."""
+    """Return the snapshots in the repository, as listed by the first etcd host."""
     text = lab.ssh(lab.members("etcd")[0], f"{PROGRAM} list", fatal=False)
     return [json.loads(line) for line in text.splitlines() if line.startswith("{")]
 
@@ -51,8 +51,8 @@ def newest(lab: Lab) -> str:
 
 
 def wait_for_backup(lab: Lab) -> None:
-    """Wait for a snapshot of what is there now."""
-    # One that is under way may be from before. Old ones are forgotten meanwhile, so they are not counted.
+    """Wait for a snapshot that contains the current data."""
+    # A backup in progress may have older data. Compare IDs rather than counts, because old snapshots are pruned.
     for what in ("a snapshot", "another one"):
         before = newest(lab)
         wait_for(f"the timers have stored {what}", lambda before=before: newest(lab) not in ("", before), 180)
@@ -61,7 +61,7 @@ def wait_for_backup(lab: Lab) -> None:
 def test_a_second_run_changes_nothing_and_shows_no_secret(lab: Lab, settings: dict[str, Any]) -> None:
     run = lab.converge("-vvv", "--diff", extra=settings)
     assert run.changed == set()
-    # The command line of the test itself is not part of what is printed.
+    # The secrets are on the test's command line, but that is not printed.
     assert PASSWORD not in run.output
     assert STORE_ACCESS["AWS_SECRET_ACCESS_KEY"] not in run.output
 
@@ -91,7 +91,7 @@ def test_the_rehearsal_and_the_metrics(lab: Lab, settings: dict[str, Any]) -> No
 
 
 def test_a_lost_cluster_comes_back_after_its_successor_was_backed_up(lab: Lab, settings: dict[str, Any]) -> None:
-    """All hosts are made anew with their old names, and nobody thinks of a restore before the timers run again."""
+    """All hosts are reinstalled under their old names, and the timers run again before anyone restores."""
     put(lab, "of-the-lost-cluster")
     wait_for_backup(lab)
     reset = play(lab, "reset.yml", **settings, reset_remove_snapshots=True)

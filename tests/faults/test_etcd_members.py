@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Three etcd members that lose their data, are to have it elsewhere, or are to be replaced while others are down.
+"""Three etcd members: data loss, a changed data directory, and replacing a member while another is down.
 
-Only etcd runs on these hosts. The tests stand in the order in which they go through them; each leaves them well.
+Only etcd runs on these hosts. The tests share them and run in order; each leaves them healthy.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ KEY, VALUE = "/faults/kept", "a value that nothing may lose"
 
 
 class Members(Lab):
-    """Hosts on which site.yml ends when etcd runs."""
+    """A lab that runs site.yml only up to and including the etcd play."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(FOLDER / "inventories/faults-members")
@@ -38,7 +38,7 @@ class Members(Lab):
         return self.site(*words, extra=extra, playbook=str(self.playbook))
 
     def refused(self, *words: str, **extra: str) -> str:
-        """Return what a run says that must end without touching a member."""
+        """Assert that a run fails without restarting any member, and return its output."""
         before = self.processes()
         run = self.run(*words, **extra)
         assert run.code != 0, run.output[-4000:]
@@ -49,7 +49,7 @@ class Members(Lab):
         return self.ssh(host, f"{ETCDCTL} get --print-value-only {KEY}", fatal=False).strip()
 
     def start(self, host: str) -> None:
-        """Start etcd as a boot does, which waits for nothing."""
+        """Start etcd without waiting for it, as at boot."""
         self.ssh(host, "systemctl reset-failed etcd; systemctl start --no-block etcd")
 
 
@@ -57,7 +57,7 @@ class Members(Lab):
 def members(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Members]:
     found = Members(tmp_path_factory.mktemp("members"))
     found.renew()
-    # Not even one host after the other may wait for a quorum that only the next one brings.
+    # Even with one fork, a host must not wait for a quorum that depends on the next host.
     first = found.run("--forks", "1")
     assert first.code == 0, first.output[-6000:]
     found.ssh("alpha", f"{ETCDCTL} put {KEY} '{VALUE}'")
@@ -80,7 +80,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(memb
         lambda: "cannot fetch cluster info" in members.ssh("beta", "journalctl -u etcd -n 20"),
         60,
     )
-    # systemd starts them again and again; a run finds them still.
+    # systemd keeps restarting them. Stop them so that the run sees a stable state.
     members.each(["beta", "gamma"], "systemctl stop etcd")
     assert "alpha has data, but etcd does not answer there" in members.refused()
     members.start("alpha")
@@ -88,7 +88,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(memb
     assert f"-e confirm={members.description.name} -e etcd_restore_from_member=alpha" in said
     assert members.value("beta") == members.value("gamma") == ""
 
-    # The disks were only not mounted.
+    # Bring the data back, as if the disks had merely been unmounted.
     restore = f"systemctl stop etcd; rm -rf {DATA}/member; cp -a /var/lib/kept/member {DATA}/; rm -r /var/lib/kept"
     members.each(["beta", "gamma"], restore)
     members.ssh("alpha", "rm -r /var/lib/kept")
@@ -112,7 +112,7 @@ def test_another_data_folder_is_refused_while_the_data_is_in_the_old_one(members
 
 
 def test_a_member_is_not_stopped_for_its_replacement_while_another_is_down(members: Members) -> None:
-    # alpha votes, but clients do not reach it; so it is not well. Without it beta would be alone.
+    # alpha still votes, but is unhealthy because clients cannot reach it. Stopping it would break quorum.
     rules = "table inet faults { chain in { type filter hook input priority 0; iif != lo tcp dport 2379 reject; }; }"
     members.ssh("alpha", "nft -f -", rules)
     members.ssh("gamma", "systemctl stop etcd")

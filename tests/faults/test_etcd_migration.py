@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""playbooks/migrate_etcd.yml on hosts with systemd: an etcd of another installer, under a writer, in a killed run."""
+"""playbooks/migrate_etcd.yml on systemd hosts: etcd from another installer, under write load, with a killed run."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def url(lab: Lab, host: str) -> str:
 
 @pytest.fixture(scope="module")
 def old() -> Iterator[Lab]:
-    """Three members with keys in v2, and a writer that goes on; etcd 3.6 lies beside, unused."""
+    """Three members with v2 keys and a running writer. etcd 3.6 is installed alongside but not started."""
     lab = Lab(FOLDER / "inventories/faults-old-etcd")
     lab.renew()
     cluster = ",".join(f"{host}=http://{lab.nodes[host].address}:2380" for host in MEMBERS)
@@ -107,7 +107,7 @@ def test_without_confirmation_it_says_what_speaks_against_it_and_changes_nothing
 ) -> None:
     run = play(old, "migrate_etcd.yml", *words, **EXTRA, **({"confirm": NAME} if words else {"confirm": ""}))
     if not words:
-        # An empty answer is no confirmation.
+        # An empty value does not count as confirmation.
         assert run.code != 0
         assert "confirm to the same name" in " ".join(run.output.split())
     else:
@@ -122,7 +122,7 @@ def test_killed_between_the_old_and_the_new_data_the_next_run_moves_every_key(ol
     KilledRun(command(old, "migrate_etcd.yml", **{**EXTRA, "confirm": NAME})).at_task(
         "Switch each member to the v3 data"
     )
-    # The writer was stopped by the run that died; what it wrote until then counts, and so does what comes now.
+    # The killed run stopped the writer. Every acknowledged write must survive, including any made from now on.
     run = migrate(old)
     assert run.code == 0, run.output[-6000:]
     assert active(old, "etcd") == set()
@@ -137,7 +137,7 @@ def test_killed_between_the_old_and_the_new_data_the_next_run_moves_every_key(ol
         for prefix in ("/seed/", "/written/")
     }
     assert counted["/seed/"] == SEEDS
-    # One more may have been taken than the writer was told of when it was stopped.
+    # etcd may have committed one more write whose acknowledgement the stopped writer never recorded.
     assert counted["/written/"] in (last + 1, last + 2)
     value = old.ssh(MEMBERS[0], f"{etcdctl} get /written/{last} --print-value-only").strip()
     assert value == f"value {last}"

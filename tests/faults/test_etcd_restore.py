@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a cluster holds after its etcd was destroyed, restored, restored wrongly, or half restored.
+"""A cluster's data after etcd is destroyed, and after successful, failed and interrupted restores.
 
-The tests stand in the order in which the cluster goes through them; each leaves it well.
+The tests share one cluster and run in order; each leaves it healthy.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def leftovers(lab: Lab) -> dict[str, str]:
 
 
 def clean(lab: Lab) -> None:
-    """Delete what tests have written; in a lab that is kept, also those that failed."""
+    """Delete the tests' ConfigMaps, including any that failed tests left in a reused lab."""
     for name in names(lab):
         api(lab).delete_namespaced_config_map(name, NAMESPACE)
 
@@ -56,7 +56,7 @@ def snapshot(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pat
     clean(lab)
 
 
-# Nothing happens
+# Runs that leave the data unchanged
 
 
 def test_without_the_name_of_the_cluster_nothing_is_changed(lab: Lab, snapshot: Path) -> None:
@@ -117,7 +117,7 @@ def test_a_member_that_does_not_come_up_brings_the_old_data_back(lab: Lab, snaps
     assert set(leftovers(lab).values()) == {""}
 
 
-# The cluster comes back
+# Successful restores
 
 
 def test_two_of_three_hosts_destroyed(lab: Lab, snapshot: Path) -> None:
@@ -128,7 +128,7 @@ def test_two_of_three_hosts_destroyed(lab: Lab, snapshot: Path) -> None:
     assert names(lab) == {"kept"}
     assert len(hashes(lab)) == 1
     assert set(leftovers(lab).values()) == {""}
-    # A client that goes on watching from what it knows is told that this is no longer the past.
+    # A watch that resumes from a resourceVersion from before the restore gets 410 Gone.
     with pytest.raises(client.ApiException) as error:
         list(
             watch.Watch().stream(
@@ -219,7 +219,7 @@ def test_what_is_written_to_a_half_restored_cluster_is_never_lost(lab: Lab, snap
     site = lab.site()
     assert site.code != 0
     assert "Run restore_etcd.yml again" in " ".join(site.output.split()), site.output[-4000:]
-    # Members run, so whoever reaches one can write. A transaction takes 128 changes at most.
+    # The members are running, so any etcd client can write. A transaction allows at most 128 operations.
     for start in range(0, 1000, 125):
         puts = "\n".join(f"put /faults/written/{number} x" for number in range(start, start + 125))
         lab.ssh(host, f"{ETCDCTL} txn > /dev/null", f"\n{puts}\n\n\n")
@@ -297,7 +297,7 @@ def test_members_give_back_the_space_that_they_do_not_use(lab: Lab) -> None:
 
 @pytest.fixture
 def moved(lab: Lab) -> Iterator[Lab]:
-    """An empty host with another name and address, and the controller's folder of the lost cluster."""
+    """An empty host with a different name and address, and a copy of the lost cluster's state folder."""
     found = Lab(FOLDER / "inventories/faults-moved")
     found.renew()
     shutil.copytree(lab_folder(lab.description.name) / "state", lab_folder(found.description.name) / "state")
@@ -312,7 +312,7 @@ def test_a_lost_cluster_comes_back_on_a_host_with_another_address(
     moved.converge(extra=extra)
     file = tmp_path / "etcd.db"
     shutil.copy(snapshot, file)
-    # As a backup's manifest names the cluster that it is of.
+    # Mimic a backup's manifest, which names the source cluster.
     file.with_name("etcd.db.json").write_text(json.dumps({"cluster_id": "1057c1a57e4"}))
     wish = {**extra, "etcd_restore_snapshot": str(file), "etcd_restore_lost_nodes": sorted(lab.nodes)}
     wish["confirm"] = cluster_name(lab)
@@ -323,6 +323,6 @@ def test_a_lost_cluster_comes_back_on_a_host_with_another_address(
     restore(moved, **wish, etcd_restore_cluster_id=other[1])
     assert names(moved) == {"kept"}
     assert {node.metadata.name for node in api(moved).list_node().items} == set(moved.nodes)
-    # What is restored is of other nodes and of another number of them; a run makes it fit these.
+    # The restored objects describe a different set and number of nodes. A run reconciles them with the new host.
     moved.converge(extra=extra)
     assert moved.converge(extra=extra).changed == set()

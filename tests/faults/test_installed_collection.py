@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster from the tarball of the collection alone, in an empty folder, and then each role in a play of its own.
+"""Creates a cluster from the collection's tarball in an empty folder, then runs each role in a separate play.
 
-Nothing of the checkout is used but the tarball that it builds, and the lab's inventory.
+Only the built tarball and the lab's inventory are taken from the checkout.
 """
 
 from __future__ import annotations
@@ -21,25 +21,25 @@ import yaml
 from faults_lab import CHECKOUT, FOLDER, RUN_AT_MOST, Lab, Run, api_at, program, run_command
 from single_roles import ALONE, play
 
-# It has hosts in all groups.
+# This inventory has hosts in every group.
 INVENTORY = "faults-documentation"
 TENANTS = {
     "tenants": {"demo": {"profile": "small", "namespaces": ["demo"], "create_namespaces": True}},
     "profiles": {"small": {"quotas": {"pods": {"hard": {"pods": 20}}}}},
 }
-# The required inputs of roles, and what lets an audit end well whatever it finds.
+# Required role inputs, and a setting that lets the audit pass regardless of its findings.
 INPUTS: dict[str, dict[str, Any]] = {
     "audit": {"audit_fail_on": "never"},
     "etcd_restore": {"etcd_restore_confirm": INVENTORY, "etcd_restore_from_member": "alpha"},
     "reset": {"reset_confirm": INVENTORY},
     "tenancy": {"tenancy_document": TENANTS},
 }
-# site.yml does not run these, so that they have something to change. All others find what they want.
+# site.yml does not run these roles, so they may report changes. All others must report none.
 CHANGE = {"etcd_restore", "guard_rails", "reset", "tenancy"}
 
 
 class Project:
-    """A folder with the installed collection and an inventory, and runs of playbooks in it."""
+    """A folder with the installed collection and an inventory, in which playbooks can be run."""
 
     def __init__(self, folder: Path, lab: Lab) -> None:
         self.folder, self.lab = folder, lab
@@ -48,12 +48,12 @@ class Project:
         self.environment = {
             **{name: value for name, value in os.environ.items() if name not in foreign},
             "ANSIBLE_NOCOLOR": "1",
-            # Instead of the one in the home folder of the person who runs this test.
+            # Overrides the default path in the user's home directory.
             "ANSIBLE_COLLECTIONS_PATH": str(folder / "collections"),
         }
 
     def done(self, *command: str, folder: Path | None = None) -> str:
-        """Run a command that must end well, and return what it prints."""
+        """Run a command, assert that it succeeds, and return its output."""
         done = subprocess.run(
             command,
             cwd=folder or self.folder,
@@ -73,7 +73,7 @@ class Project:
 
 
 def said(run: Run, *signs: str) -> str:
-    """Return the tasks that failed, or had another sign, each with what it said about each host."""
+    """Return the output lines that report a failure or start with one of `signs`, each with its task name."""
     found, task = [], ""
     for line in run.output.splitlines():
         if line.startswith(("TASK [", "RUNNING HANDLER [")):
@@ -92,7 +92,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Project]:
     clone = tmp_path_factory.mktemp("clone") / "plainkube.cluster"
     found.done("git", "clone", "--quiet", str(CHECKOUT), str(clone))
     (clone / ".venv").symlink_to(Path(sys.prefix))
-    # This environment has what the target dev would install.
+    # Skip the dev target: the virtual environment already has its packages.
     found.done("make", "--old-file=dev", "collection", folder=clone)
     (tarball,) = clone.glob("plainkube-cluster-*.tar.gz")
     found.done(program("ansible-galaxy"), "collection", "install", str(tarball))
@@ -129,7 +129,7 @@ def test_a_project_imports_the_playbook_and_finds_the_cluster_as_it_is(cluster: 
 
 @pytest.mark.parametrize("role", ALONE)
 def test_a_role_runs_alone(cluster: Project, role: str) -> None:
-    """Each role is a test, so that one run shows the failures of all."""
+    """One test per role, so that a single run reports every failing role."""
     path = cluster.folder / f"{role}.yml"
     path.write_text(yaml.safe_dump([play(role, INPUTS.get(role))]))
     run = cluster.run(path.name)

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Leaving ingress-nginx as docs/ingress-migration.md tells, under a load of clients that never ask twice.
+"""Migrates from ingress-nginx as docs/ingress-migration.md describes, under load from clients that never retry.
 
-ingress-nginx itself cannot be had here. Its stand-in is Debian's nginx on another host, configured from the same
-Ingresses as ingress-nginx' template would do it (ingress_nginx_rules.py), without its Lua and its reloads.
+ingress-nginx is not available here. Debian's nginx on another host simulates it, configured from the same Ingresses as
+the ingress-nginx template would do (ingress_nginx_rules.py), but without Lua and reloads.
 """
 
 from __future__ import annotations
@@ -31,24 +31,24 @@ OLD_CLASS, OWN_CLASS = "nginx", "traefik"
 OWN_NAME = f"own.{NAME}"
 PODS_PORT = 8081
 MORE_REPLICAS = 6
-# Requests by which it is seen who answers.
+# Number of requests sent to find out which controller responds.
 ASKED = 100
-# Where the old controller's stand-in has its files.
+# Files of the nginx that simulates the old controller.
 STAND_IN = Path("/var/lib/stand-in")
-# The first port of the pod that answers for the Ingresses of old-ingresses.yml.
+# The first port of the backend pod for the Ingresses in old-ingresses.yml.
 FIRST_PORT = 8100
 SWITCH_SECONDS = 0.5
 
 
 class Leaving(Cluster):
-    """The application, with Ingresses whose class says who serves them; TLS ends at the edge."""
+    """The application, with Ingresses whose class selects the controller. TLS terminates at the edge."""
 
     def add_route(self, name: str) -> None:
         """Add an Ingress of the old class."""
         self._route(name, OLD_CLASS, name)
 
     def add_own_route(self) -> None:
-        """Add an Ingress of Traefik's own class beside the old one, with a name by which it is seen to be served."""
+        """Add an Ingress of Traefik's own class, with an extra host name that shows when it is being served."""
         self._route(OWN_NAME, OWN_CLASS, NAME, OWN_NAME)
 
     def _route(self, title: str, ingress_class: str, *names: str) -> None:
@@ -56,12 +56,12 @@ class Leaving(Cluster):
         paths = {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}
         rules = [{"host": name, "http": paths} for name in names]
         spec = {"ingressClassName": ingress_class, "rules": rules}
-        # The load has long uploads and streams.
+        # The load generator uses long uploads and streams.
         notes = {NGINX + "proxy-body-size": "0", NGINX + "proxy-read-timeout": "3600"}
         self._apply("networking.k8s.io/v1", "Ingress", title, metadata={"annotations": notes}, spec=spec)
 
     def add_old_sites(self, files: Mapping[str, bytes]) -> None:
-        """Add the Ingresses of old-ingresses.yml, with a pod that answers for all of them."""
+        """Add the Ingresses in old-ingresses.yml, with one backend pod for all of them."""
         where, selector = leaving.NAMESPACE, {"app": "teller"}
         labels = {"pod-security.kubernetes.io/enforce": "privileged"}
         self._apply("v1", "Namespace", where, metadata={"labels": labels})
@@ -103,7 +103,7 @@ class Leaving(Cluster):
 
 
 class Move:
-    """The lab, with the application on it and a way to say who gets how much of its requests."""
+    """The lab with the application, and helpers to split its traffic between the two controllers."""
 
     def __init__(self, lab: Lab, folder: Path) -> None:
         self.lab = lab
@@ -117,7 +117,7 @@ class Move:
         self.pods = f"http://{edge}:{PODS_PORT}"
 
     def services(self, **backends: Any) -> dict[str, Any]:
-        """Return the edge's services, for requests with and without TLS, to these backends."""
+        """Return the edge's HTTP and HTTPS services for these backends."""
         web = {"kind": "http", "balance": "roundrobin", "backend_port": 80, **backends}
         certificates = [{name: str(file) for name, file in self.files.items()}]
         return {
@@ -128,23 +128,23 @@ class Move:
         }
 
     def shared(self, old: int, new: int) -> dict[str, Any]:
-        """Return services that give each controller its part of the requests."""
+        """Return edge services that split requests between the controllers by these weights."""
         shares = [{"address": self.old, "weight": old}, {"address": self.new, "weight": new}]
         return self.services(backends="addresses", shares=shares)
 
     def serve_old(self, configuration: str) -> None:
-        """Start the old controller's stand-in, anew if it runs."""
+        """Start or restart the nginx that simulates the old controller."""
         self.lab.send(OLD_HOST, configuration.encode(), f"{STAND_IN}/nginx.conf")
         self.lab.ssh(OLD_HOST, "systemctl stop stand-in", fatal=False)
         command = f"{STAND_IN}/nginx -p {STAND_IN} -c {STAND_IN}/nginx.conf"
         self.lab.ssh(OLD_HOST, f"systemd-run --quiet --collect --unit=stand-in {command}")
 
     def turn(self, services: dict[str, Any]) -> None:
-        """Let the edge pass requests on otherwise."""
+        """Reconfigure the edge with these services."""
         self.lab.converge("--limit", EDGE, extra=services)
 
     def answered(self) -> Counter[str]:
-        """Return who answered how many of some requests at the edge; nginx says its name."""
+        """Send requests to the edge and count the responses per controller, based on the Server header."""
         found: Counter[str] = Counter()
         for _number in range(ASKED):
             connection = http.client.HTTPConnection(self.targets[0].partition("//")[2], timeout=5)
@@ -158,7 +158,7 @@ class Move:
 
 @pytest.fixture(scope="module")
 def move(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Move]:
-    """A cluster with Traefik beside the old controller, and the edge that asks the old one alone."""
+    """A cluster with Traefik alongside the old controller, and an edge that sends all traffic to the old one."""
     lab = Lab(FOLDER / "inventories/faults-leaving")
     lab.renew()
     found = Move(lab, tmp_path_factory.mktemp("move"))
@@ -171,10 +171,10 @@ def move(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Move]:
 def cluster(move: Move) -> Iterator[Leaving]:
     """The application, served by the old controller's stand-in and by Traefik."""
     found = Leaving("leaving", describe(move.lab.inventory, Path(program("ansible-playbook"))), False)
-    # What its controller leaves in a cluster.
+    # The IngressClass that ingress-nginx would have installed.
     old_class = {"metadata": {"name": OLD_CLASS}, "spec": {"controller": "k8s.io/ingress-nginx"}}
     found.api.apply({"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", **old_class}, MANAGER)
-    # The edge has nobody to ask before the stand-in knows the Ingress.
+    # The edge has no working backend until nginx is configured for the Ingress.
     found.edge_requests = []
     found.begin(move.authority.issue())
     files = leaving.files()
@@ -191,14 +191,14 @@ def cluster(move: Move) -> Iterator[Leaving]:
 def test_an_old_controller_is_left_and_taken_back_without_a_lost_request(
     move: Move, cluster: Leaving, tmp_path: Path
 ) -> None:
-    # 1. What there is.
+    # 1. Audit the existing Ingresses.
     report = tmp_path / "ingresses.json"
     move.lab.converge(playbook="playbooks/audit_ingress.yml", extra={"ingress_audit_report_json": str(report)})
     assert NAME in report.read_text()
-    # 4. Both answer before anybody else asks the new one.
+    # 4. Check that both controllers respond before the new one gets any traffic.
     assert [status_of(f"http://{host}:80", NAME) for host in (move.old, move.new)] == [200, 200]
     assert move.answered() == {"old": ASKED}
-    # 5. By weights, and the way back.
+    # 5. Shift traffic by weight, including a rollback.
     with load(move.targets, move.authority.file) as run:
         time.sleep(STEADY_SECONDS)
         for words, old, new in (
@@ -213,16 +213,16 @@ def test_an_old_controller_is_left_and_taken_back_without_a_lost_request(
             assert bool(answered["old"]) == bool(old), answered
             assert bool(answered["new"]) == bool(new), answered
             assert answered["new"] < ASKED / 2 or new == 100, answered
-        # Traefik alone, as the API says who is ready.
+        # Traefik only, with the ready backends discovered through the API.
         run.phase("the cluster's ingress hosts")
         move.turn(move.services())
         assert move.answered() == {"new": ASKED}
-        # 6. A class of Traefik's own: first the new Ingress, then the old one goes.
+        # 6. Switch to Traefik's own class: create the new Ingress, then delete the old one.
         run.phase("Traefik's own class")
         cluster.add_own_route()
         wait_for("Traefik serves the new Ingress", lambda: status_of(f"http://{move.new}:80", OWN_NAME) == 200, 60)
         cluster.remove_route(NAME)
-        # Longer than Traefik takes to see it.
+        # Give Traefik time to see the deletion.
         time.sleep(2 * STEADY_SECONDS)
         figures = run.stop()
     print(json.dumps(figures))
@@ -245,7 +245,7 @@ def test_ingresses_of_all_kinds_answer_as_before_or_as_announced(move: Move, clu
 
     def audit() -> dict[str, Any]:
         file = tmp_path / "ingresses.json"
-        # The clients of these sites ask the controllers themselves, as DNS says.
+        # Clients of these sites connect directly to the controller that DNS points to.
         options = {"ingress_audit_report_json": str(file), "ingress_audit_in_front": "nothing"}
         move.lab.converge(playbook="playbooks/audit_ingress.yml", extra=options)
         found: dict[str, Any] = json.loads(file.read_text())
@@ -253,11 +253,11 @@ def test_ingresses_of_all_kinds_answer_as_before_or_as_announced(move: Move, clu
 
     commands = leaving.corrections(audit())
     move.lab.ssh(OLD_HOST, "KUBECONFIG=/etc/kubernetes/admin.conf bash -eu", text=commands)
-    # They change nothing before the switch.
+    # The corrections must not change the old controller's responses.
     move.serve_old(cluster.stand_in())
     wait_for_answers(move.old)
     assert leaving.answers(*old) == before
-    # By now, Traefik has seen them.
+    # By now, Traefik has picked up the corrections.
     after = leaving.answers(*new)
     assert leaving.faults(before, after, audit()) == []
     clients = leaving.Clients(old, before, after)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster whose network somebody brings by hand, as docs/network.md tells: it waits in words, then it is verified."""
+"""A user-installed pod network (docs/network.md): site.yml stops with a hint without it, and succeeds with it."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def bare() -> Iterator[Lab]:
 
 
 def configuration(pods: str) -> str:
-    """Return a CNI configuration of standard plugins alone, for a node with this part of the pod network."""
+    """Return a CNI configuration that uses only standard plugins, for a node with this pod CIDR."""
     plugins = [
         {
             "type": "bridge",
@@ -50,9 +50,9 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
         assert f"{node} is not ready: container runtime network not ready" in said(first.output)
     assert "cni plugin not initialized" in said(first.output)
     assert HINT in said(first.output)
-    # It ends where pods would be waited for, and nothing else has failed before.
+    # The run stops at the point where it would wait for pods, with no earlier failure.
     assert "Install the ingress controller" not in first.output
-    # Until then verify says the same, at once if that is wanted.
+    # Verification gives the same hint, and fails quickly with a short deadline.
     verify = bare.site(playbook="playbooks/verify_cluster.yml", extra={"verify_deadline": 3})
     assert verify.code != 0
     assert HINT in said(verify.output)
@@ -70,7 +70,7 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
     assert "Show what was checked, and what could not be" in bare.converge().output
     assert bare.converge().changed == set()
     assert bare.site("--check").changed == set()
-    # What the user brought is as it was.
+    # The user's CNI configuration is unchanged.
     for node, pods in parts.items():
         assert bare.ssh(node, "ls /etc/cni/net.d").split() == ["10-own.conflist"]
         assert bare.ssh(node, "cat /etc/cni/net.d/10-own.conflist") == configuration(pods)

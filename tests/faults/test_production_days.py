@@ -1,7 +1,7 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What happens in a year of production: a reloaded firewall, a worker that is off, a disk that hangs or fills up,
-expired certificates, restarted API servers."""
+"""Typical production incidents: a firewall reload, a powered-off worker, a stalled or full disk, expired certificates,
+and API server restarts."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ PING_PORT = 8082
 
 @contextmanager
 def outside_server(address: str) -> Iterator[tuple[int, list[str]]]:
-    """Answer HTTP on this machine, outside of the cluster. Yield the port and the addresses that have asked."""
+    """Serve HTTP on this machine, outside the cluster. Yield the port and a list that collects client addresses."""
     asked: list[str] = []
 
     class Answer(socketserver.StreamRequestHandler):
@@ -66,7 +66,7 @@ def test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute
         dial = f"http://{pod}:8080/dial?host={gateway}&port={port}&protocol=http&request=x"
 
         def faults() -> list[str]:
-            """Return what does not answer."""
+            """Return the traffic paths that are broken."""
             found = []
             if not lab.ssh(host, f"{curl} {web_service}", fatal=False):
                 found.append("Services")
@@ -77,7 +77,7 @@ def test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute
             return found
 
         assert faults() == []
-        # Without the unit that restores the rules, verify says why nothing works.
+        # With the unit that restores the rules stopped, verification must report the cause.
         lab.ssh(host, f"systemctl stop packet-rules && {command}")
         try:
             broken = faults()
@@ -90,7 +90,7 @@ def test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute
         said = " ".join(verified.output.split())
         assert "all packet rules of this host were deleted, probably by a reload of its firewall" in said, said[-3000:]
         wait_for("everything answers again", lambda: not faults(), 60)
-        # And by itself.
+        # With the unit running, the rules are restored automatically.
         lab.ssh(host, command)
         took = wait_for("everything answers again", lambda: not faults(), 60)
         print(f"{command}: everything answered again after {took:.0f} s")
@@ -99,7 +99,7 @@ def test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute
         wait_for("everything answers again after the end of the firewall", lambda: not faults(), 60)
 
 
-# A worker that is off
+# A powered-off worker
 
 
 def test_a_worker_that_is_off_is_skipped_and_reported(lab: Lab) -> None:
@@ -119,13 +119,13 @@ def test_a_worker_that_is_off_is_skipped_and_reported(lab: Lab) -> None:
     lab.converge()
 
 
-# A disk of etcd that hangs
+# A stalled etcd disk
 
 FROZEN_SECONDS = 40
 
 
 def leases_written(api: client.CoreV1Api, until: threading.Event) -> int:
-    """Renew leases as fast as the API takes them; return how often that worked."""
+    """Update a Lease as fast as the API allows, and return the number of successful writes."""
     leases = client.CoordinationV1Api(api.api_client)
     name = f"load-{threading.get_ident()}"
     leases.create_namespaced_lease("default", {"metadata": {"name": name}, "spec": {}})
@@ -167,7 +167,7 @@ def test_an_etcd_member_that_hangs_for_40_seconds_costs_no_node(lab: Lab, role: 
                     time.sleep(1)
             finally:
                 lab.ssh(frozen, "systemctl kill --signal=CONT etcd")
-            # What a controller has seen too late, it would say now.
+            # Keep watching, in case a controller reacts late.
             end = time.monotonic() + 30
             while time.monotonic() < end:
                 lost.update(name for name in lab.nodes if not is_ready(api, name))
@@ -181,12 +181,12 @@ def test_an_etcd_member_that_hangs_for_40_seconds_costs_no_node(lab: Lab, role: 
     wait_for("all members answer", lambda: lab.ssh(frozen, f"{status} | grep -c dbSize", fatal=False) != "0\n", 60)
 
 
-# A disk that images fill
+# A disk filled with images
 
 
 @pytest.fixture
 def small_disk(lab: Lab, tmp_path: Path) -> Iterator[str]:
-    """Give the worker a disk of 4 GiB for images, and the roles' own limits; yield its name."""
+    """Give the worker a 4 GiB image disk and the role's default eviction thresholds, and yield its name."""
     host, folder = lab.worker, "/var/lib/containerd"
     defaults = yaml.safe_load((CHECKOUT / "roles/node/defaults/main.yml").read_text())
     limits = {"node_eviction_hard": defaults["node_eviction_hard"]}
@@ -223,7 +223,7 @@ def test_unused_images_are_deleted_before_a_full_disk_taints_the_node(lab: Lab, 
         seen.append(under_pressure())
         return used() <= 66
 
-    # The kubelet looks every five minutes, and keeps images for their first two.
+    # The kubelet collects images every five minutes, and skips those less than two minutes old.
     took = wait_for("unused images are deleted", cleaned, 480, pause=5)
     print(f"{number} unused images filled {full} % of the disk; {used()} % after {took:.0f} s")
     assert not any(seen), "the node was tainted first"
@@ -251,7 +251,7 @@ def test_site_renews_certificates_that_have_expired_on_all_hosts(lab: Lab) -> No
 # API servers that restart under many watches
 
 WATCHES = 100
-# Each keeps ten long watches, or more.
+# Each keeps at least ten long-running watches open.
 KUBELETS = 30
 
 
@@ -284,7 +284,7 @@ def test_watches_end_with_their_api_server_alone(lab: Lab) -> None:
 
 @pytest.mark.long
 def test_ten_minutes_after_a_restart_no_api_server_has_more_than_half_of_the_connections(lab: Lab) -> None:
-    """With real clients of the API. Those of the test above never open a new connection while theirs works."""
+    """Uses real API clients. Those in the previous test never reconnect while their connection works."""
     cluster = Cluster(lab.inventory)
     cluster.nodes = [lab.nodes[name] for name in lab.members("control_plane")]
     with hollow(cluster, KUBELETS):

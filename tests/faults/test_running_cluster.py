@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a running cluster promises while it is changed, loses a host, gains one, is scanned or was asked wrongly."""
+"""A running cluster during configuration changes, host loss, a host joining, a CIS scan and invalid input."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from plainkube_lab.system import cache_folder
 CLUSTER_DNS, CACHE = "10.96.0.10", "169.254.20.10"
 CACHE_SECONDS = 30
 ETCD, OLDER_ETCD = "etcd.service", "3.6.14"
-# Of each kind that the tests take apart: all with FAULTS=all, otherwise one.
+# Hosts to take down: each in turn with FAULTS=all, otherwise only the first.
 CONTROL_PLANE = ["alpha", "beta", "gamma"]
 
 
@@ -94,7 +94,7 @@ def test_a_changed_setting_restarts_what_it_is_for_and_one_host_at_a_time(lab: L
         for unit in units:
             assert at_once(after[key] for key in changed if key[1] == unit) == [], unit
         assert found["failed"] == [], extra
-        # It asked during the whole run, twice a second unless an answer took longer.
+        # Probes covered the whole run, at two per second unless a response was slow.
         assert found["asked"] > run.seconds / 2, found
         before = after
 
@@ -133,7 +133,7 @@ def test_etcd_moves_one_minor_back_and_forth_member_after_member(lab: Lab) -> No
 
 
 def leader_of_etcd(lab: Lab) -> str:
-    """Return the host whose member leads."""
+    """Return the host of the etcd leader."""
     host = lab.members("etcd")[0]
     text = lab.ssh(host, "set -a; . /etc/etcd/etcdctl.env; etcdctl endpoint status -w json")
     leader = next(
@@ -159,13 +159,13 @@ def test_a_lost_control_plane_host_is_not_missed_and_comes_back_by_itself(
         api_answers = [
             stack.enter_context(lab.asking(host, "api", f"/api/v1/nodes/{host}")) for host in (left, lab.worker)
         ]
-        # Until the host is known to be lost, a part of the tries goes there: clients ask again, and that must help.
+        # Until the loss is detected, some attempts go to the lost host. Retrying must succeed.
         dns_answers = stack.enter_context(lab.asking(lab.worker, "dns", name, tries=20, patience=1))
         web_answers = stack.enter_context(lab.asking(left, "http", web_service, tries=20, patience=1))
         lab.stop_node(lost)
         try:
             noticed = wait_for(f"{lost} is known to be lost", lambda: not is_ready(api, lost), 120)
-            # The end of a lease, and the Services' rules after it.
+            # Wait for the lease to expire and the Service rules to be updated.
             time.sleep(10)
             during = [findings() for findings in (*api_answers, dns_answers, web_answers)]
             print(f"{lost} was noticed after {noticed:.0f} s")
@@ -187,7 +187,7 @@ def test_a_lost_control_plane_host_is_not_missed_and_comes_back_by_itself(
     lab.converge()
 
 
-# Names
+# DNS
 
 
 def test_known_names_are_answered_while_the_cluster_has_no_name_server(lab: Lab) -> None:
@@ -209,7 +209,7 @@ def test_known_names_are_answered_while_the_cluster_has_no_name_server(lab: Lab)
         scale(0)
         try:
             wait_for("the cluster has no name server", lambda: not answers(), 60)
-            # Longer than the cache believes a name.
+            # Longer than the cache's TTL.
             time.sleep(CACHE_SECONDS + 5)
         finally:
             scale(before)
@@ -224,7 +224,7 @@ def test_known_names_are_answered_while_the_cluster_has_no_name_server(lab: Lab)
 
 @pytest.fixture
 def joining(lab: Lab, tmp_path: Path) -> Iterator[tuple[Lab, str]]:
-    """Yield the lab with one more worker, and its name; take it away afterwards."""
+    """Yield the lab with an extra worker, and that worker's name. Remove the worker afterwards."""
     name = "epsilon"
     shutil.copytree(lab.inventory, tmp_path / "inventory")
     network = lab.nodes[lab.worker].address.rpartition(".")[0]
@@ -257,11 +257,11 @@ def test_a_new_host_joins_without_a_restart_on_the_others(lab: Lab, joining: tup
     assert again.changed == set(), again.output[-9000:]
 
 
-# Wrong input
+# Invalid input
 
 
 def refused(lab: Lab, *words: str) -> str:
-    """Return what a run says that must end before it changes anything."""
+    """Assert that a run fails before it changes anything, and return its output."""
     marker = "/run/plainkube-faults-marker"
     lab.each([*lab.nodes], f"touch {marker}")
     run = lab.site(*words)
@@ -294,7 +294,7 @@ def test_an_unreachable_host_is_named(lab: Lab, tmp_path: Path) -> None:
 
 
 def test_a_clock_two_minutes_off_is_named(lab: Lab, tmp_path: Path) -> None:
-    # The lab's hosts share this machine's clock, so one host's Python is told another time.
+    # The lab's hosts share this machine's clock, so fake the time in one host's Python.
     name, folder = lab.worker, "/srv/plainkube-faults"
     skew = "import time\n_time = time.time\ntime.time = lambda: _time() + 120\n"
     lab.ssh(name, f"mkdir -p {folder} && cat > {folder}/sitecustomize.py", skew)
@@ -309,7 +309,7 @@ def test_a_clock_two_minutes_off_is_named(lab: Lab, tmp_path: Path) -> None:
     assert "Run a time service there" in said
 
 
-# Certificates that live for minutes
+# Short-lived certificates
 
 
 @pytest.mark.long
@@ -318,7 +318,7 @@ def test_kubelets_renew_their_client_certificates_by_themselves(lab: Lab) -> Non
     path = "/var/lib/kubelet/pki/kubelet-client-current.pem"
     minutes = 10
     lab.converge(extra={"plainkube_kubelet_certificate_minutes": minutes})
-    # The first certificate lives for months; without it the kubelet asks for one, as after a long time switched off.
+    # The first certificate is valid for months. Delete it so that the kubelet requests one, as after a long outage.
     lab.ssh(host, f"systemctl stop kubelet && rm {path} /etc/kubernetes/kubelet.conf && systemctl start kubelet")
     serial = f"openssl x509 -noout -serial -in {path} 2>/dev/null || true"
     wait_for("a first short-lived certificate", lambda: bool(lab.ssh(host, serial)), 60)
@@ -335,7 +335,7 @@ def test_kubelets_renew_their_client_certificates_by_themselves(lab: Lab) -> Non
 
     took = wait_for("a certificate of another serial number", renewed, minutes * 60, pause=5)
     print(f"renewed after {took:.0f} s of {minutes} minutes")
-    # Past the end of the first one, the second one must do.
+    # The second certificate must keep the node working after the first one expires.
     with lab.asking(host, "api", f"/api/v1/nodes/{host}") as findings:
         time.sleep(max(0.0, minutes * 60 - took) + 30)
         found = findings()

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One host: what site.yml says when it is wrong, and what it leaves behind when its process is killed.
+"""Single host: how site.yml reports a misconfigured host, and what it leaves behind when it is killed.
 
-The tests stand in the order in which the host goes through them: empty at first, a cluster at the end.
+The tests share the host and run in order: it starts empty and ends up running a cluster.
 """
 
 from __future__ import annotations
@@ -26,20 +26,20 @@ from kubernetes import client, config
 from plainkube_lab.access import lab_folder
 
 HOST = "alone"
-# Where the collection writes; anything else that a host writes meanwhile is its own business.
+# Folders that the collection writes to. Writes anywhere else are ignored.
 WRITTEN_FOLDERS = "/etc /opt /usr /var/lib/etcd /var/lib/kubelet /var/lib/containerd"
 KILLS = 10
-# How the files of private keys begin in base64.
+# Base64 prefixes of PEM private keys.
 ENCODED_KEYS = [
     base64.b64encode(f"-----BEGIN {kind}PRIVATE KE".encode()).decode().rstrip("=")[:-1] for kind in ("", "EC ", "RSA ")
 ]
 
 
-# Wrong hosts and wrong sources, found before anything is written
+# Misconfigured hosts and artifact sources, detected before anything is written
 
 
 def refused(single: Lab, extra: dict[str, Any] | None = None) -> str:
-    """Return what a run says that must end before it changes anything."""
+    """Assert that a run fails before it changes anything, and return its output."""
     marker = "/run/plainkube-faults-marker"
     single.ssh(HOST, f"touch {marker}")
     run = single.site(extra=extra)
@@ -63,7 +63,7 @@ def test_a_taken_port_and_a_full_disk_are_named_together(single: Lab) -> None:
 
 @contextmanager
 def empty_mirror(address: str, folder: Path) -> Iterator[str]:
-    """Serve nothing at an address of this machine; yield its URL."""
+    """Serve an empty folder over HTTP on a local address, and yield its URL."""
     with socket.socket() as probe:
         probe.bind((address, 0))
         port = probe.getsockname()[1]
@@ -99,15 +99,15 @@ def test_a_mirror_folder_that_is_not_there_is_named(single: Lab) -> None:
     assert "plainkube_artifact_source" in said
 
 
-# What is printed
+# Secrets in the output
 
 
 def secrets_of(text: str) -> set[str]:
-    """Return what nobody may print of a file: the lines of its private keys, also of those in a kubeconfig."""
+    """Return the lines of a file's private keys, including keys in a kubeconfig. These must never be printed."""
     encoded = re.findall(r"client-key-data: *(\S+)", text)
     whole = "\n".join([text, *(base64.b64decode(key).decode() for key in encoded)])
     keys = re.findall(r"-BEGIN [A-Z ]*PRIVATE KEY-+\n(.+?)\n-+END", whole, re.DOTALL)
-    # A key's last line may be of its public half alone, which certificates and requests for them show too.
+    # A key's last line may contain only the public key, which also appears in certificates and CSRs.
     return {line for key in keys for line in key.splitlines()[:-1]}.union(encoded)
 
 
@@ -121,7 +121,7 @@ def test_a_look_at_an_empty_host_and_a_first_run_print_no_secret(single: Lab) ->
     assert len(secrets) > 20
     for run in (looked, ran):
         assert [secret for secret in secrets if secret in run.output] == []
-        # Nor as base64, the way in which files and manifests travel.
+        # Check base64 too, since files and manifests are transferred in that encoding.
         assert [word for word in ("PRIVATE KEY-", *ENCODED_KEYS) if word in run.output] == []
     single.renew()
 
@@ -130,9 +130,9 @@ def test_a_look_at_an_empty_host_and_a_first_run_print_no_secret(single: Lab) ->
 
 
 def assert_whole(single: Lab, extra: dict[str, Any] | None = None) -> Run:
-    """Run site.yml to its end, which includes verify, and see that nothing old or half-written is left."""
+    """Run site.yml, including verification, and check that nothing stale or half-written is left."""
     run = single.converge(extra=extra)
-    # In check mode a unit that runs with old inputs would be a change, and so would a file that differs.
+    # Check mode reports a change for any file that differs and any unit that runs with stale inputs.
     look = single.converge("--check", extra=extra)
     assert look.changed == set(), look.output[-3000:]
     again = single.converge(extra=extra)
@@ -145,7 +145,7 @@ def assert_whole(single: Lab, extra: dict[str, Any] | None = None) -> Run:
 
 
 def test_runs_killed_one_after_the_other_and_then_one_that_ends(single: Lab) -> None:
-    # Where the most is half done: binaries on their way, the first start, files that no process has read yet.
+    # Kill where the most work is in progress: binary transfers, the first start, and files not yet loaded.
     for task, seconds in (
         ("etcd : Install the etcd binaries, certificates and unit", 0.2),
         ("control_plane : Run the control plane", 2.0),
@@ -198,7 +198,7 @@ def test_a_host_that_loses_power_in_the_middle_of_a_change_starts_as_before(sing
     single.converge()
     unit = "/etc/systemd/system/kube-apiserver.service"
     before = single.ssh(HOST, f"cat {unit}")
-    # Its process ends at once, and the run gives it some time to do better.
+    # The API server exits immediately, and the run waits a while for it to recover.
     extra = {"control_plane_apiserver_extra_arguments": {"no-such-flag": "x"}}
     run = subprocess.Popen(single.site_command(extra=extra), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
@@ -218,7 +218,7 @@ def test_a_host_that_loses_power_in_the_middle_of_a_change_starts_as_before(sing
 
 
 def test_a_compromised_cluster_gets_new_authorities_and_keeps_its_objects(single: Lab, tmp_path: Path) -> None:
-    """As docs/security.md says it."""
+    """Follows the procedure in docs/security.md."""
     single.converge()
     state, old = lab_folder(single.description.name) / "state", tmp_path / "compromised"
     api(single).create_namespaced_secret("default", {"metadata": {"name": "kept"}, "stringData": {"word": "secret"}})
@@ -237,7 +237,7 @@ def test_a_compromised_cluster_gets_new_authorities_and_keeps_its_objects(single
     assert base64.b64decode(kept.data["word"]) == b"secret"
     assert single.converge().changed == set()
 
-    # Whoever has the old folder is nobody now.
+    # Credentials from the old state folder are now rejected.
     settings = client.Configuration()
     config.load_kube_config(str(old / "admin.conf"), client_configuration=settings)
     settings.verify_ssl = False

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A slow disk of one etcd member: the cluster still works, and verify_cluster.yml names the member."""
+"""One etcd member has a slow disk: the cluster still works, and verify_cluster.yml names the member."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def test_verify_names_the_member_whose_disk_is_slow(lab: Lab) -> None:
     device = lab.ssh(MEMBER, "findmnt --noheadings --output SOURCE --target /var/lib/etcd").strip()
     lab.ssh(MEMBER, f"systemctl set-property --runtime etcd IOWriteIOPSMax='{device} {WRITES_PER_SECOND}'")
     try:
-        # Some hundred writes, so that the 99th percentile means something.
+        # Enough writes for a meaningful 99th percentile.
         put = "set -a; . /etc/etcd/etcdctl.env; for i in $(seq 150); do etcdctl put /slow-disk $i >/dev/null; done"
         lab.ssh("alpha", put, timeout=300)
         run = lab.site(playbook="playbooks/verify_cluster.yml")

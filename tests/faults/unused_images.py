@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Images that only fill a disk."""
+"""Dummy images for filling a disk."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def _archive(files: dict[str, bytes]) -> bytes:
 
 
 def image_archive(name: str, mebibytes: int) -> bytes:
-    """Return an image with one file of this size, as docker save writes it. Another name is another file."""
+    """Return a docker save archive with one file of this size. Each name produces a different layer."""
     layer = _archive({"file": name.encode().ljust(mebibytes * 1024 * 1024, b"\0")})
     digest = hashlib.sha256(layer).hexdigest()
     config = {

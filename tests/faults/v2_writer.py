@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Runs on a node: writes one key after the other to the v2 store of etcd, and notes each that was acknowledged.
+"""Runs on a node: writes sequential keys to etcd's v2 store and logs each acknowledged write.
 
-Arguments: the file for the notes, and the URLs of the members. A key that a member does not take is tried at the next.
-Started again it goes on after its last note.
+Arguments: the log file and the members' URLs. A failed write is retried on the next member. After a restart, the script
+resumes after the last logged key.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ PAUSE = 0.02
 
 
 def main() -> None:
-    """Write until somebody ends this."""
+    """Write keys until the process is stopped."""
     notes, *members = sys.argv[1:]
     turns = itertools.cycle(members)
     member = next(turns)

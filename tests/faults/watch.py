@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Runs on a node: watches its own Node object over many connections, and prints as JSON how connections ended.
+"""Runs on a node: watches its own Node object over many connections, and prints how they ended as JSON.
 
-Arguments: number of watches, seconds until it ends by itself. It ends earlier when the file END exists. A watch that
-ends is started again over the same connection if that is still open, as Kubernetes' clients do. This client uses
-HTTP/1.1, so API servers never ask it to connect again: --goaway-chance is only for HTTP/2.
+Arguments: the number of watches and the maximum run time in seconds. It exits early when the file END exists. Like
+Kubernetes clients, it restarts a finished watch on the same connection if that is still open. It uses HTTP/1.1, so API
+servers never ask it to reconnect: --goaway-chance applies only to HTTP/2.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ PATH = f"/api/v1/nodes?watch=1&fieldSelector=metadata.name%3D{socket.gethostname
 
 context = ssl.create_default_context(cafile="/etc/kubernetes/pki/ca.crt")
 context.load_cert_chain(OWN)
-# Which API server a watch is connected to: the address that only its certificate has.
+# The API server of each watch, identified by the IP addresses in its certificate.
 servers: dict[int, str] = {}
 # When (the digits of the date and time in UTC, to microseconds) and how a connection ended.
 ends: list[tuple[int, str]] = []

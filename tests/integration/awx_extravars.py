@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Extra variables in a file as AWX writes it for ansible-playbook."""
+"""Build an extra vars file like the one that AWX passes to ansible-playbook."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import yaml
 
 
 class _Unsafe(yaml.SafeDumper):
-    """Marks all text, keys included."""
+    """Tags every string, including keys, as !unsafe."""
 
 
 _Unsafe.add_representer(str, lambda dumper, text: dumper.represent_scalar("!unsafe", text))

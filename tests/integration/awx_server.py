@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Answers as /api/v2 of AWX 24.6.1 does, as far as objects are created there. Nothing runs.
+"""A fake of the AWX 24.6.1 API (/api/v2) that supports creating objects. It runs no jobs.
 
-It is stricter in one thing: AWX ignores fields that it does not know, and here they are refused.
+It is stricter in one respect: it rejects unknown fields, which AWX ignores.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ TEMPLATE_KINDS = {
     "workflow_job_templates": "workflow_job_template",
     "workflow_approval_templates": "workflow_approval_template",
 }
-# Fields that can be written, in the order of kind. name and description are everywhere but in steps of workflows.
+# Writable fields by kind. Every kind except workflow nodes also has name and description.
 FIELDS = {
     "organizations": "",
     "execution_environments": "organization image credential pull",
@@ -46,7 +46,7 @@ FIELDS = {
     "workflow_job_template_nodes": "workflow_job_template identifier unified_job_template type",
     "schedules": "unified_job_template rrule enabled extra_data",
 }
-# Fields that name an object of another kind.
+# Fields that reference an object of another kind.
 REFERENCES = {
     "organization": "organizations",
     "credential_type": "credential_types",
@@ -56,7 +56,7 @@ REFERENCES = {
     "inventory": "inventories",
     "workflow_job_template": "workflow_job_templates",
 }
-# No two objects of a kind have all of these in common.
+# Fields that together must be unique within a kind.
 UNIQUE = {
     "credentials": ("name", "organization", "credential_type"),
     "credential_types": ("name", "kind"),
@@ -66,7 +66,7 @@ UNIQUE = {
     "workflow_approval_templates": ("id",),
     "workflow_job_template_nodes": ("identifier", "workflow_job_template"),
 }
-# A part of what AWX supports: one start with a time zone, and one rule with an interval.
+# A subset of what AWX supports: one start time with a time zone, and one rule with an interval.
 RULE = re.compile(r"DTSTART:\d{8}T\d{6}Z RRULE:FREQ=(DAILY|WEEKLY);INTERVAL=\d+(;BYDAY=[A-Z,]+)?")
 SURVEY_TYPES: dict[str, Any] = {
     **dict.fromkeys(("text", "textarea", "password", "multiplechoice", "multiselect"), str),
@@ -76,11 +76,11 @@ SURVEY_TYPES: dict[str, Any] = {
 
 
 class Refused(Exception):
-    """A request that AWX answers with 400."""
+    """A request that AWX rejects with status 400."""
 
 
 class Awx:
-    """Objects by kind and id, and what can be done with them. Its requests that changed something are kept."""
+    """Stores objects by kind and id, and records every write request."""
 
     def __init__(self, playbooks: set[str]) -> None:
         self.playbooks = playbooks
@@ -93,7 +93,7 @@ class Awx:
         self.create("credential_types", {"name": "Machine", "kind": "ssh", "inputs": {}, "injectors": {}})
 
     def create(self, kind: str, given: Object) -> Object:
-        """Return a new object."""
+        """Create an object and return it."""
         self.last_id += 1
         defaults = dict.fromkeys((*FIELDS[kind].split(), "description"), "")
         made = {**defaults, "type": kind.rstrip("s"), "id": self.last_id, "url": f"{API}/{kind}/{self.last_id}/"}
@@ -102,7 +102,7 @@ class Awx:
         return made
 
     def change(self, kind: str, existing: Object, given: Object) -> Object:
-        """Check what is given, and put it into an object."""
+        """Validate the given fields and update the object with them."""
         names = [] if kind == "workflow_job_template_nodes" else ["name", "description"]
         if unknown := set(given) - {*FIELDS[kind].split(), *names}:
             raise Refused(f"{kind} have no {', '.join(sorted(unknown))}")
@@ -120,7 +120,7 @@ class Awx:
         return existing
 
     def shown(self, kind: str, made: Object) -> Object:
-        """Return an object as AWX shows it, with the ways to what belongs to it, and without secrets."""
+        """Serialize an object as AWX does: with links to related objects, and with secrets masked."""
         related = {name: f"{made['url']}{name}/" for name in ("survey_spec", "update", "credentials")}
         if kind == "workflow_job_template_nodes" and made["unified_job_template"]:
             related["unified_job_template"] = self.template(made["unified_job_template"])[1]["url"]
@@ -132,14 +132,14 @@ class Awx:
         return answer
 
     def template(self, number: int) -> tuple[str, Object]:
-        """Return the kind and the object of what a workflow or a schedule can start."""
+        """Return the kind and the object of a template that a workflow or schedule can launch."""
         for kind in TEMPLATE_KINDS:
             if number in self.objects[kind]:
                 return kind, self.objects[kind][number]
         raise Refused(f"unified_job_template: invalid pk {number}, object does not exist")
 
     def found(self, kind: str, query: dict[str, str]) -> list[Object]:
-        """Return the objects of a kind that have what is asked for."""
+        """Return the objects of a kind that match the query."""
         kinds = TEMPLATE_KINDS if kind == "unified_job_templates" else [kind]
         objects = [(kind, made) for kind in kinds for made in self.objects[kind].values()]
         for name, value in query.items():
@@ -150,7 +150,7 @@ class Awx:
 
 
 def check_credential_type(_awx: Awx, wanted: Object) -> None:
-    """Refuse injectors that use what is no input."""
+    """Reject injectors that reference undefined inputs."""
     fields = wanted["inputs"].get("fields", [])
     for field in fields:
         if unknown := set(field) - {"id", "label", "type", "secret", "multiline", "help_text", "format", "default"}:
@@ -170,7 +170,7 @@ def check_credential_type(_awx: Awx, wanted: Object) -> None:
 
 
 def check_job_template(awx: Awx, wanted: Object) -> None:
-    """Refuse what no job could start with."""
+    """Reject a template that could not launch a job."""
     for name in ("project", "inventory"):
         if not wanted[name]:
             raise Refused(f"{name}: this field is required")
@@ -180,7 +180,7 @@ def check_job_template(awx: Awx, wanted: Object) -> None:
 
 
 def check_schedule(awx: Awx, wanted: Object) -> None:
-    """Refuse rules that AWX does not support, and templates that cannot start by themselves."""
+    """Reject unsupported recurrence rules, and templates that need user input to launch."""
     kind, template = awx.template(wanted["unified_job_template"])
     survey = awx.surveys.get((kind, template["id"]), {"spec": []})
     if missing := [question["variable"] for question in survey["spec"] if question["required"]]:
@@ -190,7 +190,7 @@ def check_schedule(awx: Awx, wanted: Object) -> None:
 
 
 def check_step(awx: Awx, wanted: Object) -> None:
-    """Refuse a step that starts nothing."""
+    """Reject a workflow node that references a nonexistent template."""
     if wanted["unified_job_template"]:
         awx.template(wanted["unified_job_template"])
 
@@ -204,7 +204,7 @@ CHECKS: dict[str, Callable[[Awx, Object], None]] = {
 
 
 def check_survey(survey: Object) -> None:
-    """Refuse a survey for the reasons that AWX has."""
+    """Validate a survey as AWX does."""
     if not isinstance(survey.get("name"), str) or not isinstance(survey.get("description"), str):
         raise Refused("name or description is missing from survey spec")
     if not survey.get("spec"):
@@ -226,13 +226,13 @@ def check_survey(survey: Object) -> None:
 
 
 class Handler(BaseHTTPRequestHandler):
-    """One request."""
+    """Handles AWX API requests."""
 
     protocol_version = "HTTP/1.1"
     awx: Awx
 
     def log_message(self, format: str, *args: Any) -> None:
-        """Say nothing."""
+        """Suppress request logging."""
 
     def do_GET(self) -> None:
         self.answer()
@@ -244,7 +244,7 @@ class Handler(BaseHTTPRequestHandler):
         self.answer()
 
     def answer(self) -> None:
-        """Answer one request."""
+        """Handle one request."""
         body = json.loads(self.rfile.read(int(self.headers.get("Content-Length") or 0)) or "null")
         address = urlsplit(self.path)
         if self.headers.get("Authorization") != f"Bearer {TOKEN}":
@@ -268,7 +268,7 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(sent)
 
     def done(self, parts: list[str], query: dict[str, str], body: Any) -> tuple[int, Any]:
-        """Do what is asked, and return status and content."""
+        """Execute the request and return the status and body."""
         awx, kind = self.awx, parts[0]
         if len(parts) == 1:
             if self.command == "GET":
@@ -295,7 +295,7 @@ class Handler(BaseHTTPRequestHandler):
         return self.linked(awx.links.setdefault((kind, number, part), []), part, query, body)
 
     def linked(self, links: list[int], part: str, query: dict[str, str], body: Any) -> tuple[int, Any]:
-        """Return what an object is connected with, or connect it."""
+        """List, associate or disassociate an object's related objects."""
         kind = "credentials" if part == "credentials" else "workflow_job_template_nodes"
         if part not in ("credentials", "success_nodes", "failure_nodes", "always_nodes"):
             raise KeyError(part)
@@ -322,7 +322,7 @@ class Handler(BaseHTTPRequestHandler):
 
 
 def serve(awx: Awx, port: int) -> ThreadingHTTPServer:
-    """Answer at a port of this machine until shutdown() is called."""
+    """Serve on a loopback port until shutdown() is called."""
     server = ThreadingHTTPServer(("127.0.0.1", port), type("AwxHandler", (Handler,), {"awx": awx}))
     threading.Thread(target=server.serve_forever, daemon=True).start()
     return server

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Modules as processes of their own, as on a host: arguments on standard input, JSON on standard output.
+"""Run modules as separate processes, as on a host: arguments on standard input, JSON on standard output.
 
-`start_module` gives a test the process, to stop or to kill it. `run` waits for the answer, and is several times faster.
+`start_module` returns the process, so a test can stop or kill it. `run` waits for the result and is much faster.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data impor
 from quick_python import COLLECTIONS, PACKAGE, quick_python
 
 SCHEMA = document("tenants.schema.json")
-# What the action plugins of modules add.
+# Arguments that the modules' action plugins add.
 SHIPPED = {"quota": {"schema": SCHEMA}, "quota_info": {"schema": SCHEMA}}
-# Other clusters of whoever runs the tests are not theirs.
+# Keep the tests away from the developer's own clusters.
 FOREIGN = ("K8S_AUTH_", "KUBECONFIG")
 
 
@@ -63,7 +63,7 @@ def environment() -> dict[str, str]:
 def start_module(
     name: str, arguments: dict[str, Any], check: bool = False, diff: bool = False, python: str = sys.executable
 ) -> subprocess.Popen[str]:
-    """Start a module and return its process, which leads a group of its own."""
+    """Start a module in its own process group and return the process."""
     process = subprocess.Popen(
         [python, "-m", f"{PACKAGE}.{name}"],
         env=environment(),
@@ -81,7 +81,7 @@ def start_module(
 
 
 def run(name: str, arguments: dict[str, Any], check: bool = False, diff: bool = False) -> Ended:
-    """Run a module to its end."""
+    """Run a module to completion."""
     process = start_module(name, arguments, check, diff, quick_python())
     stdout, stderr = process.communicate(timeout=300)
     return Ended(stdout, stderr, process.returncode)

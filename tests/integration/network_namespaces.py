@@ -9,7 +9,7 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-# Of this process alone, so that tests can run beside each other.
+# Unique to this process, so that tests can run in parallel.
 MARK = f"pk{os.getpid()}"
 
 
@@ -28,11 +28,11 @@ def inside(name: str, *words: str, stdin: str = "") -> str:
 
 @contextmanager
 def namespaces(*names: str) -> Iterator[None]:
-    """Make namespaces for the time of a test."""
+    """Create network namespaces for the duration of a test."""
     try:
         for name in names:
             ip("netns", "add", name)
-            # Nobody has to wait until the kernel knows its addresses to be its own.
+            # Disable duplicate address detection, so that IPv6 addresses are usable immediately.
             inside(name, "sysctl", "-qw", "net.ipv6.conf.default.accept_dad=0")
         yield
     finally:

@@ -1,12 +1,12 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A Python for modules that starts several times faster than a new one.
+"""A fork server that starts modules several times faster than a new Python interpreter.
 
-Most modules spend most of their time on importing what they need, and Ansible's own interpreter compiles that anew for
-each task. One process has imported all modules of the collection already; each run is a copy of it, with the arguments,
-environment, folder, files and namespaces of the caller.
+Most modules spend most of their time on imports, which are recompiled for each task when Ansible runs them normally.
+Here, one process preloads all of the collection's modules. Each run is a fork of it, with the caller's arguments,
+environment, working directory, standard streams and namespaces.
 
-A module lives on when its caller is killed. Tests that kill a module or a playbook use `sys.executable`.
+A module keeps running when its caller is killed. Tests that kill a module or a playbook use `sys.executable`.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def quick_python() -> str:
 
 
 def serve(listener: socket.socket) -> None:
-    """Run each request in a copy of this process, several at a time."""
+    """Handle requests concurrently, each in a fork of this process."""
     while True:
         connection, _address = listener.accept()
         if os.fork() == 0:
@@ -74,7 +74,7 @@ def serve(listener: socket.socket) -> None:
 
 
 def _answer(connection: socket.socket) -> None:
-    """Send the exit status of the requested program, however it ends."""
+    """Run the requested program and send back its exit status, even if it crashes."""
     _message, files, _flags, _address = socket.recv_fds(connection, 1, 3 + len(NAMESPACES))
     with connection.makefile() as request:
         arguments, environment, folder = json.load(request)
@@ -94,7 +94,7 @@ def _answer(connection: socket.socket) -> None:
 
 
 def _enter(namespaces: list[int]) -> None:
-    """Join those namespaces of the caller that are not this process's own."""
+    """Join the caller's namespaces where they differ from this process's."""
     library = ctypes.CDLL(None, use_errno=True)
     for name, namespace in zip(NAMESPACES, namespaces, strict=True):
         own = os.open(f"/proc/self/ns/{name}", os.O_RDONLY)
@@ -103,7 +103,7 @@ def _enter(namespaces: list[int]) -> None:
 
 
 def _run(arguments: list[str], environment: Mapping[str, str]) -> None:
-    """Run a script or, after -m, the module of this name."""
+    """Run a script or, with -m, the named module."""
     os.environ.clear()
     os.environ.update(environment)
     if arguments[0] == "-m":

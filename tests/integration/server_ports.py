@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ports for servers that tests start, each for one test process alone until that process ends."""
+"""Ports for test servers. Each port is reserved for one test process until that process exits."""
 
 from __future__ import annotations
 
@@ -15,24 +15,24 @@ from functools import cache
 from pathlib import Path
 from typing import IO
 
-# Below the ports that the kernel gives to clients, and without any port of a cluster or of a lab.
+# Below the ephemeral port range, and clear of the ports that a cluster or lab uses.
 PORTS = range(11000, 16000)
 
 
 @cache
 def _candidates() -> Iterator[int]:
-    """Yield every port once, in this process's own order."""
+    """Yield every port once, in a random order for each process."""
     return iter(random.sample(PORTS, len(PORTS)))
 
 
 @cache
 def _locks() -> IO[bytes]:
-    """Return the file in which each held port is a locked byte. The kernel frees the locks when the process ends."""
+    """Return the lock file, with one locked byte per reserved port. The kernel releases the locks on exit."""
     return Path(tempfile.gettempdir(), f"plainkube-test-ports-{os.getuid()}").open("ab")
 
 
 def free_port() -> int:
-    """Return a port that nothing listens on and that no other call gets, in this process or in another one."""
+    """Return an unused port that no other call gets, in this or any other process."""
     for port in _candidates():
         with contextlib.suppress(OSError):
             fcntl.lockf(_locks(), fcntl.LOCK_EX | fcntl.LOCK_NB, 1, port)
@@ -43,5 +43,5 @@ def free_port() -> int:
 
 
 def free_ports(count: int) -> list[int]:
-    """Return several of them."""
+    """Return `count` free ports."""
     return [free_port() for _number in range(count)]

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Answers of surveys and values of credentials through ansible-playbook, in a file as AWX writes it."""
+"""Survey answers and credential values, passed to ansible-playbook in an extra vars file as AWX does."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
 
 
 def run(folder: Path, answers: dict[str, Any], *arguments: str) -> tuple[dict[str, Any], str]:
-    """Check the contract; return the plainkube_* variables that a role then sees, and what was said."""
+    """Check the contract; return the plainkube_* variables that a role then sees, and Ansible's output."""
     names = [name for name in answers if "_" in name]
     seen = "{{ dict(names | zip(names | map('extract', vars))) | to_json }}"
     tasks = [

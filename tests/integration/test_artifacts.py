@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""plainkube.cluster.artifacts through real ansible-playbook runs against this machine, in a folder of their own."""
+"""plainkube.cluster.artifacts through real ansible-playbook runs against this machine, in a temporary directory."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def digest(content: bytes) -> str:
 
 
 class Project:
-    """A catalogue of one archive (pinned) and one plain file (the sum is published), and a host to put them on."""
+    """A catalogue with one archive (pinned checksum) and one plain file (published checksum), and a target host."""
 
     def __init__(self, base: Path, url: str) -> None:
         self.base = base
@@ -77,14 +77,14 @@ class Project:
         }
 
     def serve(self, web: Any) -> None:
-        """Be the publisher of both."""
+        """Serve both artifacts as their upstream would."""
         for version, content in self.suites.items():
             web.files[f"/releases/suite-{version}-{ARCH}.tgz"] = content
         web.files[f"/tool-{ARCH}"] = self.tool
         web.files[f"/tool-{ARCH}.sha256"] = f"{digest(self.tool)}\n".encode()
 
     def fill_mirror(self, built: bool = False) -> None:
-        """Be a mirror folder; with built its suite was built here and has other bytes than the publisher's."""
+        """Fill the mirror directory. With `built`, the suite is a local build that differs from the upstream one."""
         files = {
             f"suite/{version}/suite-{version}-{ARCH}.tgz": packed(server=f"built {version}", client="")
             if built
@@ -127,7 +127,7 @@ class Project:
         }
 
     def run(self, items: dict[str, str], *options: str, **arguments: Any) -> dict[str, Any]:
-        """Return the task's result; fails the test when ansible-playbook itself is not content."""
+        """Return the task's result. Fails the test if ansible-playbook produces none or exits unexpectedly."""
         answer = subprocess.run(
             self.command(items, *options, **arguments),
             cwd=self.base,
@@ -220,7 +220,7 @@ def test_a_mirror_in_each_of_its_forms(project: Project, web: Any, source: str, 
         if path.is_file():
             web.files[f"/mirror/{path.relative_to(project.mirror)}"] = path.read_bytes()
     place = {"push": "push", "file": f"file://{project.mirror}", "http": f"{web.url}/mirror"}[source]
-    # The controller keeps the folder that it filled the mirror from: its notes prove what no publisher announced.
+    # The controller keeps the mirror's source directory, whose checksums verify files that have no upstream checksum.
     assert project.run(BOTH, source=place, folder=str(project.mirror))["changed"]
     assert not [path for path in web.asked if path.endswith((".sha256", ".built"))], "a mirror was asked about itself"
     assert project.in_use()["server"] == ("built 2.0" if built else "server 2.0")
@@ -243,7 +243,7 @@ def test_a_mirror_cannot_replace_a_pinned_file(project: Project, web: Any, sourc
 
 @pytest.mark.parametrize("source", ["file", "http"])
 def test_a_mirror_does_not_vouch_for_its_own_files(project: Project, web: Any, source: str) -> None:
-    """Another kubelet, with all that a mirror has beside a good one: it must not become root on the host."""
+    """A tampered kubelet must not be installed to run as root, even with matching metadata files on the mirror."""
     project.catalogue = load()
     entries(project.catalogue)["kubelet"]["links"] = str(project.links)
     project.catalogue["checksums"]["kubelet"]["1.36.7"] = {}
@@ -261,7 +261,7 @@ def test_a_mirror_does_not_vouch_for_its_own_files(project: Project, web: Any, s
     assert (
         f"has SHA-256 {digest(b'another kubelet')} instead of {load()['checksums']['kubelet']['1.37.3'][ARCH]}" in fault
     )
-    # Without a checksum of its publisher it is not even fetched.
+    # Without an upstream checksum, it is not even downloaded.
     [fault] = project.faults({"kubelet": "1.36.7"}, source=place)
     assert fault.startswith("kubelet 1.36.7: no checksum is known, and those of a mirror are not trusted.")
     assert f"`tools/artifacts pin --arch {ARCH} --only kubelet=1.36.7`" in fault
@@ -385,7 +385,7 @@ def test_a_run_whose_controller_was_killed_is_finished_by_the_next(project: Proj
     first.wait()
     assert not project.links.exists()
 
-    # The orphan goes on once the next run has looked at the host: that waits for it, or does all itself.
+    # Unblock the orphaned module once the next run has inspected the host. That run waits for it or redoes the work.
     def release() -> None:
         while web.asked.count(f"{path}.sha256") < 2:
             time.sleep(0.05)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""playbooks/configure_awx.yml against a server that answers as AWX does."""
+"""playbooks/configure_awx.yml against a fake AWX server."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ SITE = {
 
 
 def configure(port: int, folder: Path) -> tuple[dict[str, int], str]:
-    """Run the playbook; return what the recap counts, and all that was said."""
+    """Run the playbook; return the play recap counts and the full output."""
     environment = {
         **os.environ,
         "CONTROLLER_HOST": f"http://127.0.0.1:{port}",
         "CONTROLLER_OAUTH_TOKEN": TOKEN,
-        # Without it, each request reads all CAs of this machine, which takes longer than everything else.
+        # Otherwise each request loads the system CA bundle, which dominates the run time.
         "SSL_CERT_FILE": os.devnull,
     }
     (folder / "awx.yml").write_text(json.dumps({**SITE, "ansible_python_interpreter": quick_python()}))
@@ -51,7 +51,7 @@ def configure(port: int, folder: Path) -> tuple[dict[str, int], str]:
 
 
 def way(awx: Awx, workflow: str) -> list[str]:
-    """Return what a workflow starts, one after the other."""
+    """Return the names of the templates that a workflow launches, in order."""
     steps = {
         number: step
         for number, step in awx.objects["workflow_job_template_nodes"].items()
@@ -86,9 +86,9 @@ def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path
 
 
 def check_what_there_is(awx: Awx) -> None:
-    """Every playbook has a template with all credentials, and what is destructive waits for an approval."""
+    """Check that every playbook has a template with all credentials, and that destructive steps need approval."""
     templates: list[dict[str, Any]] = list(awx.objects["job_templates"].values())
-    # etcd clusters of others have inventories of their own.
+    # migrate_etcd.yml targets external etcd clusters, which have their own inventories.
     own = awx.playbooks - {"playbooks/configure_awx.yml", "playbooks/migrate_etcd.yml"}
     assert {template["playbook"] for template in templates} == own
     for template in templates:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Authorities and certificates through ansible-playbook, as a role uses them; this machine is controller and host."""
+"""CAs and certificates through ansible-playbook, as a role uses them. This machine is both controller and host."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ PLAY = [
 
 
 class Lab:
-    """One controller's state folder and one host's folder, both below a temporary one."""
+    """The controller's state directory and one host's directory, both in a temporary directory."""
 
     def __init__(self, base: Path) -> None:
         self.base = base
@@ -86,7 +86,7 @@ class Lab:
     def start(self, *options: str, **variables: Any) -> subprocess.CompletedProcess[str]:
         values = {
             "ansible_python_interpreter": quick_python(),
-            # A template inside, as the contract's default has one.
+            # Contains a Jinja expression, like the contract's default.
             "plainkube_state_dir": f"{self.base}/{{{{ 'state' }}}}",
             "plainkube_cluster_name": "lab",
             "items": self.items,
@@ -169,7 +169,7 @@ def lab(tmp_path: Path) -> Lab:
 
 @pytest.fixture(scope="module")
 def template(tmp_path_factory: pytest.TempPathFactory) -> Lab:
-    """Authorities that tests may share as long as they change nothing in the state folder."""
+    """CAs that tests may share as long as they do not modify the state directory."""
     lab = Lab(tmp_path_factory.mktemp("template"))
     ended = lab.start(with_certificates=False)
     assert ended.returncode == 0, ended.stdout + ended.stderr
@@ -178,7 +178,7 @@ def template(tmp_path_factory: pytest.TempPathFactory) -> Lab:
 
 @pytest.fixture
 def ready(template: Lab, tmp_path: Path) -> Lab:
-    """A host without certificates, whose authorities exist."""
+    """A lab with existing CAs and a host that has no certificates yet."""
     lab = Lab(tmp_path)
     subprocess.run(["cp", "-a", template.state, lab.state], check=True)
     return lab
@@ -216,7 +216,7 @@ def test_chains_verify_for_their_purpose_and_keys_stay_where_they_were_made(read
         ("kubelet", "cluster", "sslserver"),
     ):
         leaf = certificates / f"{name}.crt"
-        # The leaf's own file brings the intermediate, as it does in a handshake.
+        # The leaf's file supplies any intermediate certificate, as in a TLS handshake.
         verified = openssl(
             "verify", "-x509_strict", "-purpose", purpose, "-CAfile", pki / f"{root}.crt", "-untrusted", leaf, leaf
         )
@@ -230,7 +230,7 @@ def test_chains_verify_for_their_purpose_and_keys_stay_where_they_were_made(read
     assert "O = system:nodes" in openssl("x509", "-in", certificates / "kubelet.crt", "-noout", "-subject")
 
     def keys(folder: Path) -> set[str]:
-        """Return the public halves of all private keys below a folder, wherever in a file they stand."""
+        """Return the public key of every private key under a directory, including keys embedded in other files."""
         found = set()
         for path in folder.rglob("*"):
             if path.is_file():
@@ -269,10 +269,10 @@ def test_lifetime_of_minutes_is_renewed_in_time(ready: Lab) -> None:
     ready.run(with_authorities=False)
     short = ready.host / "pki/short.crt"
     issued = openssl("x509", "-in", short, "-noout", "-serial")
-    # A third of its minute is left then.
+    # Wait until less than a third of the one-minute lifetime is left.
     time.sleep(41)
     ((name, reasons),) = ready.changes(with_authorities=False).items()
-    # On a busy machine the run may come too late to see it alive.
+    # On a busy machine, the certificate may expire before the run checks it.
     assert (name, *reasons) in (("short", "less than a third of the lifetime left"), ("short", "expired"))
     assert openssl("x509", "-in", short, "-noout", "-serial") != issued
 
@@ -292,7 +292,7 @@ def test_first_certificate_belongs_to_the_key_that_is_already_there(ready: Lab) 
     assert ready.changes(with_authorities=False) == {}
 
 
-# What a run that was killed, or a careless hand, leaves of the certificate of this name.
+# Damage left by a killed run or a manual mistake, by certificate name.
 KILLS: dict[str, tuple[str, Any]] = {
     "writing-the-key": (
         "an earlier run was interrupted",

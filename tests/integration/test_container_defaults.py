@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What every container begins with, against what this release of containerd would give it by itself."""
+"""Compare the role's base container spec with the default of this containerd release."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ TEMPLATE = Path(__file__).resolve().parents[2] / "roles/container_runtime/templa
 
 
 def ours(raw_packets: bool) -> dict[str, Any]:
-    """Return what the role writes."""
+    """Return the spec that the role renders."""
     environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
     environment.filters["to_json"] = json.dumps
     text = environment.from_string(TEMPLATE.read_text(encoding="utf-8"))
@@ -35,7 +35,7 @@ def test_containers_begin_as_containerd_has_it_but_for_raw_packets(tmp_path: Pat
     version = component_versions(kubernetes_versions(load())[0])["containerd"]
     program = extract(artifacts({"containerd": version})["containerd"], "ctr", tmp_path)
     theirs = json.loads(subprocess.run([program, "oci", "spec"], check=True, capture_output=True).stdout)
-    # Kubernetes says these for each container; containerd takes its own limits away for it, and /run.
+    # Kubernetes sets these paths per container, and containerd's CRI plugin drops the default rlimits and /run mount.
     for part, key in (
         ("process", "rlimits"),
         ("linux", "maskedPaths"),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A broken inventory ends site.yml with one message about everything that is wrong, before any host is contacted."""
+"""An invalid inventory fails site.yml with one message that lists every error, before any host is contacted."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
 
 
 class Site:
-    """Runs site.yml against an inventory whose connection program only leaves a mark that it was called."""
+    """Runs site.yml with a fake ssh executable that only records that it was called."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -31,7 +31,7 @@ class Site:
         self.ssh.chmod(0o755)
 
     def play(self, playbook: str, groups: dict[str, Any], shared: dict[str, Any], *arguments: str) -> str:
-        """Return what ansible-playbook said; it must have failed, since no host answers."""
+        """Return the output of ansible-playbook, which must fail because no host is reachable."""
         inventory = self.folder / "inventory"
         (inventory / "group_vars").mkdir(parents=True, exist_ok=True)
         variables = {
@@ -48,7 +48,7 @@ class Site:
         return said
 
     def run(self, groups: dict[str, Any], shared: dict[str, Any], *arguments: str) -> str:
-        """Return what ansible-playbook said; it must have failed without a contact."""
+        """Return the output of ansible-playbook, which must fail without contacting any host."""
         said = self.play("site", groups, shared, *arguments)
         assert not self.mark.exists(), said
         assert not (self.folder / "state").exists(), said
@@ -65,7 +65,7 @@ def hosts(*numbers: int, **variables: Any) -> dict[str, Any]:
 
 
 def faults_in(said: str) -> list[str]:
-    """Return the fault lines of the one message, which Ansible shows as an error and again as the task's result."""
+    """Return the errors listed in the message, which Ansible prints twice: as an error and as the task result."""
     assert said.count("nothing was changed.") == 2, said
     message = said.split("nothing was changed.\n", 1)[1]
     return [line[2:] for line in message.split("Origin:", 1)[0].splitlines() if line.startswith("- ")]
@@ -204,7 +204,7 @@ def test_a_host_that_does_not_exist_cannot_be_explained(site: Site) -> None:
     said = " ".join(site.play("explain_host", groups, {}, "-e", "host=nowhere").split())
     assert 'Host "nowhere" is not in this cluster. Use one of node-11, node-20' in said
     assert not site.mark.exists()
-    # An empty answer of a survey.
+    # An empty survey answer.
     site.play("explain_host", groups, {}, "-e", "host=")
     assert site.mark.exists()
 

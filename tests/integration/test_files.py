@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""plainkube.cluster.files through real ansible-playbook runs against this machine, in a folder of their own."""
+"""plainkube.cluster.files through real ansible-playbook runs against this machine, in a temporary directory."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ Item = dict[str, Any]
 
 
 class Project:
-    """A playbook with one small role that writes below one folder."""
+    """A playbook with one small role that writes files under one directory."""
 
     def __init__(self, base: Path) -> None:
         self.base = base

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What tools/artifacts builds comes from modules that Go's checksum database knows, whatever the environment says."""
+"""tools/artifacts builds only from modules in Go's checksum database, regardless of environment variables."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The load counts nothing against a steady backend, and sees each way in which a request can get lost."""
+"""The load generator reports no failures with a healthy backend, and detects every way a request can be lost."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ import pytest
 
 LOAD = Path(__file__).resolve().parents[1] / "load"
 ANSWER = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nno"
-# Runs end by what they have done, not by the clock: a busy machine needs longer for the same.
+# Runs end on progress rather than elapsed time, because a busy machine takes longer for the same work.
 LONG = "--seconds=300"
 PATIENCE = 120
 
@@ -33,7 +33,7 @@ def wait_until(condition: Callable[[], bool], what: str) -> None:
 
 
 class Backend:
-    """The load's own backend as a process."""
+    """The load generator's backend, run as a process."""
 
     def __init__(self) -> None:
         self.process = subprocess.Popen(
@@ -47,7 +47,7 @@ class Backend:
         self.url = f"http://127.0.0.1:{self.port}"
 
     def wait_for_clients(self, count: int) -> None:
-        """Wait until so many connections are open at once, and have had a second to ask for what they want."""
+        """Wait until `count` connections are open, then give the clients a second to send their requests."""
         place = f"0100007F:{self.port:04X}"
 
         def connected() -> bool:
@@ -71,7 +71,7 @@ def backend() -> Iterator[Backend]:
 
 
 class BadServer:
-    """Answers the first request of a connection, or none, and then does what it should not."""
+    """A server that responds to at most one request per connection and then misbehaves."""
 
     def __init__(self, misbehave: Callable[[socket.socket], None]) -> None:
         self._server = socket.create_server(("127.0.0.1", 0))
@@ -94,7 +94,7 @@ class BadServer:
 
 
 class Load:
-    """A load as a process that has begun."""
+    """A running load generator process."""
 
     def __init__(self, url: str, *options: str) -> None:
         self.process = subprocess.Popen(
@@ -104,7 +104,7 @@ class Load:
         assert self.process.stdout.readline() == "The clients begin.\n"
 
     def end(self) -> tuple[int, dict[str, Any]]:
-        """Close its standard input, which ends it if it has --control, and return its exit status and its figures."""
+        """Close stdin, which stops a run with --control, and return the exit status and statistics."""
         output, _nothing = self.process.communicate(timeout=PATIENCE)
         return self.process.returncode, json.loads(output.splitlines()[-1])
 
@@ -130,10 +130,10 @@ def test_a_run_ends_after_so_many_requests(backend: Backend) -> None:
 
 def test_a_killed_backend_is_seen_by_every_kind_of_client(backend: Backend) -> None:
     load = Load(backend.url, LONG, "--control", "--slow-seconds=60")
-    # 20 that keep theirs, 10 websockets, 2 listeners and 2 slow ones.
+    # 20 keep-alive clients, 10 WebSockets, 2 event streams and 2 slow clients.
     backend.wait_for_clients(34)
     backend.process.kill()
-    # Those that come back only now and then shall come back too.
+    # Give the clients that connect only occasionally time to try again.
     time.sleep(2)
     code, figures = load.end()
     assert code == 1
@@ -179,7 +179,7 @@ def refuse(connection: socket.socket) -> None:
 
 
 def answer_once(connection: socket.socket, header: bytes) -> None:
-    """Send back the last part of the path, as the load's own backend does."""
+    """Echo the last path segment, as the load generator's backend does."""
     words = connection.recv(4096).split(b" ")[1].rpartition(b"/")[2]
     connection.sendall(b"HTTP/1.1 200 OK\r\n%bContent-Length: %d\r\n\r\n%b" % (header, len(words), words))
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checks from within a pod's network, in real network namespaces: two "pods", a router between them. Needs root."""
+"""Checks run from a pod's network, using real network namespaces: two "pods" and a router between them. Needs root."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ IPV4, IPV6 = ("198.51.100.2", "203.0.113.2"), ("2001:db8:1::2", "2001:db8:2::2")
 
 @pytest.fixture
 def network() -> Iterator[None]:
-    """Make pod - router - other, each link with an MTU of 1500."""
+    """Create the topology pod - router - other, with an MTU of 1500 on each link."""
     with namespaces(POD, ROUTER, OTHER):
         for name, link in ((POD, "a"), (OTHER, "b")):
             ip("link", "add", f"{link}{MARK}", "netns", ROUTER, "type", "veth", "peer", "name", "eth0", "netns", name)
@@ -38,7 +38,7 @@ def network() -> Iterator[None]:
             ip("-n", ROUTER, "address", "add", gateway, "dev", f"{link}{MARK}")
             ip("-n", name, "route", "add", "default", "via", gateway.partition("/")[0])
         inside(ROUTER, "sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
-        # At first, an IPv6 address may not be usable yet, and packets can be lost while the hosts look for each other.
+        # At first, an IPv6 address may not be usable yet, and packets can be lost during neighbour discovery.
         small = {target: definition((source, target), bytes=576) for source, target in (IPV4, IPV6)}
         assert all(result.ok for result in wait_for(small, 20).values())
         yield
@@ -59,7 +59,7 @@ def check(addresses: tuple[str, str] = IPV4) -> tuple[bool, str]:
 def test_a_way_that_carries_the_pod_s_longest_packet_passes(addresses: tuple[str, str]) -> None:
     own = Path("/proc/thread-self/ns/net").readlink()
     assert check(addresses) == (True, "1500 bytes arrive")
-    # The check must leave this thread where it was.
+    # The check must leave this thread in its original network namespace.
     assert Path("/proc/thread-self/ns/net").readlink() == own
 
 
@@ -103,7 +103,7 @@ def test_a_server_is_asked_from_within_the_pod_s_network(addresses: tuple[str, s
             result = attempt({"type": "http", "url": url, "source": source, "contains": "listing"})
             assert result.ok, result
             assert result.expected.startswith(f"from the pod {source}, ")
-            # The host itself has no way there.
+            # The target is unreachable from the host itself.
             assert not attempt({"type": "http", "url": url, "contains": "listing", "timeout": 1}).ok
         finally:
             server.kill()

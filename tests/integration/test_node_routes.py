@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The route unit with the kernel's own routes, in a network namespace, and nodes that lie. Needs root."""
+"""The node-routes service with real kernel routes in a network namespace, including malicious nodes. Needs root."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ CLONE_NEWNET = 0x40000000
 
 
 def in_network(name: str, do: Callable[[], Any]) -> None:
-    """Do something while this thread uses another network; a socket stays in the network that it was made in."""
+    """Call a function in another network namespace. Sockets stay in the namespace where they were created."""
     with open("/proc/thread-self/ns/net", "rb") as own, open(f"/run/netns/{name}", "rb") as other:
         assert ctypes.CDLL(None).setns(other.fileno(), CLONE_NEWNET) == 0
         try:
@@ -37,7 +37,7 @@ def in_network(name: str, do: Callable[[], Any]) -> None:
 
 @pytest.fixture
 def api(tmp_path: Path) -> Iterator[StubApi]:
-    """An API at loopback of a host that has one link to all other nodes."""
+    """A stub API server on the loopback interface of a host that shares one link with all other nodes."""
     identities = Identities(tmp_path)
     server = StubApi("127.0.0.1", PORT, str(identities.pair), str(identities.ca))
     with namespaces(HOST, OTHERS):
@@ -95,7 +95,7 @@ def routes() -> dict[str, str]:
 
 
 def test_no_node_draws_packets_that_are_not_for_its_pods(api: StubApi, tmp_path: Path) -> None:
-    """A node that registers chooses its podCIDR, and writes its address itself."""
+    """A node can set its own podCIDR and address when it registers."""
     api.put(NODES, node("b", "10.244.1.0/24", "192.0.2.2", 1))
     for minute, (network, address) in enumerate(
         [
@@ -103,7 +103,7 @@ def test_no_node_draws_packets_that_are_not_for_its_pods(api: StubApi, tmp_path:
             ("10.244.1.0/24", "192.0.2.66"),
             ("10.244.1.0/25", "192.0.2.66"),
             ("10.244.9.0/24", "192.0.2.66; reboot"),
-            # No link leads there.
+            # This address is not on any local link.
             ("10.244.8.0/24", "198.51.100.1"),
         ],
         start=2,
@@ -114,7 +114,7 @@ def test_no_node_draws_packets_that_are_not_for_its_pods(api: StubApi, tmp_path:
     try:
         wait_until(lambda: "10.244.2.0/24" in routes(), f"the last node has its route, see {unit.log}")
         assert routes() == {"10.244.1.0/24": "192.0.2.2", "10.244.2.0/24": "192.0.2.3"}
-        # What comes later is taken up as well.
+        # Nodes added later are picked up too.
         api.put(NODES, node("later", "10.244.3.0/24", "192.0.2.4", 10))
         wait_until(lambda: "10.244.3.0/24" in routes(), "a new node has its route")
         assert "evil3: 10.244.1.0/24 belongs to node b" in unit.log.read_text(encoding="utf-8")
@@ -123,7 +123,7 @@ def test_no_node_draws_packets_that_are_not_for_its_pods(api: StubApi, tmp_path:
 
 
 def test_a_node_that_gets_another_part_leaves_the_old_one(api: StubApi, tmp_path: Path) -> None:
-    """As after a restore of etcd to data in which the nodes had other parts: with the old address no pod starts."""
+    """An etcd restore can change a node's pod CIDR. No pod can start while the bridge keeps its old address."""
     api.put(NODES, node("a", "10.244.1.0/24", "192.0.2.1", 1))
     ip("-n", HOST, "link", "add", "cni0", "type", "bridge")
     for address in ("10.244.1.1/24", "fd00:10:244:1::1/64"):
@@ -136,7 +136,7 @@ def test_a_node_that_gets_another_part_leaves_the_old_one(api: StubApi, tmp_path
 
     unit = Process(program(tmp_path), tmp_path / "node-routes.log")
     try:
-        # The pods of this cluster have IPv4 alone.
+        # This cluster's pods are IPv4-only.
         wait_until(lambda: own() == ["10.244.1.1/24"], f"the bridge has the node's address, see {unit.log}")
         api.put(NODES, node("a", "10.244.3.0/24", "192.0.2.1", 1))
         wait_until(lambda: own() == [], "the bridge has no address of another network")

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lists of packages name every program that tests, tools and the lab start on this machine.
+"""The package lists cover every program that the tests, tools and lab run on this machine.
 
-Looked up in a bare Debian that has the listed packages and nothing else: this machine may have more by chance.
+The check uses a minimal Debian with only the listed packages, because this machine may have others installed.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ from pathlib import Path
 CHECKOUT = Path(__file__).resolve().parents[2]
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube" / "programs"
 LISTS = ("tools", "tests/integration", "tests/lab")
-# What README.md asks for before the first command.
+# The prerequisites listed in README.md.
 FIRST = {"git", "make", "python3", "python3-venv"}
 # Modules run on this machine too, started by integration tests.
 SOURCES = ("tools", "tests/lab", "tests/integration", "plugins")
 PLACES = ("/bin", "/sbin", "/usr/bin", "/usr/sbin")
-# Words of ours that are names of programs as well, what people are told to type, and what the lab starts on its nodes.
+# Ignore strings that happen to be program names, commands suggested to users, and commands run on lab nodes.
 NO_PROGRAMS = {"file", "init", "kubectl", "look", "node", "patch", "red", "route", "time", "view", "write"}
 ON_NODES = {"poweroff"}
 
@@ -35,7 +35,7 @@ def listed_packages() -> set[str]:
 
 
 def programs_of(packages: set[str]) -> set[str]:
-    """Return the names of all programs of a bare Debian with these packages; it is made once, for that alone."""
+    """Return the names of all programs in a minimal Debian with these packages. The result is cached."""
     suite = platform.freedesktop_os_release()["VERSION_CODENAME"]
     names = CACHE / f"{suite}-{hashlib.sha256(' '.join(sorted(packages)).encode()).hexdigest()[:12]}"
     CACHE.mkdir(parents=True, exist_ok=True)
@@ -45,7 +45,7 @@ def programs_of(packages: set[str]) -> set[str]:
             found = names.with_suffix(".new")
             hook = f'for folder in {" ".join(PLACES)}; do ls "$1$folder/"; done > {found}'
             options = ["--variant=minbase", f"--include={','.join(sorted(packages))}", f"--customize-hook={hook}"]
-            # What it mounts goes with it, also when it is killed.
+            # A private mount namespace cleans up its mounts even if it is killed.
             command = ["unshare", "--mount", "mmdebstrap", *options, suite, "/dev/null"]
             done = subprocess.run(command, capture_output=True, text=True, check=False)
             assert done.returncode == 0, done.stderr[-3000:]
@@ -54,7 +54,7 @@ def programs_of(packages: set[str]) -> set[str]:
 
 
 def first_words(source: str) -> set[str]:
-    """Return what may be the name of a program: the first word of a list, an argument, a word of a shell's text."""
+    """Return strings that could be program names: first items of lists and tuples, and call arguments."""
     words: set[str] = set()
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, (ast.List, ast.Tuple)):

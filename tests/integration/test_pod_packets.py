@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What pods of one host can send each other past NetworkPolicies: real nftables in network namespaces. Needs root."""
+"""Whether pods on one host can bypass NetworkPolicies, using real nftables in network namespaces. Needs root."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ SEND = (
 
 
 def rules(dual_stack: bool, policies: bool = True, node_protocol: str = "") -> str:
-    """Return what the role loads on a host."""
+    """Return the nftables rules that the role loads on a host."""
     variables = {
         "network_masquerade": True,
         "plainkube_pod_cidr": "10.244.0.0/16",
@@ -61,7 +61,7 @@ def network() -> Iterator[None]:
     """Two pods on the bridge of a host."""
     with namespaces(HOST, *PODS):
         ip("-n", HOST, "link", "add", "cni0", "type", "bridge")
-        # As the role host sets it: only so does the kernel show a firewall what goes from pod to pod.
+        # As set by the host role. Without this, bridged pod-to-pod traffic bypasses the firewall.
         inside(HOST, "sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=1", "net.bridge.bridge-nf-call-ip6tables=1")
         for number, name in enumerate(PODS, start=2):
             ip("link", "add", f"veth{number}", "netns", HOST, "type", "veth", "peer", "name", "eth0", "netns", name)
@@ -77,10 +77,10 @@ def network() -> Iterator[None]:
 
 @contextmanager
 def listening(name: str) -> Iterator[Iterator[str]]:
-    """Yield what arrives in one of the networks."""
+    """Listen in a network namespace and yield an iterator over the received messages."""
     command = ["ip", "netns", "exec", name, sys.executable, "-c", SERVER]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
-        # What never arrives ends the lines.
+        # Kill the listener on timeout, so that a missing packet does not hang the test.
         timer = threading.Timer(PATIENCE, process.kill)
         timer.start()
         try:
@@ -98,7 +98,7 @@ def link_local(name: str, link: str) -> str:
 
 
 def arriving(name: str, places: dict[str, str]) -> list[str]:
-    """Return which packets of the first pod arrive, by kinds of addresses."""
+    """Send a packet from the first pod to each address, and return the labels of those that arrive."""
     ip("-n", name, "link", "set", "lo", "up")
     with listening(name) as lines:
         for kind, address in places.items():
@@ -120,7 +120,7 @@ def from_pod_to_host() -> list[str]:
 @pytest.mark.usefixtures("network")
 @pytest.mark.parametrize(("dual_stack", "others"), [(False, ["IPv4"]), (True, ["IPv6", "IPv4"])])
 def test_pods_reach_others_by_addresses_that_policies_know(dual_stack: bool, others: list[str]) -> None:
-    # Twice, since each start of the unit loads them.
+    # Load the rules twice, because the unit reloads them on every start.
     for _start in range(2):
         inside(HOST, "nft", "-f", "-", stdin=rules(dual_stack))
     assert (from_pod_to_pod(), from_pod_to_host()) == (others, others)
@@ -135,7 +135,7 @@ def test_without_policies_nothing_is_kept_from_pods() -> None:
 
 @pytest.mark.usefixtures("network")
 def test_pods_do_not_send_with_the_address_of_their_host_or_of_pods_elsewhere() -> None:
-    """IPv6 lets every program choose. Policies let a host reach its own pods, whatever they deny to others."""
+    """With IPv6, any program can choose its source address, and policies always allow traffic from a pod's host."""
     senders = {"host": "fd00:10:244:1::1", "elsewhere": "fd00:10:244:2::2", "outside": "2001:db8::9", "own": ""}
 
     def arriving_from() -> list[str]:
@@ -152,7 +152,7 @@ def test_pods_do_not_send_with_the_address_of_their_host_or_of_pods_elsewhere() 
 
 @pytest.fixture
 def other_node(network: None) -> Iterator[None]:
-    """Another node, which the pods' own one leads to."""
+    """A second node, which the pods reach through their own node."""
     with namespaces(NODE):
         ip("link", "add", "eth0", "netns", HOST, "type", "veth", "peer", "name", "eth0", "netns", NODE)
         for name, number in ((HOST, 1), (NODE, 2)):
@@ -162,14 +162,14 @@ def other_node(network: None) -> Iterator[None]:
         inside(HOST, "sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
         for family, gateway in (("-4", "10.244.1.1"), ("-6", "fd00:10:244:1::1")):
             ip("-n", PODS[0], family, "route", "add", "default", "via", gateway)
-        # Links take a moment until they carry IPv6.
+        # IPv6 takes a moment to work on new links.
         assert any(arriving(NODE, TO_NODE) == [*TO_NODE] for _attempt in range(PATIENCE))
         yield
 
 
 @pytest.mark.usefixtures("other_node")
 def test_pods_do_not_pass_for_their_node() -> None:
-    """Without this, a pod can hand other nodes packets with any sender, or tell them routes."""
+    """Otherwise a pod could send spoofed packets to other nodes, or advertise routes to them."""
     to_host = {"IPv6": "fd00:10:244:1::1", "IPv4": "10.244.1.1"}
     to_pod = {"IPv6": "fd00:10:244:1::3", "IPv4": "10.244.1.3"}
     ways = [(NODE, TO_NODE), (HOST, to_host), (PODS[1], to_pod)]

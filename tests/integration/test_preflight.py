@@ -31,8 +31,8 @@ NETWORK = {
     "mtu": 0,
 }
 CHECKOUT = Path(__file__).resolve().parents[2]
-# Runs a command that can write into one folder only, and reaches no service manager: should preflight find nothing, and
-# check mode fail, a whole cluster would be installed on the machine that runs the tests.
+# Runs a command with only one writable directory and no access to systemd. Otherwise, if preflight passed and check
+# mode were broken, a whole cluster would be installed on the machine that runs the tests.
 HARMLESS = """\
 set -e
 mount --bind "$0" "$0"
@@ -46,7 +46,7 @@ exec "$@"
 
 
 def asked_of(folder: Path, **host: Any) -> dict[str, Any]:
-    """Return what preflight_facts is to look for on a host."""
+    """Return the `host` argument for preflight_facts."""
     return {
         "etcd": True,
         "control_plane": False,
@@ -99,7 +99,7 @@ def test_an_unreachable_worker_is_left_out_and_an_unreachable_member_of_etcd_end
     silent = {"ansible_host": "127.0.0.1", "ansible_port": 1}
     hosts = {"node-1": {"ansible_connection": "local"}, "node-2": silent, "node-3": silent}
     inventory.write_text(json.dumps({"all": {"hosts": hosts}}))
-    # As in the role. This machine may have faults of its own.
+    # As in the role. This machine may fail unrelated preflight checks.
     read = {"plainkube.cluster.preflight_facts": {"host": asked_of(tmp_path)}, "any_errors_fatal": False}
     tasks = [
         {"name": "Read", **read, "register": "seen"},
@@ -122,7 +122,7 @@ def test_an_unreachable_worker_is_left_out_and_an_unreachable_member_of_etcd_end
     ]
     code, output = run_plays(tmp_path, plays, str(inventory))
     said = " ".join(output.split())
-    # What ansible-playbook says of hosts that were left out.
+    # The exit code of ansible-playbook for unreachable hosts.
     assert code == 4
     assert "node-1 goes on" in said and "node-2 goes on" not in said
     assert "node-2: the host does not answer, so this run leaves it out." in said
@@ -148,7 +148,7 @@ def test_a_taken_port_an_old_kernel_and_a_small_disk_in_one_message(tmp_path: Pa
 
 @pytest.fixture
 def link() -> Iterator[tuple[str, str]]:
-    """Give this machine one more link, of 1400 bytes; yield its name and its address. Needs root."""
+    """Add an interface with an MTU of 1400 to this machine; yield its name and address. Needs root."""
     name, address = f"pk{os.getpid()}", "192.0.2.250"
     try:
         for words in (
@@ -195,7 +195,7 @@ def test_a_taken_port_of_the_ingress_and_too_long_packets_end_site_yml(tmp_path:
     listener = f"{Path(sys.executable).resolve().name} (process {os.getpid()})"
     assert f"node-1: port {port} on 127.0.0.1 is in use by {listener}, but traefik needs it" in said
     assert f"node-1: plainkube_pod_mtu 1401 is larger than 1400, the maximum on interface {name} (MTU 1400)" in said
-    # The inventory sets no version, so the cluster keeps its own.
+    # The inventory sets no version, so the cluster keeps its current one.
     assert f"There are newer versions: Kubernetes {newest} (running: {older}). To install them, run site.yml" in said
     assert "changed=0" in said
     assert "Create the CAs and shared secrets" not in said
@@ -245,7 +245,7 @@ def test_check_mode_does_not_measure_the_disk_and_neither_does_a_member_with_dat
 def test_another_data_folder_is_refused_while_members_have_their_data_in_the_old_one(
     tmp_path: Path, changed: set[str]
 ) -> None:
-    """Three hosts, which are all this machine, with the unit that the role etcd has written."""
+    """Three hosts, all of them this machine, with a unit file like the one that the etcd role writes."""
     old, new = tmp_path / "old", tmp_path / "new"
     (old / "member/wal").mkdir(parents=True)
     etc = PrivateEtc(tmp_path)

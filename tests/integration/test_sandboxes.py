@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How much each unit could do that is taken over, as systemd judges its unit file."""
+"""How much damage each service could do if compromised, as rated by systemd-analyze security."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
-# systemd-analyze security: 0 is locked up, 10 is not protected at all. Whoever loosens a sandbox says so here.
+# systemd-analyze security: 0 is locked down, 10 is unprotected. Update the score here if you loosen a sandbox.
 EXPOSURES = {
     "certificate-metrics": 1.5,
     "containerd": 9.6,
@@ -30,14 +30,14 @@ EXPOSURES = {
     "packet-rules": 4.4,
     "plainkube-undo": 1.9,
 }
-# Releases of systemd weigh a little differently.
+# Scores vary slightly between systemd releases.
 TOLERANCE = 0.2
 
 
 def test_no_sandbox_is_looser_than_it_was(tmp_path: Path) -> None:
     paths = []
     for template in sorted(ROLES.glob("*/templates/etc/systemd/system/*.service.j2")):
-        # Inputs are names and numbers: no sandbox depends on them.
+        # Template variables are only names and numbers; no sandbox setting depends on them.
         text = re.sub(r"{%.*?%}\n?", "", template.read_text(encoding="utf-8"))
         paths.append(tmp_path / template.stem)
         paths[-1].write_text(re.sub(r"{{.*?}}", "1", text), encoding="utf-8")

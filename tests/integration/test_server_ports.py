@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Servers of tests that run at the same time never want the same port."""
+"""Test servers that run in parallel never get the same port."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import server_ports
 
-# Two processes that chose at random, without knowing of each other, would have about twenty ports in common.
+# Without coordination, two processes choosing at random would have about twenty ports in common.
 TAKE = "import server_ports; print(*server_ports.free_ports(300), flush=True); input()"
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Makes, shows, restarts and removes the nodes of a lab; see README.md beside this file."""
+"""Creates, lists, restarts and destroys lab nodes; see README.md in this folder."""
 
 from __future__ import annotations
 

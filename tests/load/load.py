@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load of clients that do not retry, against loopback or a lab; see README.md beside this file."""
+"""Load generator for loopback or a lab, with clients that never retry; see README.md in this folder."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The running cluster under test: what its inventory (LAB_INVENTORY) describes, and its hosts over SSH."""
+"""The running cluster under test: its inventory settings (LAB_INVENTORY), and its hosts over SSH."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def inventory() -> Path:
 
 @cache
 def description() -> dict[str, Any]:
-    """Return what playbooks/describe_cluster.yml says, with each host's way in."""
+    """Return each host's cluster settings and SSH connection details, as Ansible resolves them."""
     play = [
         {
             "hosts": "all",
@@ -77,14 +77,14 @@ def description() -> dict[str, Any]:
         )
     finally:
         playbook.unlink()
-    # The collection's summary of a run comes after it.
+    # Ignore the collection's run summary, which follows the JSON.
     plays = json.JSONDecoder().raw_decode(done.stdout[done.stdout.index("{") :])[0]["plays"]
     found: dict[str, Any] = {host: result["msg"] for host, result in plays[0]["tasks"][-1]["hosts"].items()}
     return found
 
 
 def members(group: str) -> list[str]:
-    """Return the names of the hosts that are etcd, control_plane, workers, nodes, all, or virtual machines."""
+    """Return the host names in a group, such as etcd, control_plane, workers, nodes, all or machines (VMs)."""
     if group == "machines":
         return [name for name, facts in description().items() if facts["lab"] == "vm"]
     some = next(iter(description().values()))
@@ -99,7 +99,7 @@ def inventory_groups() -> set[str]:
 
 @cache
 def _ssh_files() -> tempfile.TemporaryDirectory[str]:
-    """Return the folder of this run's SSH configurations; it goes when the run ends."""
+    """Return the folder for this run's SSH configurations, which is deleted on exit."""
     return tempfile.TemporaryDirectory()
 
 

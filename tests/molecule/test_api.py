@@ -66,7 +66,7 @@ def test_pods_that_ask_for_the_host_are_refused(api: client.ApiClient, namespace
 
 
 def test_a_service_does_not_take_an_address_that_is_not_its_own(api: client.ApiClient, namespace: str) -> None:
-    """kube-proxy would send there what any pod or node sends to that address."""
+    """With externalIPs, a Service could intercept all traffic that pods and nodes send to that address."""
     spec = {"ports": [{"port": 53}], "externalIPs": ["192.0.2.53"]}
     with pytest.raises(ApiException) as refused:
         client.CoreV1Api(api).create_namespaced_service(namespace, {"metadata": {"name": "greedy"}, "spec": spec})
@@ -75,7 +75,7 @@ def test_a_service_does_not_take_an_address_that_is_not_its_own(api: client.ApiC
 
 
 def test_a_pod_has_no_raw_packets_unless_it_may_ask_for_them(api: client.ApiClient, namespace: str) -> None:
-    """With them it answers for the addresses of other pods on its host."""
+    """With raw sockets, a pod could spoof the addresses of other pods on its host."""
     core = client.CoreV1Api(api)
     container: dict[str, Any] = {
         "name": "reader",
@@ -93,7 +93,7 @@ def test_a_pod_has_no_raw_packets_unless_it_may_ask_for_them(api: client.ApiClie
         assert time.monotonic() < end, core.read_namespaced_pod("reader", namespace).status
         time.sleep(0.5)
     (bounding,) = re.findall(r"CapBnd:\s*([0-9a-f]+)", core.read_namespaced_pod_log("reader", namespace))
-    # Numbers of linux/capability.h: what containers have always had, such as 7 (SETUID), and 13 (NET_RAW).
+    # Bits from linux/capability.h: 7 (SETUID), a default capability, is kept, while 13 (NET_RAW) is dropped.
     assert [int(bounding, 16) >> number & 1 for number in (7, 13)] == [1, 0]
     container["securityContext"] = {"capabilities": {"add": ["NET_RAW"]}}
     with pytest.raises(ApiException) as refused:
@@ -111,7 +111,7 @@ def test_strangers_learn_nothing_from_the_api(host: Host) -> None:
 
 def test_name_servers_are_on_different_hosts(api: client.ApiClient) -> None:
     pods = client.CoreV1Api(api).list_namespaced_pod("kube-system", label_selector="k8s-app=kube-dns").items
-    # A host that was shut down in order leaves its completed pods in the list for a while.
+    # After a graceful node shutdown, completed pods stay in the list for a while.
     hosts = [pod.spec.node_name for pod in pods if pod.status.phase == "Running"]
     assert len(set(hosts)) == len(hosts) == min(2, len(members("nodes")))
 
@@ -190,7 +190,7 @@ def test_etcd_has_every_member_and_they_hold_the_same_data() -> None:
         return json.loads(host.check_output(f"set -a; . /etc/etcd/etcdctl.env; etcdctl {command} -w json", *words))
 
     assert {member["name"] for member in etcdctl("member list")["members"]} == set(members("etcd"))
-    # Compared is what all of them have. A compaction reaches one member a moment before the next.
+    # Compare at a revision that all members have. Retry, because members do not compact at exactly the same time.
     for _again in range(5):
         revision = min(item["Status"]["header"]["revision"] for item in etcdctl("endpoint status"))
         found = [item["HashKV"] for item in etcdctl("endpoint hashkv --rev=%s", str(revision))]

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host before the cluster passes on, as clients see it that know no other address."""
+"""Traffic through the edge load balancer, as seen by clients that know only its address."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from web_requests import ask, ask_until_well
 
 @pytest.mark.on("edge")
 def test_the_api_is_reached_through_the_edge(host: Host, cluster: dict[str, Any], facts: dict[str, Any]) -> None:
-    """Its certificate holds the edge's address: the client verifies it."""
+    """The client verifies the API server's certificate, which must include the edge's address."""
     settings = client.Configuration()
     config.load_kube_config(cluster["kubeconfig"], client_configuration=settings)
     settings.host = f"https://{facts['address']}:{urlsplit(settings.host).port}"
@@ -30,7 +30,7 @@ def test_the_api_is_reached_through_the_edge(host: Host, cluster: dict[str, Any]
 def test_a_pod_is_reached_through_the_edge(host: Host, shop: str, facts: dict[str, Any]) -> None:
     address = facts["address"]
     unknown = ssl.create_default_context()
-    # TLS ends at the ingress, whose default certificate is of its own making.
+    # TLS terminates at the ingress controller, whose default certificate is self-signed.
     unknown.check_hostname, unknown.verify_mode = False, ssl.CERT_NONE
     over_http = partial(HTTPConnection, address, 80, timeout=5)
     through = partial(HTTPSConnection, address, 443, timeout=5, context=unknown)

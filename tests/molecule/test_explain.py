@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What explain_service and explain_host say of a running cluster, as a person at a terminal sees it."""
+"""The terminal output of explain_service and explain_host on a running cluster."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from lab_cluster import CHECKOUT, inventory, members
 
 
 def explained(playbook: str, *extra: str) -> str:
-    """Return what a playbook prints in check mode, in which it must do the same. Fails when it changes something."""
+    """Return a playbook's output in check mode, where it must work as usual. Fails if it reports a change."""
     command = ["ansible-playbook", "-i", str(inventory()), f"playbooks/{playbook}.yml", "--check"]
     variables = [word for variable in extra for word in ("-e", variable)]
     done = subprocess.run([*command, *variables], cwd=CHECKOUT, capture_output=True, text=True, check=False)

@@ -22,7 +22,7 @@ IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.66.1"
 
 
 class Clients:
-    """Ask every node at the same time, several times a second, and note which pods answer."""
+    """Polls every node in the background several times a second, and records which pods respond."""
 
     def __init__(self) -> None:
         self.rounds: list[dict[str, str]] = []
@@ -57,7 +57,7 @@ def trusted(api: client.ApiClient, namespace: str) -> Iterator[str]:
     labels = {"pod-security.kubernetes.io/enforce": "privileged"}
     client.CoreV1Api(api).patch_namespace(namespace, {"metadata": {"labels": labels}})
     yield namespace
-    # Their objects are deleted with the namespace, except for this one.
+    # IngressClasses are cluster-scoped, so they are not deleted with the namespace.
     for name in ("old", "new", "bad"):
         client.NetworkingV1Api(api).delete_collection_ingress_class(label_selector=f"plainkube.io/part-of={name}")
 
@@ -126,7 +126,7 @@ def test_host_ports_change_over_node_by_node_and_back_if_a_pod_does_not_start(
     refused = site(trusted, "new", replaces="old")
     assert (refused.returncode, set(answers().values())) == (2, {"old"})
     assert f"would no longer be served, because the IngressClass old would be removed: {trusted}/shop" in refused.stdout
-    # With both, both controllers serve it.
+    # With both the class field and the annotation, both controllers serve the Ingress.
     second_class = {"metadata": {"annotations": {"kubernetes.io/ingress.class": "new"}}}
     networking.patch_namespaced_ingress("shop", trusted, second_class)
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a stranger with a shell on a host would look at: processes, users, ports, files, certificates."""
+"""What an auditor with a shell on a host would check: processes, users, ports, files and certificates."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ UNITS = {
     "nodes": ["containerd", "kubelet", "kube-proxy", "kube-router", "node-dns", "node-dns-address", "haproxy"],
 }
 SANDBOXED = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "node-dns"]
-# systemd-analyze security: 0 is locked up, 10 is not protected at all.
+# systemd-analyze security: 0 is fully sandboxed, 10 is unprotected.
 EXPOSURE_AT_MOST = 2.0
 EVERY_ADDRESS = ("*", "0.0.0.0", "[::]")
 
@@ -34,7 +34,7 @@ def properties(host: Host, units: list[str], *names: str) -> list[dict[str, str]
 
 
 def assert_well(host: Host, units: list[str]) -> None:
-    """Fail with a unit's journal unless all run, come back at boot and run with their present unit files."""
+    """Assert that all units are active, enabled and need no daemon-reload. Show the unit's journal on failure."""
     for found in properties(host, units, "ActiveState", "UnitFileState", "NeedDaemonReload"):
         name = found.pop("Id")
         if found != {"ActiveState": "active", "UnitFileState": "enabled", "NeedDaemonReload": "no"}:
@@ -72,7 +72,7 @@ def test_units_are_readable_by_root_alone(host: Host) -> None:
 
 @pytest.mark.on("all")
 def test_services_run_sandboxed_as_their_own_users(host: Host) -> None:
-    # It gives a note to every service that runs: kubelet.service  9.6 UNSAFE
+    # The output has a score for every running service: kubelet.service  9.6 UNSAFE
     notes = [line.split()[:2] for line in host.check_output("systemd-analyze security --no-pager").splitlines()]
     exposures = {name.removesuffix(".service"): note for name, note in notes[1:]}
     ours = [unit for unit in SANDBOXED if unit in exposures]
@@ -95,15 +95,15 @@ def test_only_the_api_listens_to_the_network(host: Host, facts: dict[str, Any]) 
 
 
 def records_of(listener: str, expected: dict[str, Any]) -> list[str]:
-    """Return the purposes of a listener, a line of ss, from the components' records."""
+    """Return the purposes that the component records give for a listener (a line of ss output)."""
     protocol, _state, _received, _sent, local, _peer, *processes = listener.split()
     address, _colon, port = local.rpartition(":")
-    # Sockets of the kernel have no process.
+    # Kernel sockets have no process.
     programs = re.findall(r'\("([^"]+)"', " ".join(processes)) or [""]
     found = [
         row["what_for"]
         for row in expected["ports"]
-        # containerd chooses its port, and ss shows 15 characters of a name.
+        # containerd picks a random port, and ss truncates process names to 15 characters.
         if (row["protocol"], row["program"][:15]) in {(protocol, program) for program in programs}
         and row["port"] in (port, "")
         and (address == row["listens_at"] or (address in EVERY_ADDRESS and not row["local"]))
@@ -112,7 +112,7 @@ def records_of(listener: str, expected: dict[str, Any]) -> list[str]:
 
 
 def test_every_listener_is_in_exactly_one_record() -> None:
-    """Preflight, explain_host and the firewall page know ports only from there."""
+    """The component records are the only source of ports for preflight, explain_host and the firewall page."""
     purposes = {}
     for name in [*members("all"), *members("edge")]:
         expected = expected_on(description()[name]["traffic"], name)
@@ -139,7 +139,7 @@ def public_key(certificate: x509.Certificate) -> str:
 @pytest.mark.on("all")
 def test_no_authority_key_is_on_any_host(host: Host, facts: dict[str, Any]) -> None:
     state = Path(facts["state_dir"]) / "pki"
-    # The signer is for control-plane hosts: the controller manager signs kubelets' certificates with it.
+    # The signer key is allowed on control-plane hosts: the controller manager signs kubelet certificates with it.
     names = {"etcd", "cluster", "front-proxy"}
     on_control_plane = host.file("/usr/local/bin/kube-apiserver").exists
     if not on_control_plane:

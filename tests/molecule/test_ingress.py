@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What comes in through the ingress controller, as a client outside of the cluster sees it."""
+"""Traffic through the ingress controller, as seen by a client outside the cluster."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ CLASS = "traefik"
 def test_a_pod_is_reached_over_http_and_https(host: Host, shop: str, facts: dict[str, Any]) -> None:
     address = facts["address"]
     unknown = ssl.create_default_context()
-    # The default certificate is of Traefik's own making.
+    # Traefik's default certificate is self-signed.
     unknown.check_hostname, unknown.verify_mode = False, ssl.CERT_NONE
     over_http = partial(HTTPConnection, address, 80, timeout=5)
     over_https = partial(HTTPSConnection, address, 443, timeout=5, context=unknown)
     assert ask_until_well(over_http, "/hostname") == (200, "shop")
     assert ask_until_well(over_https, "/hostname") == (200, "shop")
-    # Every request has an identity, by which its line of the access log is found.
+    # Every request has a trace ID that identifies its line in the access log.
     assert ask(over_http, "/header?key=traceparent")[1].startswith("00-")
     assert ask(partial(HTTPConnection, address, 8082, timeout=5), "/ping")[0] == 200
 
@@ -44,7 +44,7 @@ def test_the_demo_application_is_a_page_that_knows_its_pods(
         status, page = ask_until_well(over_http, "/", address)
         assert (status, "<h1>Your cluster works</h1>" in page) == (200, True)
         assert ask_until_well(over_http, "/pod", address)[1].startswith("demo-")
-        # The program behind the page would serve its whole file system.
+        # Without restricted routes, the demo's backend would serve its whole file system.
         assert ask(over_http, "/agnhost", address)[0] == 404
     finally:
         client.CoreV1Api(api).delete_namespace("demo")

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What only a machine with a kernel of its own shows; the scenario vm asks for it after a reboot."""
+"""Checks that need a VM with its own kernel. The vm scenario runs them after a reboot."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def test_every_unit_came_back_by_itself(host: Host) -> None:
 def test_modules_are_there_after_a_boot(host: Host) -> None:
     wanted = host.check_output("grep -v '^#' /etc/modules-load.d/plainkube.conf").split()
     assert wanted
-    # Loaded, or part of the kernel.
+    # Either loaded or built in.
     there = "test -d /sys/module/%s || grep -q /%s.ko /lib/modules/$(uname -r)/modules.builtin"
     assert [name for name in wanted if host.run(there, name.replace("-", "_"), name).failed] == []
 
@@ -36,7 +36,7 @@ def test_sysctls_have_their_values_after_a_boot(host: Host) -> None:
 
 def test_pods_are_in_cgroups_that_systemd_made(host: Host, name: str, api: client.ApiClient, namespace: str) -> None:
     core = client.CoreV1Api(api)
-    # Whatever image the machine has: it unpacks slowly.
+    # Use an image that the VM already has, because unpacking one is slow.
     image = core.read_node(name).status.images[0].names[0]
     container = {"name": "any", "image": image, "imagePullPolicy": "IfNotPresent"}
     core.create_namespaced_pod(

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The pod network as it is on hosts, whichever was chosen."""
+"""Host-level checks of the pod network, for every kind of network."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ import pytest
 from kubernetes import client
 from lab_cluster import Host, members
 
-# What each network puts on a host beside the bridge: its interfaces, for IPv4 and IPv6 where it carries both, and the
-# certificate that it reads the API with.
+# What each network adds to a host besides the bridge: its interfaces (IPv4, then IPv6 if supported) and its API client
+# certificate.
 INTERFACES = {("flannel", "vxlan"): ["flannel.1", "flannel-v6.1"], ("flannel", "wireguard"): ["flannel-wg"]}
 IDENTITIES = {"bridge": "node-routes", "flannel": "flannel", "kube_router": "kube-router"}
 BRIDGES = {"kube_router": "kube-bridge"}
 
 
 def tunnels(facts: dict[str, Any]) -> list[str]:
-    """Return the interfaces of a network, one for each family of addresses; none without a tunnel."""
+    """Return the network's tunnel interfaces, one per address family, or an empty list if it has no tunnel."""
     return INTERFACES.get((facts["network"]["kind"], facts["network"]["backend"]), [])[: int(facts["families"])]
 
 
@@ -30,7 +30,7 @@ def links(host: Host) -> dict[str, dict[str, Any]]:
 
 @pytest.mark.on("nodes")
 def test_pods_of_every_other_node_have_a_way(host: Host, name: str, facts: dict[str, Any], api: Any) -> None:
-    """With a tunnel through its interface, without one straight to the other node."""
+    """Routes use the tunnel interface if there is one, and otherwise go directly to the other node."""
     nodes = {node.metadata.name: node for node in client.CoreV1Api(api).list_node().items}
     addresses = {node["name"]: [node["address"], node["address_ipv6"]] for node in facts["topology"]["nodes"]}
     for other in set(nodes) - {name}:
@@ -49,7 +49,7 @@ def test_pods_of_every_other_node_have_a_way(host: Host, name: str, facts: dict[
 def test_packets_of_pods_are_as_long_as_the_link_leaves(host: Host, facts: dict[str, Any]) -> None:
     found = links(host)
     (own,) = json.loads(host.check_output("ip -j address show to %s", facts["address"]))
-    # A bridge has the MTU of what is connected to it: where no pod runs, what the next one gets has to be asked for.
+    # A bridge takes its MTU from its ports, and there may be no pods, so prefer the MTU in the CNI configuration.
     (plugin, *_others) = json.loads(host.check_output("cat /etc/cni/net.d/10-plainkube.conflist"))["plugins"]
     bridge = BRIDGES.get(facts["network"]["kind"], "cni0")
     assert plugin.get("mtu", found[bridge]["mtu"]) == own["mtu"] - facts["network"]["overhead"]
@@ -66,7 +66,7 @@ def test_packet_filters_are_ours_and_readable(host: Host, facts: dict[str, Any])
 
 @pytest.mark.on("nodes")
 def test_a_network_speaks_for_its_own_node_alone(host: Host, name: str, facts: dict[str, Any]) -> None:
-    """Who could note another address on another node would draw its pods' packets."""
+    """A node that could change another node's address annotation could hijack the traffic to its pods."""
     pki, identity = "/etc/kubernetes/pki", IDENTITIES[facts["network"]["kind"]]
     for other in set(members("nodes")) - {name}:
         answer = host.check_output(
@@ -83,12 +83,12 @@ def test_a_network_speaks_for_its_own_node_alone(host: Host, name: str, facts: d
 
 @pytest.mark.on("nodes")
 def test_policies_are_enforced_and_nothing_answers_outside_of_the_host(host: Host, facts: dict[str, Any]) -> None:
-    """That each way is allowed or denied as it should be is proven by verify_cluster."""
+    """verify_cluster checks that individual connections are allowed or denied correctly."""
     for command in ("iptables", "ip6tables")[: int(facts["families"])]:
         assert "-j KUBE-ROUTER-FORWARD" in host.check_output("%s -S FORWARD", command)
     listening = host.check_output("ss -Hltn 'sport = 20241 or sport = 20244'")
     assert {line.split()[3].rpartition(":")[0] for line in listening.splitlines()} == {"127.0.0.1"}
-    # Anybody on the host could change routes there.
+    # Any local user could change routes through this port.
     assert host.check_output("ss -Hltn 'sport = 50051'") == ""
 
 

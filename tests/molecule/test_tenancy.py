@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A tenant's quota as its pods meet it."""
+"""Enforcement of a tenant's quota when pods are created."""
 
 from __future__ import annotations
 

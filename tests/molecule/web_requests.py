@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Requests for a web site in the cluster, as clients outside of it make them."""
+"""HTTP requests from outside the cluster to a web site in it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ PATIENCE_SECONDS = 60.0
 
 
 def ask(make: Callable[[], HTTPConnection], path: str, name: str = NAME) -> tuple[int, str]:
-    """Return the status and the text of one answer; 0 and the reason when there was none."""
+    """Send one request and return the status and body, or 0 and the error if there is no response."""
     connection = make()
     try:
         connection.request("GET", path, headers={"Host": name})
@@ -26,7 +26,7 @@ def ask(make: Callable[[], HTTPConnection], path: str, name: str = NAME) -> tupl
 
 
 def ask_until_well(make: Callable[[], HTTPConnection], path: str, name: str = NAME) -> tuple[int, str]:
-    """Return the first answer of the pod; until its route is known there is none."""
+    """Retry until the status is 200 or the timeout expires, and return the last response. New routes take a moment."""
     end = time.monotonic() + PATIENCE_SECONDS
     while True:
         answer = ask(make, path, name)

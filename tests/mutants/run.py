@@ -1,13 +1,13 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Puts small faults into the code that guards quorum, data and keys, and shows those that no unit test notices.
+"""Runs mutation tests on the code that protects quorum, data and keys, and shows the surviving mutants.
 
     make mutants                           all of GUARDS
     make mutants FILE=quorum.py       one file
 
-Fails when the tests notice fewer than nine of ten. Texts of messages are left alone. mutmut passes over functions with
-a decorator, such as properties: change those by hand. A fault that changes nothing, such as `or 1` for `or 0` before a
-comparison with 1000, cannot be noticed.
+Fails if the tests kill fewer than 90% of the mutants. Message texts are not mutated. mutmut skips decorated functions,
+such as properties: mutate those by hand. An equivalent mutant, such as `or 1` instead of `or 0` before a comparison
+with 1000, cannot be killed.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ WORK = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plain
 COLLECTION = "ansible_collections/plainkube/cluster"
 NOTICED_AT_LEAST = 0.9
 
-# Each file below plugins, and the unit tests below tests/unit/plugins that are to notice its faults.
+# Files under plugins, each with the unit tests under tests/unit/plugins that should kill its mutants.
 GUARDS = {
     "module_utils/_checks/etcd.py": ["module_utils/_checks/test_etcd.py"],
     "module_utils/_etcd/cluster.py": ["module_utils/_etcd/test_cluster.py", "module_utils/_etcd/test_quorum.py"],
@@ -51,7 +51,7 @@ pythonpath = [".", "tests/unit"]
 
 
 def prepare(guards: dict[str, list[str]]) -> None:
-    """Copy what is tested: the checkout holds itself behind a link, which mutmut would follow for ever."""
+    """Copy the code under test: the checkout contains a symlink to itself, which mutmut would follow forever."""
     shutil.rmtree(WORK, ignore_errors=True)
     ignored = shutil.ignore_patterns("__pycache__")
     shutil.copytree(CHECKOUT / "plugins", WORK / COLLECTION / "plugins", ignore=ignored)
@@ -84,7 +84,7 @@ def main() -> int:
     alive = [name for name, verdict in verdicts.items() if verdict not in ("killed", "timeout", "caught by type check")]
     for name in alive:
         print(f"\n{name.rpartition('plugins.')[2]}: {verdicts[name]}")
-        # What no test runs has no need of an example.
+        # Skip the diff for mutants that no test covers.
         if verdicts[name] != "no tests":
             lines = mutmut("show", name).splitlines()
             print("\n".join(line for line in lines if line[:1] in "+-" and line[:3] not in ("+++", "---")))

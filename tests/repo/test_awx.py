@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The tree suits AWX, and docs/awx.md says what is different there."""
+"""The repository works with AWX, and docs/awx.md documents the differences."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-# Documented for the command line only: files and access on the controller, and clusters of others.
+# Documented for the command line only: files and credentials on the controller, and external clusters.
 NOT_IN_AWX = (
     "*_kubeconfig",
     "*_report_*",
@@ -32,14 +32,14 @@ def settings(text: str) -> dict[str, dict[str, str]]:
 
 
 def test_sample_inventories_leave_the_user_to_the_machine_credential() -> None:
-    """A variable of the inventory overrides the user of AWX's credential."""
+    """An inventory variable would override the user in the AWX credential."""
     samples = [path for path in (ROOT / "inventories").glob("*/group_vars/all.yml") if path.is_file()]
     assert len(samples) >= 4
     assert [str(path) for path in samples if "ansible_user" in yaml.safe_load(path.read_text(encoding="utf-8"))] == []
 
 
 def test_awx_offers_every_playbook() -> None:
-    """AWX accepts only files with such a line. It does not know ansible.builtin.import_playbook."""
+    """AWX accepts only files with such a line. It does not recognize ansible.builtin.import_playbook."""
     recognized = re.compile(r"^\s*-?\s*(hosts|import_playbook):", flags=re.MULTILINE)
     playbooks = list((ROOT / "playbooks").glob("*.yml"))
     assert playbooks

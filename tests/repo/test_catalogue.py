@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The catalogue keeps what earlier releases of the collection have installed, because clusters still run it."""
+"""The catalogue keeps the versions that earlier releases installed, because clusters still run them."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ def test_every_release_is_listed() -> None:
 
 @pytest.mark.parametrize("release", INSTALLED)
 def test_a_cluster_keeps_what_an_earlier_release_has_installed(release: str) -> None:
-    """Otherwise the first run after an update of the collection refuses the cluster."""
+    """Otherwise the first run after a collection update would reject the cluster."""
     catalogue, all_roles = shipped_catalogue(), {"etcd": True, "control_plane": True, "worker": True}
     for kubernetes in kubernetes_versions(catalogue):
         versions = {"kubernetes": kubernetes, **INSTALLED[release].get(release_line(kubernetes), {})}
         if len(versions) == 1:
-            continue  # This release did not have the minor release yet.
+            continue  # This release did not support that Kubernetes minor release yet.
         choice = choose([{"asked": all_roles, "versions": versions}], (), {}, catalogue)
         assert choice.faults == ()
         assert versions.items() <= choice.versions.items()

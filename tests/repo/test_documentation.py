@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every command of the documentation is run by a test, or tests/docs/commands.yml says why not."""
+"""Every documented command is run by a test, or tests/docs/commands.yml explains why not."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The labs of this checkout can be made, all at the same time, and with what their hosts need."""
+"""All labs in this checkout can exist at the same time, and have what their hosts need."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_labs_have_names_and_networks_of_their_own() -> None:
 
 
 def artifacts_of(inventory: str, *options: str) -> set[str]:
-    """Return the names of what the hosts of an inventory install, as playbooks/describe_cluster.yml says."""
+    """Return the artifacts that an inventory's hosts install, according to playbooks/describe_cluster.yml."""
     program = str(Path(sys.executable).with_name("ansible-playbook"))
     done = subprocess.run(
         [program, "-i", f"inventories/{inventory}", "playbooks/describe_cluster.yml", *options],
@@ -44,7 +44,7 @@ def artifacts_of(inventory: str, *options: str) -> set[str]:
 
 
 def test_make_cluster_fetches_what_its_hosts_install_and_nothing_else() -> None:
-    """No kube-bench and no flannel; with plainkube_ingress: none neither Traefik nor the Gateway API."""
+    """Never kube-bench or flannel, and no Traefik or Gateway API with plainkube_ingress: none."""
     binaries = {"cni-plugins", "containerd", "coredns-binary", "crictl", "etcd", "kube-router", "kubectl", "runc"}
     binaries |= {"kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubelet"}
     images = {"agnhost", "coredns", "pause"}

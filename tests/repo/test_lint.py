@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The linters have nothing to say. No rule is skipped as a whole: an exception stands beside its line."""
+"""All linters pass. No rule is disabled globally: exceptions are marked on the affected line."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
-# Programs without a suffix are Python too.
+# Python scripts without a file extension.
 SCRIPTS = sorted(
     f"tools/{path.name}"
     for path in (ROOT / "tools").iterdir()
@@ -52,7 +52,7 @@ def test_no_lint_rule_is_skipped_as_a_whole() -> None:
 
 
 def test_each_release_of_ansible_has_the_same_exceptions() -> None:
-    """Only their Pythons differ. ansible-test reads the file of its own release, and nobody runs all of them."""
+    """Only the Python versions differ. ansible-test reads just its own release's file, so drift would go unnoticed."""
     first, *others = [
         Counter(re.sub(r"import-3\.\d+", "import", line) for line in path.read_text(encoding="utf-8").splitlines())
         for path in sorted((ROOT / "tests" / "sanity").glob("ignore-*.txt"))

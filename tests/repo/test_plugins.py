@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every plugin is documented for people and layered as the design says."""
+"""Every plugin is documented and follows the layering in the design."""
 
 from __future__ import annotations
 

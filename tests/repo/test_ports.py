@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The number of a component's port is only in its record. Everything else reads it from there."""
+"""A component's port numbers are defined only in its record. Everything else reads them from there."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.open
 ROOT = Path(__file__).resolve().parents[2]
 SOURCES = ("playbooks", "plugins", "roles", "tools")
 DOCUMENTATION = ("DOCUMENTATION", "EXAMPLES", "RETURN")
-# Every DNS server has this port, not only the node-local cache.
+# Every DNS server uses this port, not only the node-local cache.
 DNS = "53"
 # Files that name a port for another reason.
 EXCEPTIONS = {
@@ -44,7 +44,7 @@ def test_the_number_of_a_port_is_only_in_the_record_of_its_component() -> None:
     assert len(ports) > 10
     number = re.compile(rf"(?<![\w.])(?:{'|'.join(sorted(ports))})(?![\w.])")
     found = {}
-    # Pages and the specifications of roles are documentation.
+    # Markdown pages and role argument specs count as documentation.
     documents = (".md", ".pyc"), ("component.yml", "argument_specs.yml")
     for path in (path for folder in SOURCES for path in (ROOT / folder).rglob("*") if path.is_file()):
         if path.suffix in documents[0] or path.name in documents[1]:

@@ -18,7 +18,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 CHANGELOG = str(Path(sys.executable).with_name("antsibull-changelog"))
 AUTHOR = {f"GIT_{who}_{what}": "a@example.org" for who in ("AUTHOR", "COMMITTER") for what in ("NAME", "EMAIL")}
-# Without the settings of this machine, tags are not signed.
+# Ignore the user's git configuration, so that tags are not signed.
 ENVIRONMENT = {**os.environ, **AUTHOR, "GIT_CONFIG_GLOBAL": os.devnull}
 
 
@@ -33,7 +33,7 @@ def git(folder: Path, *arguments: str) -> str:
 
 
 def missing_fragment(folder: Path) -> list[str]:
-    """Return what changed for users since the branch left main, if no fragment changed with it."""
+    """Return the user-facing files changed since the branch left main, unless a changelog fragment changed too."""
     found = [ran("git", "merge-base", "HEAD", main, folder=folder).stdout.strip() for main in ("origin/main", "main")]
     if not any(found):
         pytest.skip("there is no branch main to compare with")
@@ -45,7 +45,7 @@ def missing_fragment(folder: Path) -> list[str]:
 
 
 def make(folder: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
-    """Run a target. This environment has what the target dev would install."""
+    """Run a make target. Skip the dev target: its packages are already installed."""
     return ran("make", "--old-file=dev", *arguments, folder=folder)
 
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""People get ranges of versions, and a checkout exact ones."""
+"""Users get version ranges; a checkout gets pinned versions."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def read(name: str) -> list[Requirement]:
 
 
 def test_every_package_of_the_environment_has_its_exact_version() -> None:
-    """Also what others need: one that constraints.txt does not name could change over night."""
+    """This includes transitive dependencies: one missing from constraints.txt could change overnight."""
     pinned = {
         canonicalize_name(known.name) for known in read("constraints.txt") if str(known.specifier).startswith("==")
     }
@@ -42,5 +42,5 @@ def test_every_package_of_the_environment_has_its_exact_version() -> None:
 
 
 def test_requirements_do_not_clash_with_those_of_other_collections() -> None:
-    """Execution environments install them beside others."""
+    """Execution environments install the requirements of several collections together."""
     assert [str(known) for known in read("requirements.txt") if "==" in str(known.specifier)] == []

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every role is built alike, documents all its inputs, and leans on nothing but the contract."""
+"""Every role has the same structure, documents all its inputs, and depends only on the contract."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.plac
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir())
 PLAYBOOKS = [*sorted((ROOT / "playbooks").glob("*.yml")), ROOT / "site.yml"]
-# Modules and keywords that hide what happened, and the modules that stand for them.
+# Keywords and modules that hide what a task did.
 BANNED_KEYS = {"ignore_errors", "ignore_unreachable"}
 BANNED_MODULES = {"shell", "raw", "script"}
 TASK_LISTS = ("block", "rescue", "always", "tasks", "pre_tasks", "post_tasks", "handlers")
@@ -50,7 +50,7 @@ def tasks_in(entries: Any) -> Iterator[dict[str, Any]]:
 
 
 def expressions(path: Path) -> str:
-    """Return what Jinja reads in a file: its expressions, and the conditions of tasks."""
+    """Return the parts of a file that Jinja evaluates: expressions and task conditions."""
     text = path.read_text(encoding="utf-8")
     found = re.findall(r"\{[{%].*?[%}]\}", text, flags=re.DOTALL)
     if path.parent.name in ("tasks", "handlers"):
@@ -67,7 +67,7 @@ def test_a_role_is_complete(role: str, part: str) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_defaults_equal_the_specification(role: str) -> None:
-    """A template in the specification keeps a role from being used alone: Ansible evaluates it whatever was given."""
+    """A template in the argument spec prevents standalone use: Ansible evaluates it even if a value is given."""
     defaults = defaults_of(role)
     plain = {name: value for name, value in defaults.items() if "{{" not in str(value)}
     assert {name: option["default"] for name, option in options(role).items() if "default" in option} == plain
@@ -84,7 +84,7 @@ def test_inputs_are_described_and_carry_the_role_s_name(role: str) -> None:
 
 
 def option_names(known: dict[str, Any], prefix: str = "") -> Iterator[str]:
-    """Return the names of all options, those inside others with a dot, as O() refers to them."""
+    """Yield all option names, with dotted paths for nested options, as O() expects."""
     for name, option in known.items():
         yield prefix + name
         yield from option_names(option.get("options", {}), f"{prefix}{name}.")
@@ -92,7 +92,7 @@ def option_names(known: dict[str, Any], prefix: str = "") -> Iterator[str]:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_a_description_refers_to_inputs_of_its_own_role(role: str) -> None:
-    """antsibull-docs refuses O() for anything else, such as variables of the contract. They are C()."""
+    """antsibull-docs rejects O() for anything else, such as contract variables. Use C() for those."""
     text = (ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text(encoding="utf-8")
     named = {name.replace("[]", "") for name in re.findall(r"\bO\(([^)=]+)", text)}
     assert named <= set(option_names(options(role)))
@@ -118,7 +118,7 @@ def test_a_role_reads_no_input_of_another_role(role: str) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_hosts_come_from_the_contract(role: str) -> None:
-    """No literal group, and no look into the variables of other hosts but where the contract derives its topology."""
+    """No hard-coded groups, and no access to other hosts' variables except where the contract derives the topology."""
     pattern = re.compile(r"\bgroups\s*[\[.]" if role == "cluster" else r"\bgroups\s*[\[.]|\bhostvars\b|\bgroup_names\b")
     assert [str(path.relative_to(ROOT)) for path in role_files(role) if pattern.search(expressions(path))] == []
 
@@ -128,7 +128,7 @@ def all_task_files() -> list[Path]:
     return in_roles + [path for path in PLAYBOOKS if path.is_file()]
 
 
-# In these roles a later task judges what hosts did not do or answer: it stops the run, or leads all hosts back.
+# In these roles, a later task handles failed or unreachable hosts: it stops the run or rolls all hosts back.
 JUDGED = {
     "cluster": {"ignore_unreachable"},
     "etcd_restore": {"ignore_unreachable", "ignore_errors"},
@@ -149,7 +149,7 @@ def test_tasks_hide_nothing(path: Path) -> None:
 
 
 def controller_tasks(entries: Any, inherited: dict[str, Any]) -> Iterator[tuple[dict[str, Any], dict[str, Any]]]:
-    """Yield tasks and plays that run on the controller, each with the variables that hold for it."""
+    """Yield tasks and plays that run on the controller, each with the variables that apply to it."""
     for entry in entries or []:
         seen = {**inherited, **(entry.get("vars") or {})}
         where = {str(entry.get(key)) for key in ("hosts", "delegate_to", "connection")}
@@ -161,7 +161,7 @@ def controller_tasks(entries: Any, inherited: dict[str, Any]) -> Iterator[tuple[
 
 @pytest.mark.parametrize("path", all_task_files(), ids=lambda path: str(path.relative_to(ROOT)))
 def test_tasks_on_the_controller_run_as_the_operator(path: Path) -> None:
-    """ansible_become of an inventory holds for the controller too, and is stronger than the keyword become."""
+    """An inventory's ansible_become also applies to the controller, and overrides the become keyword."""
     for task, seen in controller_tasks(loaded(path), {}):
         assert seen.get("ansible_become") is False, task
         assert seen.get("ansible_python_interpreter") == "{{ ansible_playbook_python }}", task
@@ -173,7 +173,7 @@ def test_every_variable_of_the_contract_is_known_and_read() -> None:
     mentioned: dict[str, set[str]] = {}
     for path in (path for folder in folders for path in folder.rglob("*")):
         if path.suffix in (".yml", ".j2"):
-            # Templates and records may name files and tables of ours; only what Jinja reads is a variable.
+            # Templates and records use the prefix for files and tables too, so only search their Jinja expressions.
             jinja = path.suffix == ".j2" or path.name == "component.yml"
             text = expressions(path) if jinja else path.read_text(encoding="utf-8")
             for name in re.findall(r"\bplainkube_[a-z0-9_]+\b", text):
@@ -217,12 +217,12 @@ def test_what_a_component_is_verified_by_exists() -> None:
     assert {check for checks in lists for check in checks} <= known
 
 
-# Nothing builds it, so that there is no archive.
+# This image is not built here, so it has no archive.
 FROM_A_REGISTRY = {"ingress_nginx_image"}
 
 
 def test_images_are_named_as_in_the_catalogue() -> None:
-    """An archive is imported under the catalogue's reference; a role that named another one would ask a registry."""
+    """Archives are imported under the catalogue's reference. Any other reference would cause a registry pull."""
     catalogue = loaded(ROOT / "plugins" / "data" / "catalogue.yml")["artifacts"]
     images = {entry["names"][0] for entry in catalogue if entry["kind"] == "image"}
     runtime = loaded(ROOT / "roles" / "container_runtime" / "vars" / "main.yml")
@@ -236,16 +236,16 @@ def test_images_are_named_as_in_the_catalogue() -> None:
 
 
 def test_everything_that_roles_run_is_explained() -> None:
-    """explain_host says what each unit is for; one that no record has would be somebody else's."""
+    """explain_host describes each unit. It would report a unit that is in no record as foreign."""
     templates = (ROOT / "roles").glob("*/templates/etc/systemd/system/*.j2")
-    # What a timer starts is known by its timer.
+    # A service started by a timer is listed under the timer's name.
     names = {path.name.removesuffix(".j2").replace("@.service", ".timer") for path in templates}
     units = {name for name in names if name.replace(".service", ".timer") not in names - {name}}
     assert units - {*expected_on({}, "")["units"]} == set()
 
 
 def test_every_port_in_a_role_is_in_the_list_of_ports() -> None:
-    """The contract and preflight keep free what is listed there, and nothing else."""
+    """The contract and preflight only detect conflicts with listed ports."""
     written = re.compile(r"(?:127\.0\.0\.1|0\.0\.0\.0|\}\}):([0-9]+)|port[=:] ?([1-9][0-9]*)")
     paths = [path for role in ROLES for path in role_files(role) if path.parent.name not in ("objects", "defaults")]
     named = {

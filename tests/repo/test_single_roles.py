@@ -20,16 +20,16 @@ from single_roles import ALONE, ELSEWHERE, ROOT, documented, play
 ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir())
 # It has hosts in all groups, and nothing here connects to them.
 INVENTORY = "tests/faults/inventories/faults-documentation"
-# What preflight would have found out.
+# Facts that preflight would have gathered.
 FACTS = {"resolver_file": "/etc/resolv.conf", "name_servers": [], "memtotal_mb": 4096, "client_authorities": ""}
 
 
 def validated(plays: list[dict[str, Any]], folder: Path, **extra: Any) -> str:
-    """Run only the tasks that Ansible puts before each role, which validate its inputs. Return what they print."""
+    """Run only the argument validation that Ansible inserts before each role, and return the output."""
     # A failure must not keep the next role from being validated.
     (folder / "plays.yml").write_text(yaml.safe_dump([{**entry, "ignore_errors": True} for entry in plays]))
     program = str(Path(sys.executable).with_name("ansible-playbook"))
-    # One node and the edge host have all groups.
+    # One node and the edge host cover all groups.
     command = [program, "-i", INVENTORY, "--limit", "alpha,front", "--tags", "nothing-else", str(folder / "plays.yml")]
     command += ["-e", json.dumps(extra)]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every template says who wrote the file, and renders for each host of each inventory."""
+"""Every template has a header that identifies its origin, and renders for every host of every inventory."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ TEMPLATES = sorted((ROOT / "roles").glob("*/templates/**/*.j2"))
 INVENTORIES = sorted(path.parent.name for path in (ROOT / "inventories").glob("*/hosts.yml"))
 # JSON has no comments.
 NO_COMMENTS = {".conflist", ".json"}
-# What a role's tasks know and its variables do not.
+# Values that are available at run time but are not role variables.
 FACTS = {
     "os_family": "Debian",
     "hostname": "somewhere-else",
@@ -56,7 +56,7 @@ def inventory_variables(name: str) -> tuple[DataLoader, dict[str, dict[str, Any]
 
 @pytest.fixture(scope="module", autouse=True)
 def collection(monkeypatch_module: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPathFactory) -> None:
-    # The state folder hangs on HOME: nobody's real one may be read.
+    # The state folder depends on HOME. Never read the user's real one.
     monkeypatch_module.setenv("HOME", str(tmp_path_factory.mktemp("home")))
     # Other tests import the collection as plain Python; Ansible finds its plugins only through its own importer.
     for name in [name for name in sys.modules if name.split(".")[0] == "ansible_collections"]:
@@ -80,7 +80,7 @@ def test_a_template_says_who_writes_the_file(template: Path) -> None:
 
 
 def variables_of(role: str, inventory: str) -> dict[str, dict[str, Any]]:
-    """Return for each host of an inventory what a template of the role sees."""
+    """Return the variables available to the role's templates, for each host of an inventory."""
     loader, hosts = inventory_variables(inventory)
     # The role ingress_controller applies the objects of both ingress controllers.
     caller = "ingress_controller" if role in ("ingress_nginx", "ingress_traefik") else role
@@ -138,7 +138,7 @@ def test_metrics_cover_the_certificates_that_clients_of_the_edge_see() -> None:
 
 @pytest.mark.parametrize("unit", ["node/*/kubelet.service.j2", "container_runtime/*/containerd.service.j2"])
 def test_what_makes_files_for_pods_lets_every_user_read_them(unit: str) -> None:
-    """The kubelet makes sub-folders of volumes with its umask, and pods read them as any user."""
+    """The kubelet creates volume subdirectories with its umask, and pods may run as any user."""
     (template,) = (ROOT / "roles").glob(unit.replace("*", "templates/etc/systemd/system"))
     masks = re.findall(r"^UMask=(.*)", template.read_text(encoding="utf-8"), flags=re.MULTILINE)
     assert masks in ([], ["0022"])
@@ -158,11 +158,11 @@ def test_clients_move_to_another_api_server_from_time_to_time(inventory: str, mo
     (template,) = (path for path in TEMPLATES if path.name == "kube-apiserver.service.j2")
     unit = rendered_with(template, next(iter(variables_of("control_plane", inventory).values())))
     chances = [float(chance) for chance in re.findall(r"--goaway-chance=(\S+)", unit)]
-    # The API server refuses more than 0.02, and one that is alone would only cause new connections to itself.
+    # The API server rejects values above 0.02. With a single server, clients would only reconnect to it.
     assert [0 < chance <= 0.02 for chance in chances] == [True] * moves
 
 
-# Mappings that are empty unless somebody fills them are tried with this, and those of another form with their own.
+# Test values for mappings that are empty by default. MAPPINGS covers those that need a specific structure.
 ANY_MAPPING = {"beta": "2", "alpha": "1"}
 MAPPINGS: dict[str, Any] = {
     "container_runtime_registry_mirrors": {
@@ -191,20 +191,20 @@ def turned(value: Any) -> Any:
 
 
 def meaning(template: Path, rendered: str) -> Any:
-    """Return what counts of a file: every character, but for objects what the API makes of them."""
+    """Return what to compare: the parsed YAML for API objects, the exact text for other files."""
     return list(yaml.safe_load_all(rendered)) if "objects" in template.parts else rendered
 
 
 @pytest.mark.parametrize("template", TEMPLATES, ids=lambda path: str(path.relative_to(ROOT / "roles")))
 def test_the_order_of_keys_changes_no_file(template: Path) -> None:
-    """A file that differs restarts what reads it, on every host."""
+    """A changed file restarts the service that reads it, on every host."""
     role = role_of(template)
     variables = next(iter(variables_of(role, "lab").values()))
     inputs: dict[str, Any] = {}
     for owner in sorted({"cluster", role}):
         specification = yaml.safe_load((ROOT / "roles" / owner / "meta" / "argument_specs.yml").read_text())
         for name in specification["argument_specs"]["main"].get("options", {}):
-            # Only tasks set inputs that have no default.
+            # Inputs without a default are only set by tasks.
             value = MAPPINGS.get(name, variables.get(name))
             if value == {} and name not in MAPPINGS:
                 value = ANY_MAPPING

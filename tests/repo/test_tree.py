@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The tree as a whole: pages are current, links lead somewhere, playbooks parse, the collection can be built."""
+"""Repository-wide checks: docs are up to date, links resolve, playbooks parse, and the collection builds."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def test_tests_that_only_run_on_request_can_be_loaded() -> None:
 
 
 def test_files_and_functions_are_short_enough_to_be_read() -> None:
-    """Pages are exempt: readers jump to a heading."""
+    """Markdown pages are exempt: readers jump to a heading."""
     tracked = [ROOT / name for name in ran("git", "ls-files", "-z").stdout.split("\0")[:-1]]
     sources = [path for path in tracked if path.is_file() and path.suffix != ".md" and path.name != "LICENSE"]
     texts = {path: path.read_text(encoding="utf-8", errors="replace") for path in sources}
@@ -90,7 +90,7 @@ def test_rows_of_tables_are_single_lines() -> None:
 
 
 def test_etcdctl_is_shown_without_the_flags_that_its_environment_sets() -> None:
-    """It refuses a flag whose variable in /etc/etcd/etcdctl.env is set too."""
+    """etcdctl rejects a flag if /etc/etcd/etcdctl.env also sets the corresponding variable."""
     shown = re.compile(r"etcdctl [^`\n]*--(?:endpoints|cacert|cert|key)\b")
     assert [(page.name, command) for page in files(".md") for command in shown.findall(page.read_text())] == []
 
@@ -118,7 +118,7 @@ def test_a_playbook_parses(playbook: str) -> None:
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_no_play_gathers_facts_by_itself(playbook: str) -> None:
-    """A look at all facts costs seconds for each host: roles gather the few that they need."""
+    """Gathering all facts takes seconds per host, so roles gather only the few they need."""
     for play in yaml.safe_load((ROOT / "playbooks" / playbook).read_text(encoding="utf-8")):
         assert play.get("name") or "ansible.builtin.import_playbook" in play
         assert "ansible.builtin.import_playbook" in play or play.get("gather_facts") is False, play["name"]
@@ -139,11 +139,11 @@ def test_a_sample_inventory_is_sound_and_names_nobody_s_hosts(inventory: str, tm
 
 
 def test_an_operator_without_sudo_can_use_the_sample_inventories(tmp_path: Path) -> None:
-    """A task on the controller gets as far as its module, which finds no tenants, and nothing asks for root."""
+    """A controller task reaches its module, which finds no tenants, without ever calling sudo."""
     asked, sudo = tmp_path / "asked", tmp_path / "sudo"
     sudo.write_text(f'#!/bin/sh\necho "$@" >>{asked}\nexit 1\n', encoding="utf-8")
     sudo.chmod(0o755)
-    # Without the second one, a test that runs as root would not need sudo for a task that wants to be root.
+    # Without the second variable, Ansible would skip sudo when the test already runs as root.
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "ANSIBLE_BECOME_ALLOW_SAME_USER": "true"}
     command = (str(BIN / "ansible-playbook"), "-i", "inventories/single-node", "playbooks/apply_quotas.yml")
     answer = ran(*command, environment=environment)
@@ -159,7 +159,7 @@ def test_an_execution_environment_has_the_packages_of_the_virtual_environment() 
     assert packages("meta/ee-requirements.txt") == packages("requirements.txt") - {"ansible"}
 
 
-# What lies in a checkout that people work in, and is nobody else's business.
+# Private files that a working checkout may contain and that must not be published.
 PRIVATE = [
     "inventories/mine/hosts.yml",
     "inventories/mine/group_vars/vault.yml",
@@ -209,7 +209,7 @@ def test_the_built_collection_holds_nothing_private_or_superfluous(built: list[s
 
 
 def test_a_project_imports_every_playbook_of_the_installed_collection(tarball: Path, tmp_path: Path) -> None:
-    """As docs/README.md says it, from the tarball and an empty folder."""
+    """Follow docs/README.md, starting with the tarball and an empty folder."""
     place = tmp_path / "collections"
     environment = {"ANSIBLE_COLLECTIONS_PATH": str(place)}
     install = [str(BIN / "ansible-galaxy"), "collection", "install", "--no-deps", "-p", str(place), str(tarball)]

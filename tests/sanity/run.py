@@ -26,18 +26,18 @@ from ansible_test._internal.python_requirements import get_venv_packages
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 WORK = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube" / "sanity"
-# ansible-test learns from the path which collection it tests.
+# ansible-test derives the collection's name from the path.
 COPY = WORK / "ansible_collections" / "plainkube" / "cluster"
 HOME = WORK / "home"
 BIN = Path(sys.executable).parent
 TOOLS = WORK / "tools" / "bin"
-# ansible-doc has to be that of the checkout, whose environment has the collections that ours depends on.
+# Use the checkout's ansible-doc: its environment has the collections that ours depends on.
 PATH = os.pathsep.join([str(BIN), str(TOOLS), os.environ["PATH"]])
 QUICK = ("action-plugin-docs", "no-assert", "runtime-metadata", "shebang", "validate-modules")
 
 
 def copy_checkout() -> None:
-    """Copy what git knows, and what it would add."""
+    """Copy tracked files, and untracked files that are not ignored."""
     shutil.rmtree(COPY, ignore_errors=True)
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     listed = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=True).stdout
@@ -45,12 +45,12 @@ def copy_checkout() -> None:
         if os.path.lexists(CHECKOUT / name):
             (COPY / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(CHECKOUT / name, COPY / name, follow_symlinks=False)
-    # Without a repository of its own, the copy would belong to one above it.
+    # Otherwise git would treat the copy as part of a repository in a parent folder.
     subprocess.run(["git", "init", "--quiet"], cwd=COPY, check=True)
 
 
 def install_tools() -> None:
-    """Install tools that need other versions than the checkout has."""
+    """Install the tools whose dependencies conflict with the checkout's."""
     if not (TOOLS / "pip").exists():
         subprocess.run([sys.executable, "-m", "venv", TOOLS.parent], check=True)
     options = ["--quiet", "--no-compile", "--no-deps", "--disable-pip-version-check"]
@@ -58,16 +58,16 @@ def install_tools() -> None:
 
 
 def configure_pip() -> None:
-    """Let ansible-test install packages as this machine does.
+    """Make ansible-test use this machine's pip configuration.
 
-    It hides the environment from pip, and would download get-pip.py although Python has a pip of its own.
+    It hides the environment from pip, and would download get-pip.py even though Python already includes pip.
     """
     listed = subprocess.run([BIN / "pip", "config", "list"], capture_output=True, text=True, check=True).stdout
-    # Settings of the environment come first in the list, and win.
+    # Settings from environment variables are listed first and take precedence.
     settings = {key: ast.literal_eval(value) for key, value in re.findall(r"(?m)^.*?\.([\w-]+)=(.*)$", listed)[::-1]}
     configuration = HOME / ".config" / "pip" / "pip.conf"
     configuration.parent.mkdir(parents=True, exist_ok=True)
-    # The address of a package index may have a password in it.
+    # A package index URL may contain a password.
     configuration.touch(mode=0o600)
     lines = [f"{key} = {value}".replace("\n", "\n    ") for key, value in settings.items()]
     configuration.write_text("\n".join(["[global]", *lines, ""]), encoding="utf-8")
@@ -78,7 +78,7 @@ def configure_pip() -> None:
 
 
 def search_path() -> str:
-    """Return PATH with the Pythons of pyenv instead of its shims, which exist for those that are switched off too."""
+    """Return PATH with pyenv's interpreters instead of its shims, which also exist for inactive versions."""
     places = [BIN]
     for place in map(Path, os.environ["PATH"].split(os.pathsep)):
         places += sorted(place.parent.glob("versions/*/bin")) if place.name == "shims" else [place]
@@ -104,7 +104,7 @@ def run(*command: str | Path, **environment: str) -> tuple[bool, str]:
 
 
 def ansible_test(tests: list[str]) -> bool:
-    """Run tests of ansible-test sanity, all when none is named."""
+    """Run the given ansible-test sanity tests, or all of them if none is given."""
     configure_pip()
     chosen = [word for test in tests for word in ("--test", test)]
     return run(BIN / "ansible-test", "sanity", "--color", "no", *chosen, HOME=str(HOME), PATH=search_path())[0]
@@ -118,9 +118,9 @@ def documented() -> bool:
 
 
 def imported() -> bool:
-    """Return whether Galaxy has no error and no warning about the collection."""
+    """Return whether galaxy-importer accepts the collection without errors or warnings."""
     install_tools()
-    # ansible-galaxy would follow the link in this folder for ever.
+    # ansible-galaxy would follow the link in this folder forever.
     shutil.rmtree(COPY / "collections")
     run(BIN / "ansible-galaxy", "collection", "build")
     (archive,) = COPY.glob("*.tar.gz")

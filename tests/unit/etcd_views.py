@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Members of an etcd cluster as they are seen, for the tests of what follows from that."""
+"""Builders for views of an etcd cluster and its members, for tests of the decisions based on them."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ def seen(
     started: bool = True,
     **status: Any,
 ) -> Seen:
-    """Return member number of a cluster whose first member leads, all of them equal.
+    """Return the member with this number. By default, all members are in sync and the first is the leader.
 
-    started: false for a member that was added and has never run: it has no name and no address for clients.
+    started: false for a member that was added but has never run, and so has no name or client URL.
     """
     answers = answers and started
     said = Status(
@@ -53,7 +53,7 @@ def seen(
 
 
 def cluster(total: int, down: int = 0, learners: int = 0) -> View:
-    """Return a cluster whose last members with a vote are down."""
+    """Return a cluster whose last `down` voting members are down."""
     voters = [seen(number, answers=number <= total - down) for number in range(1, total + 1)]
     return View((*voters, *(seen(total + 1 + number, learner=True) for number in range(learners))))
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""An inventory without faults, for tests that put one into it."""
+"""A valid inventory, for tests that introduce a mistake into it."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def faults_of(
     set_names: dict[str, list[str]] | None = None,
     playing: str | None = None,
 ) -> list[Fault]:
-    """Return the faults of the sound inventory with some things in it replaced."""
+    """Return the errors for the valid inventory with these overrides."""
     values = {name: {**SOUND, **(shared or {}), **own, **(hosts or {}).get(name, {})} for name, own in HOSTS.items()}
     inventory = Inventory(
         groups={**GROUPS, **(groups or {})},

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The objects of the role ingress_traefik, rendered as the role does it."""
+"""The objects of the ingress_traefik role, rendered as the role renders them."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def rendered(
     found = ingress.resolved("traefik", instances, default_class, HOSTS)
     variables |= {
         "cluster_versions": {"traefik": "3.7.10", "gateway-api": "1.6.1"},
-        # Filters of the collection are not known here.
+        # The collection's filters are not available here.
         "ingress_traefik_image": "docker.io/library/traefik:v3.7.10",
         "cluster_cipher_suites": ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"],
         "cluster_ingress_namespace": "plainkube-ingress",

@@ -75,7 +75,7 @@ class Mirror:
         return ""
 
     def publish(self, artifact: Artifact, write: Callable[[BinaryIO], None], built: str = "", mode: int = 0o644) -> int:
-        """Let write create the artifact's file, then publish it with its checksum. Returns its size."""
+        """Create the artifact's file by calling `write`, then publish it with its checksum. Returns its size."""
         path = self.path(artifact)
         path.parent.mkdir(parents=True, exist_ok=True)
         _beside(path, ".sha256").unlink(missing_ok=True)
@@ -261,7 +261,7 @@ class Builder:
         self.progress = progress
 
     def run(self, builds: Sequence[Build]) -> list[str]:
-        """Run all builds, even if one fails. Returns the faults."""
+        """Run all builds, even if one fails. Returns the errors."""
         faults = []
         fetcher = ThreadPoolExecutor(1)
         try:
@@ -290,7 +290,7 @@ class Builder:
 
     @functools.cached_property
     def _environment(self) -> dict[str, str]:
-        """The environment of every build, whatever settings for Go's checks are in ours."""
+        """The environment of every build, without any user settings that disable Go's checksum verification."""
         command = ["go", "env", "-json", "GOSUMDB", *recipes.GO_SETTINGS]
         settings = subprocess.run(command, capture_output=True, text=True, check=True).stdout
         memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
@@ -381,7 +381,7 @@ class Builder:
         flags = [*recipes.COMPILER_FLAGS, f"-ldflags={recipes.linker_flags(build.recipe)}"]
         shared = [*recipes.go_arguments(build.recipe), *flags]
         with self._heartbeat(build) as count:
-            # go names the executables after their packages; those that shall be named otherwise are renamed below.
+            # go names executables after their packages. Those that need a different name are renamed below.
             self._go(build, ["build", "-v", *shared, "-o", f"{out}/", *build.packages.values()], count)
         for name, package in build.packages.items():
             default = _default_name(package)
@@ -390,7 +390,7 @@ class Builder:
 
     @contextlib.contextmanager
     def _heartbeat(self, build: Build) -> Iterator[Callable[[str], None]]:
-        """Say now and then how many packages a long build has compiled."""
+        """Periodically report how many packages a long build has compiled."""
         compiled = [0]
         stop = threading.Event()
         started = time.monotonic()
@@ -437,16 +437,16 @@ class Builder:
 
 
 def _default_name(package: str) -> str:
-    """Return how go names the executable of a package: its last element that is no major version."""
+    """Return go's default executable name for a package: the last path element that is not a major version."""
     last = package.split("/")
     return last[-2] if re.fullmatch(r"v[2-9]\d*", last[-1]) else last[-1]
 
 
-# The whole
+# Filling the mirror
 
 
 def fill(mirror: Mirror, artifacts: Sequence[Artifact], how: str) -> list[str]:
-    """Bring what is missing into the mirror; how is download, go or auto. Returns the faults, all at once."""
+    """Add missing artifacts to the mirror. `how` is download, go or auto. Returns all errors."""
     progress = Progress(len(artifacts))
     missing = [artifact for artifact in artifacts if not mirror.checksum(artifact)]
     if len(missing) < len(artifacts):
@@ -488,7 +488,7 @@ def alone() -> Iterator[None]:
 
 
 def _divide(missing: Sequence[Artifact], how: str, progress: Progress) -> tuple[list[Artifact], list[Artifact]]:
-    """Return what is downloaded and what is built."""
+    """Split the artifacts into those to download and those to build."""
     if how == "download":
         return list(missing), []
     if how == "go":

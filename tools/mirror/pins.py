@@ -44,7 +44,7 @@ def checksum(artifact: Artifact, mirror: Mirror) -> tuple[str, str]:
 
 
 def checksums(artifacts: Sequence[Artifact], mirror: Mirror) -> tuple[list[tuple[Artifact, str, str]], list[str]]:
-    """Return the artifacts that need a checksum, with their SHA-256 and its origin, and all faults."""
+    """Return the artifacts that need a checksum, with their SHA-256 and its origin, and all errors."""
 
     def ask(artifact: Artifact) -> tuple[str, str] | str:
         try:

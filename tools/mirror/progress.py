@@ -11,7 +11,7 @@ import time
 
 
 class Progress:
-    """Counts steps and writes lines, for several threads."""
+    """A thread-safe progress counter that prints one line per step."""
 
     def __init__(self, total: int) -> None:
         """Start the clock. total: the number of artifacts."""

@@ -70,9 +70,9 @@ def navigation() -> list[dict[str, Any]]:
 
 
 def contents(page: str) -> list[dict[str, Any]]:
-    """Return the headings of a page, each with the pages that its tables and lists begin their lines with.
+    """Return a page's headings, each with the pages linked at the start of its table rows and list items.
 
-    A listed README.md that lists pages itself is followed by these.
+    A linked README.md is followed by the pages that it lists in turn.
     """
     sections: list[dict[str, Any]] = []
     for heading, title, link in HEADING_OR_PAGE.findall((ROOT / page).read_text(encoding="utf-8")):
@@ -100,7 +100,7 @@ def resolved(page: str, link: str) -> str:
 
 
 def with_links_to(repository: str, page: str, text: str, included: set[str]) -> str:
-    """Return a page whose links to files that the site does not include lead to the repository."""
+    """Return a page with links to files outside the site rewritten to point to the repository."""
 
     def link(match: re.Match[str]) -> str:
         target = match[0]

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the tests of the edge stand on."""
+"""Shared fixtures for the edge tests."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Clients that keep their connections and never try again by themselves."""
+"""Load generator: clients that use keep-alive connections and never retry."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ PATIENCE = 20.0
 
 
 class Load:
-    """Clients on an event loop of their own: half of the requests are POSTs; and upgraded connections that live on."""
+    """Runs HTTP clients (half GET, half POST) and long-lived upgraded connections on a separate event loop."""
 
     def __init__(self, address: str, port: int, clients: int = 6, upgraded: int = 2) -> None:
         self.place = (address, port)
@@ -99,7 +99,7 @@ class Load:
 async def exchange(
     reader: asyncio.StreamReader, writer: asyncio.StreamWriter, request: bytes
 ) -> tuple[int, dict[str, str], str]:
-    """Return status, header fields and body of the answer to a request."""
+    """Send a request and return the status, headers and body of the response."""
     writer.write(request)
     head = (await reader.readuntil(b"\r\n\r\n")).decode("latin-1")
     fields = dict(line.lower().split(": ", 1) for line in head.splitlines()[1:] if ": " in line)

@@ -31,7 +31,7 @@ HERE = Path(__file__).parent
 ROLE = HERE.parents[2] / "roles" / "edge"
 HAPROXY = "/usr/sbin/haproxy"
 PATIENCE = 20.0
-# Where backends are that play pods.
+# The network of the backends that simulate pods.
 POD_NETWORK = "127.0.1.0/24"
 
 
@@ -48,7 +48,7 @@ def answers(address: str, port: int) -> bool:
 
 
 class Identities:
-    """An authority, and one certificate for everything on loopback."""
+    """A CA, and one certificate shared by all servers and clients on loopback."""
 
     def __init__(self, folder: Path) -> None:
         self.ca, self.pair = folder / "ca.crt", folder / "everything.pem"
@@ -101,7 +101,7 @@ class Identities:
 
 
 class Process:
-    """A process that is ended with the test."""
+    """A background process that runs for the duration of a test."""
 
     def __init__(self, command: list[str], log: Path) -> None:
         self.log = log
@@ -133,7 +133,7 @@ class Backend(Process):
 
 
 class Edge:
-    """haproxy and edge-backends as the role makes them, with places of their own."""
+    """haproxy and edge-backends, configured as by the role but with the test's paths and ports."""
 
     def __init__(
         self,
@@ -206,7 +206,7 @@ class Edge:
         self.watcher = Process(self.program(), self.folder / "edge-backends.log")
 
     def program(self, *options: str) -> list[str]:
-        # What it shares with other units lies beside it, as on a host.
+        # Put the shared module next to the program, as on a real host.
         program = self.folder / "edge-backends"
         shutil.copy(ROLE / "files" / "edge_backends.py", program)
         shutil.copy(ROLE.parent / "cluster" / "files" / "api_watch.py", self.folder)
@@ -226,7 +226,7 @@ class Edge:
         return found
 
     def tell(self, command: str) -> str:
-        """Return haproxy's answer; empty while it has no socket."""
+        """Send a command to haproxy's admin socket and return the response, or "" if the socket is not up."""
         with socket.socket(socket.AF_UNIX) as channel:
             if channel.connect_ex(str(self.socket)):
                 return ""

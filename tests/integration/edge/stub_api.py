@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""As much of a Kubernetes API as edge-backends reads: lists and watches of a few objects, over TLS."""
+"""A minimal Kubernetes API for edge-backends: list and watch for a few objects, over TLS."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Any
 
 
 class StubApi:
-    """An API server on loopback. Objects are put in by path of their collection and name."""
+    """A stub API server on loopback. Objects are stored by collection path and name."""
 
     def __init__(self, address: str, port: int, certificate: str, ca: str) -> None:
         self.place = (address, port)
@@ -52,7 +52,7 @@ class StubApi:
         threading.Thread(target=self.server.serve_forever, args=(0.05,), daemon=True).start()
 
     def stop(self) -> None:
-        """Stop to answer: no new connections, and watches end."""
+        """Stop serving: refuse new connections and end all watches."""
         assert self.server
         server, self.server = self.server, None
         server.shutdown()

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A backend: answers every request with its name, echoes what comes over an upgraded connection.
+"""A stub backend that responds to every request with its name and echoes data on upgraded connections.
 
-On SIGTERM it stops to listen, answers the requests it has, closes its connections after that, and ends. On SIGUSR1 the
-path /readyz begins to say no.
+On SIGTERM it stops listening, finishes in-flight requests, closes its connections and exits. After SIGUSR1, /readyz
+returns 503.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ class Stub:
         writer.close()
 
     async def one(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> bool:
-        """Serve one request; return whether another may come."""
+        """Serve one request and return whether to keep the connection open."""
         request = asyncio.ensure_future(reader.readuntil(b"\r\n\r\n"))
         leaving = asyncio.ensure_future(self.leaving.wait())
         await asyncio.wait([request, leaving], return_when=asyncio.FIRST_COMPLETED)
@@ -73,7 +73,7 @@ async def main() -> None:
     print("ready", flush=True)
     await stub.leaving.wait()
     server.close()
-    # Everything that was asked by now is answered by its own task.
+    # Give in-flight requests time to finish.
     await asyncio.sleep(0.2)
 
 

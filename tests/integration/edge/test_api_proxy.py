@@ -22,7 +22,7 @@ TEMPLATE = HERE.parents[2] / "roles/api_proxy/templates/etc/haproxy/haproxy.cfg.
 
 
 class ApiServer:
-    """As much of an API server as a proxy sees: /readyz, a watch that goes on while it shuts down, and its name."""
+    """A stub API server that responds with its address. It serves /readyz and a watch that outlasts its readiness."""
 
     def __init__(self, address: str, port: int, identities: Identities) -> None:
         self.address, self.ready = address, True
@@ -55,7 +55,7 @@ class ApiServer:
 
 
 class Proxy:
-    """A node's haproxy before two API servers."""
+    """A node's haproxy in front of two API servers."""
 
     def __init__(self, folder: Path, identities: Identities) -> None:
         api_port, self.port, self.identities = free_port(), free_port(), identities
@@ -81,7 +81,7 @@ class Proxy:
         wait_until(lambda: answers("127.0.0.1", self.port), f"haproxy listens, see {self.haproxy.log}")
 
     def ask(self, path: str) -> tuple[str, http.client.HTTPResponse]:
-        """Return which server answers a new connection, and what else it says."""
+        """Send a request on a new connection and return the server's address and the rest of the response."""
         trust = ssl.create_default_context(cafile=str(self.identities.ca))
         connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=20, context=trust)
         connection.request("GET", path)
@@ -105,7 +105,7 @@ def test_a_watch_ends_with_its_server_and_not_with_its_health_check(proxy: Proxy
     address, watch = proxy.ask("/watch")
     leaving = next(server for server in proxy.servers if server.address == address)
     leaving.ready = False
-    # As many as would come in turns if it still took part.
+    # Four connections are enough to reach this server if it is still in rotation.
     wait_until(
         lambda: address not in {proxy.ask("/")[0] for _number in range(4)}, "new connections go to the other server"
     )

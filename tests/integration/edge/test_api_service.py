@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The API through the edge: a control-plane host that goes away costs no client more than one retry.
+"""The API through the edge: losing a control-plane host costs each client at most one retry.
 
-The API servers are stubs that speak TLS and answer /readyz, since haproxy passes bytes on and sees no more of them.
+The API servers are stubs that speak TLS and serve /readyz. That is enough, because haproxy only forwards TCP.
 """
 
 from __future__ import annotations
@@ -22,13 +22,13 @@ from server_ports import free_port
 HOSTS = ["127.0.2.1", "127.0.2.2", "127.0.2.3"]
 CLIENTS = 6
 PATIENCE = 30.0
-# Linux closes the port of a killed process after its connections. Who connects in between is cut off again, by no
-# fault of haproxy. API clients wait before they try again, too.
+# Linux closes a killed process's listening socket after its connections. A client that reconnects in between is cut
+# off again, through no fault of haproxy. Real API clients also back off before they retry.
 BACKOFF = 0.5
 
 
 class ControlPlane:
-    """Three API servers, and the edge before them."""
+    """Three API servers with the edge in front of them."""
 
     def __init__(self, folder: Path, identities: Identities) -> None:
         self.identities = identities
@@ -56,7 +56,7 @@ class ControlPlane:
 
 
 class Client(threading.Thread):
-    """Asks the API again and again over one connection, and counts for each question how often it had to try anew."""
+    """Sends API requests in a loop over one connection and counts the retries of each request."""
 
     def __init__(self, control_plane: ControlPlane) -> None:
         super().__init__(daemon=True)
@@ -101,7 +101,7 @@ def control_plane(tmp_path: Path, identities: Identities) -> Iterator[ControlPla
 
 
 def wait_for_more(clients: list[Client], number: int) -> None:
-    """Wait until each client got this many more answers."""
+    """Wait until each client has received this many more responses."""
     wanted = [len(client.retries) + number for client in clients]
     wait_until(
         lambda: all(len(client.retries) >= count for client, count in zip(clients, wanted)), "all go on", PATIENCE
@@ -111,11 +111,11 @@ def wait_for_more(clients: list[Client], number: int) -> None:
 @pytest.mark.parametrize(
     "signals",
     [
-        # It says that it is going before it goes: connections end when it closes them.
+        # Graceful shutdown: the server fails its readiness check first, then closes its connections.
         [signal.SIGUSR1, signal.SIGTERM],
-        # Its process dies.
+        # The process crashes.
         [signal.SIGKILL],
-        # Its host hangs, or has lost its power: nothing answers, and nothing is refused.
+        # The host hangs or loses power: connections get no response and are not refused.
         [signal.SIGSTOP],
     ],
     ids=["stopped", "killed", "hanging"],

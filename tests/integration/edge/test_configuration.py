@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every kind of service is a configuration that haproxy takes, and does what it says."""
+"""Every kind of service renders a valid haproxy configuration that behaves as specified."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ PROXY_TCP4 = b"\x21\x11"
 
 @pytest.fixture
 def made(tmp_path: Path, identities: Identities) -> Iterator[Any]:
-    """Make an edge of these services, with certificates in place; it is ended with the test."""
+    """Yield a factory that builds an edge for the given services, with certificates. Teardown stops the edge."""
     edges = []
 
     def make(*services: dict[str, Any]) -> Edge:
@@ -95,12 +95,12 @@ def test_tls_ends_at_the_edge(made: Any, tmp_path: Path, identities: Identities)
         request = urllib.request.Request(f"https://127.0.0.1:{edge.port}/headers", headers=forwarded)
         with urllib.request.urlopen(request, timeout=5, context=context) as answer:
             said = answer.read().decode()
-        # A proxy that is trusted is believed, and the edge adds whom it saw itself.
+        # The edge keeps a trusted proxy's headers and appends the peer's address.
         assert said.startswith("plain\n")
         assert "x-forwarded-for: 203.0.113.9, 127.0.0.1\n" in said
         assert "x-forwarded-port: 8443\n" in said
         assert "x-request-id: mine\n" in said
-        # And it says what that one left out.
+        # It also adds the headers that the proxy omitted.
         assert "x-forwarded-proto: https\n" in said
     finally:
         backend.end()
@@ -154,7 +154,7 @@ def test_the_client_s_address_comes_by_proxy_protocol(made: Any) -> None:
         with socket.create_connection(("127.0.0.1", edge.port), 5) as client:
             client.sendall(b"hello")
             own_port = client.getsockname()[1]
-            # Behind the length: source and destination address, source port.
+            # After the length field: source address, destination address, source port.
             source = (socket.inet_aton("127.0.0.1"), own_port)
             begin = PROXY_SIGNATURE + PROXY_TCP4
             wait_until(

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Nothing is lost while backends come and go, the API is away, and haproxy reloads."""
+"""No request fails while backends come and go, the API is down or haproxy reloads."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ BACKEND_PORT = free_port()
 
 
 class Shop:
-    """A Service, its endpoints as processes, the API that lists them, and the edge before it all."""
+    """A Service with one process per endpoint, the API that lists them, and the edge in front."""
 
     def __init__(self, folder: Path, identities: Identities) -> None:
         self.folder = folder
@@ -61,7 +61,7 @@ class Shop:
         self.api.put(SLICES, {"metadata": {"name": "web-1"}, "ports": ports, "endpoints": endpoints})
 
     def come(self, *numbers: int) -> None:
-        """Start endpoints and wait until traffic may go to them."""
+        """Start endpoints and wait until they are ready for traffic."""
         for number in numbers:
             address = f"127.0.1.{number}"
             self.backends[address] = Backend(self.folder, f"b{number}", address, BACKEND_PORT)
@@ -70,14 +70,14 @@ class Shop:
         wait_until(lambda: all(self.state(number) == "ready" for number in numbers), f"{numbers} are servers")
 
     def leave(self, number: int) -> None:
-        """End an endpoint as Kubernetes does: it is marked as ending, its process gets its signal, its mark goes."""
+        """Terminate an endpoint: mark it as terminating, wait for the drain, remove it and send SIGTERM."""
         address = f"127.0.1.{number}"
         self.endpoints[address] = {"ready": False, "serving": True, "terminating": True}
         self.publish()
         wait_until(lambda: self.state(number) == "drain", f"{number} is drained")
         del self.endpoints[address]
         self.publish()
-        # Its upgraded connections, if it has any, go on until they end by themselves.
+        # The edge does not close the endpoint's upgraded connections, if it has any.
         self.backends[address].send(signal.SIGTERM)
 
     def state(self, number: int) -> str:
@@ -102,7 +102,7 @@ def test_nothing_is_lost_while_backends_come_and_go(shop: Shop) -> None:
     shop.come(1, 2)
     with Load("127.0.0.1", shop.edge.port) as load:
         load.wait_for_more(100)
-        # More come than go, so that slots are used again, with other addresses in them.
+        # Add more endpoints than there are slots, so that slots are reused for other addresses.
         for number in range(3, 8):
             shop.come(number)
             load.wait_for_more(60)
@@ -126,7 +126,7 @@ def test_servers_stay_while_the_api_is_away(shop: Shop) -> None:
         wait_until(lambda: shop.edge.status()["faults"], "the API is missed")
         load.wait_for_more(100)
         assert shop.edge.servers() == before
-        # Even a unit that starts anew, and knows nothing, leaves them.
+        # Even a restarted edge-backends, which has no state, leaves the servers in place.
         assert shop.edge.watcher
         shop.edge.watcher.end()
         shop.edge.watch(f"https://127.0.0.1:{shop.api.place[1]}", shop.identities)
@@ -142,7 +142,7 @@ def test_servers_stay_while_the_api_is_away(shop: Shop) -> None:
 def test_a_reload_loses_nothing_and_keeps_the_servers(shop: Shop) -> None:
     shop.start()
     shop.come(1, 2)
-    # What was in the slots is there in the new process before edge-backends looks again.
+    # The new haproxy process must inherit the slots without help from the watcher.
     assert shop.edge.watcher
     shop.edge.watcher.end()
     with Load("127.0.0.1", shop.edge.port) as load:
@@ -172,13 +172,13 @@ def test_a_service_that_comes_to_follow_the_ingress_hosts_begins_with_them(
         listed.start()
         with Load("127.0.0.1", listed.port) as load:
             load.wait_for_more(100)
-            # Nothing fills slots here: what edge-backends has not looked at yet must serve already.
+            # edge-backends is not running: the initial slots must serve traffic before its first sync.
             following.write_configuration()
             listed.reload()
             load.wait_for_more(200)
         assert lost(load) == {"failed": [], "cut": []}
         assert set(load.served) == {"b1", "b2"}
-        # What the slots came to hold meanwhile is stronger than the inventory.
+        # The slots' runtime state takes precedence over the inventory.
         following.tell("set server web/slot1 state maint")
         listed.reload()
         with Load("127.0.0.1", listed.port) as load:
@@ -201,14 +201,14 @@ def test_a_restart_begins_with_the_last_servers(shop: Shop) -> None:
     shop.edge.start()
     with urllib.request.urlopen(f"http://127.0.0.1:{shop.edge.port}/", timeout=5) as answer:
         assert answer.read() == b"b1\n"
-    # And a manual change, or a state that was lost, is put right as soon as the API answers.
+    # A manual change or lost state is reconciled as soon as the API is back.
     shop.edge.tell("set server web/slot1 state maint")
     shop.api.start()
     shop.edge.watch(f"https://127.0.0.1:{shop.api.place[1]}", shop.identities)
     wait_until(lambda: "127.0.1.1 2 4" in shop.edge.tell("show servers state"), "the server is back")
 
 
-# What Traefik believes of a proxy that it trusts, in both spellings that programs behind it take for the same.
+# Headers that Traefik accepts from a trusted proxy. Applications may treat - and _ alike, so test both spellings.
 IDENTITY = (
     "For",
     "Host",
@@ -267,7 +267,7 @@ def test_a_failed_reload_is_noticed_although_the_old_process_has_all_services(sh
 
 
 def test_a_node_chooses_neither_commands_nor_servers(tmp_path: Path, identities: Identities) -> None:
-    """What it says of its address reached haproxy's socket, where a semicolon begins another command."""
+    """Regression test: a node's reported address reached haproxy's socket, where a semicolon starts a new command."""
 
     def node(name: str, address: str, **labels: str) -> dict[str, Any]:
         return {
@@ -294,7 +294,7 @@ def test_a_node_chooses_neither_commands_nor_servers(tmp_path: Path, identities:
         wait_until(lambda: "drain" in edge.servers().values(), "edge-backends knows the nodes")
         assert " server1 127.0.2.9 " in edge.tell("show servers state")
         assert edge.servers() == expected
-        # Nor does a node come in by a name that the inventory does not have.
+        # A node whose name is not in the inventory does not become a server either.
         api.put("/api/v1/nodes", node("stranger", "127.0.1.3"))
         wait_until(lambda: "stranger" in edge.status()["backends"]["web"]["fault"], "the stranger is said")
         assert edge.servers() == expected

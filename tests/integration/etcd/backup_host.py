@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A host that has the program etcd-backup, with its files in a folder of a test."""
+"""A simulated host that runs etcd-backup, with its files in a test directory."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ NAME = "east"
 
 
 def laid_out(folder: Path) -> Path:
-    """Return the program in a folder, laid out as the role does it, apart from this checkout."""
+    """Install the program into a folder with the role's layout, independent of the checkout, and return its path."""
     variables = (ROLE / "vars" / "main.yml").read_text(encoding="utf-8")
     library = folder / "ansible_collections/plainkube/cluster/plugins/module_utils"
     library.mkdir(parents=True)
@@ -41,7 +41,7 @@ def laid_out(folder: Path) -> Path:
 
 @dataclass
 class Host:
-    """One etcd host: its configuration, and the program run with it."""
+    """One etcd host: writes its configuration and runs etcd-backup with it."""
 
     program: Path
     folder: Path
@@ -60,7 +60,7 @@ class Host:
         return self.folder / "metrics"
 
     def configure(self) -> Path:
-        """Write the files that the role writes, and return the configuration's."""
+        """Write the same files as the role and return the path of the configuration file."""
         self.metrics_folder.mkdir(exist_ok=True)
         pki = self.servers.pki
         programs = binaries(self.servers.version)
@@ -90,7 +90,7 @@ class Host:
         return path
 
     def start(self, *arguments: str) -> subprocess.Popen[str]:
-        """Start the program without anything of this environment but the path."""
+        """Start the program with only PATH in its environment."""
         return subprocess.Popen(
             [str(self.program), "--config", str(self.configure()), *arguments],
             env={"PATH": os.environ["PATH"]},
@@ -102,7 +102,7 @@ class Host:
         )
 
     def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        """Run the program to its end."""
+        """Run the program to completion."""
         process = self.start(*arguments)
         try:
             stdout, stderr = process.communicate(timeout=170)
@@ -113,13 +113,13 @@ class Host:
         return subprocess.CompletedProcess(arguments, process.returncode, stdout, stderr)
 
     def good(self, *arguments: str) -> str:
-        """Run the program, which has to succeed, and return what it said."""
+        """Run the program, assert that it succeeds, and return its stdout."""
         done = self.run(*arguments)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
     def bad(self, *arguments: str) -> str:
-        """Run the program, which has to fail in an orderly way, and return why it did."""
+        """Run the program, assert that it fails cleanly, and return its stderr."""
         done = self.run(*arguments)
         assert done.returncode == 1, done.stdout + done.stderr
         assert "Traceback" not in done.stderr
@@ -130,7 +130,7 @@ class Host:
         return [json.loads(line) for line in self.good("list").splitlines()]
 
     def metrics(self, run: str) -> dict[str, float]:
-        """Return the metrics of a run by the end of their names, as a collector would read them."""
+        """Return a run's metrics from the textfile collector's folder, keyed by name without the prefix."""
         text = (self.metrics_folder / f"plainkube-etcd-{run}.prom").read_text()
         found = {}
         for line in text.splitlines():

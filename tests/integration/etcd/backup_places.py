@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Servers that take backups, and what happens to backups there, for tests."""
+"""Test helpers: backup storage servers, and ways to damage or delete the backups on them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from etcd_servers import CACHE, CHECKOUT, wait_until
 
 
 def moment_text(seconds: float) -> str:
-    """Return a moment as people may write it, with fractions."""
+    """Format a Unix time as an RFC 3339 timestamp with fractional seconds."""
     return datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
@@ -38,7 +38,7 @@ def damage_packs(repository: Path) -> None:
 
 
 def deletion_status(url: str, user: str, password: str) -> int:
-    """Return the HTTP status of a request to delete something."""
+    """Send a DELETE request and return the HTTP status."""
     credentials = base64.b64encode(f"{user}:{password}".encode()).decode()
     request = Request(url, headers={"Authorization": f"Basic {credentials}"}, method="DELETE")
     try:
@@ -49,7 +49,7 @@ def deletion_status(url: str, user: str, password: str) -> int:
 
 
 class Watcher(threading.Thread):
-    """Reads the command lines of all processes again and again, as any user of the host could."""
+    """Polls the command lines of all processes, as any user on the host could."""
 
     def __init__(self) -> None:
         super().__init__(daemon=True)
@@ -71,7 +71,7 @@ class Watcher(threading.Thread):
 
 @contextlib.contextmanager
 def storage(name: str, folder: Path, port: int, words: list[str], secrets: dict[str, str]) -> Iterator[None]:
-    """Run a server that keeps backups, of the mirror, which gets it when it is wanted for the first time."""
+    """Run a backup storage server from the artifact mirror, fetching it on first use."""
     found = list((CACHE / "mirror" / name).glob(f"*/linux/*/{name}"))
     if not found:
         command = [sys.executable, str(CHECKOUT / "tools" / "artifacts"), "fill", "--only", name]

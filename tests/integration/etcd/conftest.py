@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the tests with real etcd servers share; etcd_servers.py and run_module.py have the rest."""
+"""Shared fixtures for tests with real etcd servers. See etcd_servers.py and run_module.py for helpers."""
 
 from __future__ import annotations
 
@@ -18,6 +18,6 @@ def pki(tmp_path_factory: pytest.TempPathFactory) -> Pki:
 
 @pytest.fixture(scope="module")
 def three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[EtcdServers]:
-    """Three running members of the newest version without TLS, shared by the tests of a file that only read."""
+    """Three running members of the newest version without TLS, shared by the non-destructive tests of a file."""
     with cluster(V3_7, folder=tmp_path_factory.mktemp("three")) as servers:
         yield servers

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Real etcd servers of several versions on loopback, and where their programs come from.
+"""Real etcd servers of several versions on loopback, and the code that fetches their binaries.
 
 3.3, 3.4 and 3.5.16 are Debian's packages, unpacked without being installed; the others are built from their Go modules
-by tools/artifacts. Both are kept outside the checkout and made when they are wanted for the first time.
+by tools/artifacts. All are prepared on first use and cached outside the checkout.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ from server_ports import free_ports
 CHECKOUT = Path(__file__).resolve().parents[3]
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube"
 
-# Version -> Debian suite whose packages have it. The suites' own fixes do not change the upstream version.
+# Version -> Debian suite that ships it. Debian's patches do not change the upstream version.
 DEBIAN = {"3.3.25": "bullseye", "3.4.23": "bookworm", "3.5.16": "trixie"}
 V3_3, V3_4, V3_5_OLD = DEBIAN
 # Versions of plugins/data/catalogue.yml.
@@ -46,7 +46,7 @@ V3_5, V3_6, V3_7 = "3.5.35", "3.6.14", "3.7.3"
 VERSIONS = (V3_3, V3_4, V3_5_OLD, V3_5, V3_6, V3_7)
 
 START_SECONDS = 30.0
-KEEP_LOGS = "PLAINKUBE_KEEP_ETCD"  # set to keep folders of servers after their test
+KEEP_LOGS = "PLAINKUBE_KEEP_ETCD"  # set to keep the servers' folders after a test
 
 
 # --- Programs ---------------------------------------------------------------------------------------------------------
@@ -59,7 +59,7 @@ def binaries(version: str) -> Path:
 
 
 def promtool() -> Path:
-    """Return Prometheus' own checker of rules, from Debian's package."""
+    """Return the path of promtool, the Prometheus rule checker, from Debian's package."""
     folder = made_once(
         CACHE / "etcd" / "promtool",
         lambda target: (unpack_debian("bookworm", target.parent, "prometheus") / "usr/bin/promtool").rename(
@@ -70,7 +70,7 @@ def promtool() -> Path:
 
 
 def made_once(folder: Path, make: Callable[[Path], object]) -> Path:
-    """Return a folder, after making it if it is not there. make: gets an empty one, in a folder of its own."""
+    """Return a folder, creating it if needed. `make` fills an empty folder inside a private temporary directory."""
     if not folder.exists():
         folder.parent.mkdir(parents=True, exist_ok=True)
         with (folder.parent / "lock").open("w") as lock:
@@ -107,7 +107,7 @@ def _from_debian(version: str, target: Path) -> None:
 
 
 def unpack_debian(suite: str, work: Path, *packages: str) -> Path:
-    """Return a folder with Debian's packages of a suite, taken from where this machine takes its own packages."""
+    """Download packages of a Debian suite from this machine's apt mirror and return the unpacked tree."""
     lines = subprocess.run(
         ["apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages", "Label: Debian"],
         capture_output=True,
@@ -144,14 +144,14 @@ def unpack_debian(suite: str, work: Path, *packages: str) -> Path:
 
 
 class Pki:
-    """An authority with certificates for servers and clients on loopback, all in one folder."""
+    """A CA with certificates for servers and clients on loopback, all in one folder."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         folder.mkdir(parents=True, exist_ok=True)
         self.ca = self.issue("ca", authority=True)
-        # The server is a client too: its own gateway asks it over TLS. Without a CN, since with one a server that has
-        # authentication on would refuse its gateway.
+        # The server's gRPC gateway also uses this as its client certificate. It has no CN, because a server with
+        # authentication enabled would then reject its own gateway.
         self.server = self.issue("server")
         self.client = self.issue("client", common_name="client")
 
@@ -164,7 +164,7 @@ class Pki:
         issuer: str = "ca",
         valid: timedelta = timedelta(hours=1),
     ) -> dict[str, str]:
-        """Write <name>.crt and <name>.key and return their paths as certificate and key. A negative valid is over."""
+        """Write <name>.crt and <name>.key and return their paths. A negative `valid` gives an expired certificate."""
         key = ec.generate_private_key(ec.SECP256R1())
         words = [x509.NameAttribute(x509.NameOID.ORGANIZATION_NAME, name)]
         if common_name or authority:
@@ -202,7 +202,7 @@ class Pki:
         return {kind: str(path) for kind, path in paths.items()}
 
     def client_arguments(self) -> dict[str, str]:
-        """Return the parameters of a module that let it in."""
+        """Return the TLS parameters that a module needs to connect."""
         return {
             "ca_cert": self.ca["certificate"],
             "client_cert": self.client["certificate"],
@@ -214,7 +214,7 @@ class Pki:
 
 
 def wait_until(condition: Callable[[], Any], what: str, seconds: float = START_SECONDS) -> Any:
-    """Return what condition returns as soon as it is true. Raises AssertionError that says what did not come."""
+    """Poll `condition` and return its first truthy result. On timeout, raise an AssertionError that names `what`."""
     until = time.monotonic() + seconds
     while True:
         found = condition()
@@ -259,7 +259,7 @@ class Member:
         return self.process is not None and self.process.poll() is None
 
     def command(self) -> list[str]:
-        """Return the server's command line. A flag of None is left out, also one of those that stand here."""
+        """Return the server's command line. A flag set to None is omitted, even if it has a default below."""
         flags: dict[str, Any] = {
             "name": self.name,
             "data-dir": self.data_dir,
@@ -285,7 +285,7 @@ class Member:
         return [str(binaries(self.version) / "etcd"), *words]
 
     def start(self, wait: bool = True) -> None:
-        """Start the server and, if wanted, wait until it says that it is healthy."""
+        """Start the server and optionally wait until it is healthy."""
         assert not self.running, f"{self.name} runs already"
         self.folder.mkdir(parents=True, exist_ok=True)
         with self.log.open("ab") as log:
@@ -301,7 +301,7 @@ class Member:
             self.wait_healthy()
 
     def wait_healthy(self, seconds: float = START_SECONDS) -> None:
-        """Wait until the server says that it is healthy: it has a leader and can commit."""
+        """Wait until the server reports healthy: it has a leader and can commit."""
 
         def healthy() -> bool:
             assert self.running, f"{self.name} has ended:\n{self.last_log()}"
@@ -321,15 +321,15 @@ class Member:
         return "\n".join(self.log.read_text(errors="replace").splitlines()[-lines:])
 
     def stop(self) -> None:
-        """End the server as a service manager does."""
+        """Stop the server gracefully, as a service manager does."""
         self._end(signal.SIGTERM)
 
     def kill(self) -> None:
-        """End the server as a power cut does."""
+        """Kill the server to simulate a crash."""
         self._end(signal.SIGKILL)
 
     def freeze(self) -> None:
-        """Let the server hang: it keeps its ports and answers nothing."""
+        """Make the server hang: its ports stay open, but it does not respond."""
         assert self.process
         self.process.send_signal(signal.SIGSTOP)
 
@@ -351,7 +351,7 @@ class Member:
         self.process = None
 
     def wipe(self) -> None:
-        """Remove the data of a server that does not run."""
+        """Remove the data of a stopped server."""
         assert not self.running
         shutil.rmtree(self.data_dir, ignore_errors=True)
 
@@ -360,7 +360,7 @@ class Member:
         return self.cluster.run_etcdctl(self.version, [self.endpoint], *arguments, check=check)
 
     def call(self, path: str, **body: Any) -> dict[str, Any]:
-        """Ask this server through its gateway."""
+        """Send a request to this server's gRPC gateway."""
         prefix = "v3beta" if self.version.startswith("3.3.") else "v3"
         answer: dict[str, Any] = json.loads(
             self.cluster.http(f"{self.endpoint}/{prefix}/{path}", json.dumps(body).encode())
@@ -371,11 +371,11 @@ class Member:
         return self.call("maintenance/status")
 
     def hash(self, revision: int = 0) -> tuple[int, int]:
-        """Return HashKV and the compact revision that it goes with."""
+        """Return HashKV and the corresponding compact revision."""
         try:
             answer = self.call("maintenance/hashkv", revision=revision)
         except urllib.error.HTTPError:
-            # Before 3.5 the gateway does not have it.
+            # The gateway has no HashKV endpoint before 3.5.
             done = self.etcdctl("endpoint", "hashkv", f"--rev={revision}", "--write-out=json")
             answer = json.loads(done.stdout)[0]["HashKV"]
         return int(answer["hash"]), max(0, int(answer.get("compact_revision", 0)))
@@ -394,13 +394,13 @@ class EtcdServers:
         token: str = "tests",
         **flags: Any,
     ) -> None:
-        """Describe the cluster; nothing runs yet. flags: of every server, _ for -, such as enable_v2="true"."""
+        """Define the cluster without starting it. `flags` apply to all servers, with _ for -: enable_v2="true"."""
         self.folder = folder
         self.version = version
         self.pki = pki
         self.token = token
         self.scheme = "https" if pki else "http"
-        # Elections in tests need not wait for a slow network; a machine under load needs some patience.
+        # Loopback allows short election timeouts, but leave some margin for a busy machine.
         self.flags: dict[str, Any] = {"heartbeat-interval": 50, "election-timeout": 500}
         self.flags.update({name.replace("_", "-"): value for name, value in flags.items()})
         self.members: list[Member] = []
@@ -409,7 +409,7 @@ class EtcdServers:
         self.initial_cluster = ",".join(f"{member.name}={member.peer_url}" for member in self.members)
 
     def add(self, name: str, version: str = "", **flags: Any) -> Member:
-        """Describe one more server (it joins only after `member add` and with initial_cluster_state="existing")."""
+        """Define another server. It joins only after `member add` and with initial_cluster_state="existing"."""
         client, peer = free_ports(2)
         named = {flag.replace("_", "-"): value for flag, value in flags.items()}
         member = Member(self, name, self.folder / name, client, peer, version or self.version, named)
@@ -429,7 +429,7 @@ class EtcdServers:
         return {"endpoints": self.endpoints, **programs, **(self.pki.client_arguments() if self.pki else {}), **more}
 
     def start(self) -> None:
-        """Start all servers together, since a quorum can only form so."""
+        """Start all servers together, because none is healthy until there is a quorum."""
         for member in self.members:
             member.start(wait=False)
         for member in self.members:
@@ -449,7 +449,7 @@ class EtcdServers:
             member.kill()
 
     def leader(self) -> Member:
-        """Return the member that leads, waiting until one does."""
+        """Wait for a leader and return it."""
 
         def found() -> Member | None:
             for member in self.members:
@@ -467,7 +467,7 @@ class EtcdServers:
         return [member for member in self.members if member is not leader and member.running]
 
     def http(self, url: str, body: bytes | None = None, method: str | None = None, seconds: float = 15.0) -> bytes:
-        """Return the body of an answer. Raises OSError, also for a status that is an error."""
+        """Send a request and return the response body. Raises OSError, including for an HTTP error status."""
         context = None
         if self.pki:
             context = ssl.create_default_context(cafile=self.pki.ca["certificate"])
@@ -524,7 +524,7 @@ class EtcdServers:
         return revision
 
     def get(self, key: str | bytes) -> bytes | None:
-        """Return the value of a key as the whole cluster has it, None if there is no such key."""
+        """Return a key's value from a linearizable read, or None if the key does not exist."""
         found = self._any().call("kv/range", key=_base64(key)).get("kvs")
         return base64.b64decode(found[0].get("value", "")) if found else None
 
@@ -532,7 +532,7 @@ class EtcdServers:
         self._any().call("kv/deleterange", key=_base64(key))
 
     def put_v2(self, path: str, value: str, **options: Any) -> int:
-        """Write a key of the old store and return its index."""
+        """Write a key to the v2 store and return its index."""
         form = urllib.parse.urlencode({"value": value, **options}).encode()
         url = f"{self._any().endpoint}/v2/keys{urllib.parse.quote(path)}"
         request = urllib.request.Request(url, form, method="PUT")
@@ -553,9 +553,9 @@ def cluster(
     start: bool = True,
     **flags: Any,
 ) -> Iterator[EtcdServers]:
-    """Run a cluster while the block runs. What the servers said is shown if the block fails.
+    """Run a cluster for the duration of the block. Print the servers' logs if the block fails.
 
-    flags: of every server, _ for -. A Pki as tls is used instead of one of its own.
+    `flags` apply to all servers, with _ for -. Pass a Pki as `tls` to use it instead of a new one.
     """
     base = Path(tempfile.mkdtemp(prefix="etcd-", dir=folder))
     pki = tls if isinstance(tls, Pki) else Pki(base / "pki") if tls else None

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The services of a host that only a test knows: a systemctl for what this collection asks of it, and a client of etcd.
+"""Services of a simulated host: a fake systemctl with the commands that this collection uses, and an etcd client.
 
-As a program it is one or the other.
+When run as a script, the first argument selects one of the two.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from typing import Any
 
 # --- A service manager ------------------------------------------------------------------------------------------------
 
-LONGEST = 1800  # seconds that a service runs
+LONGEST = 1800  # maximum run time of a service, in seconds
 
 
 class Services:
-    """The units of one host. Each is a file with its command; beside it stand its process and whether it is enabled."""
+    """The units of one host. Each is a file with its command, next to a PID file and an enabled marker."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -35,7 +35,7 @@ class Services:
         (self.folder / unit).write_text(json.dumps(command))
 
     def pid(self, unit: str) -> int:
-        """Return the process of a unit, 0 if it does not run."""
+        """Return a unit's PID, or 0 if it is not running."""
         with contextlib.suppress(OSError, ValueError):
             found = int((self.folder / f"{unit}.pid").read_text())
             if Path(f"/proc/{found}/stat").read_text().rpartition(")")[2].split()[0] != "Z":
@@ -45,7 +45,7 @@ class Services:
     def start(self, unit: str) -> None:
         if self.pid(unit):
             return
-        # It has an end of its own, also when the test is killed.
+        # The timeout stops the service even if the test is killed.
         command = ["timeout", "--foreground", str(LONGEST), *json.loads((self.folder / unit).read_text())]
         with (self.folder / f"{unit}.log").open("ab") as log:
             process = subprocess.Popen(
@@ -77,7 +77,7 @@ class Services:
 
 
 def systemctl(words: list[str]) -> None:
-    """Be systemctl for what this collection asks of it."""
+    """Emulate the systemctl commands that this collection uses."""
     services = Services(Path(os.environ["RESTORE_HOST"]))
     verb = next(word for word in words if not word.startswith("-"))
     for unit in words[words.index("--") + 1 :]:
@@ -88,7 +88,7 @@ def systemctl(words: list[str]) -> None:
 
 
 def call(endpoint: str, path: str, body: dict[str, Any], seconds: float = 2.0) -> dict[str, Any]:
-    """Ask a member through its gateway. Raises OSError."""
+    """Send a request to a member's gRPC gateway. Raises OSError."""
     request = urllib.request.Request(f"{endpoint}/v3/{path}", json.dumps(body).encode())
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=seconds) as answer:
         found: dict[str, Any] = json.loads(answer.read())
@@ -96,7 +96,7 @@ def call(endpoint: str, path: str, body: dict[str, Any], seconds: float = 2.0) -
 
 
 def write_for_ever(endpoints: list[str], notes: Path) -> None:
-    """Write new keys, each a few times a second, and note those that a member acknowledged."""
+    """Write a few new keys per second and record those that a member acknowledged."""
     number = 0
     with notes.open("a", buffering=1) as noted:
         while True:

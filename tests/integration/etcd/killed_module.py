@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Runs etcd_migrate as on a host, and ends like a killed process right after one of its journals says something.
+"""Runs the real etcd_migrate module and kills it right after a journal records a given state.
 
-Arguments: whose journal, `migration` or `restore`, and the state. On the way it is the real module.
+Arguments: the journal (`migration` or `restore`) and the state.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.modules import etcd_migrate
 
 def main() -> None:
     journal, state = sys.argv[1:]
-    # A module without arguments reads them from its input.
+    # Without command-line arguments, a module reads its parameters from stdin.
     del sys.argv[1:]
     note_migration, note_restore = Workshop.note, etcd_restore_io.note
 

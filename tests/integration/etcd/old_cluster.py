@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster with a v2 store, its members stopped and started by commands, as services are, and who writes to it."""
+"""A cluster with a v2 store whose members start and stop like services, and clients that write to it."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ esac
 
 
 class Service:
-    """A process that commands start and stop."""
+    """A process controlled by start and stop commands."""
 
     def __init__(self, folder: Path, log: Path, old: list[str], new: list[str]) -> None:
         self.folder = folder
@@ -131,7 +131,7 @@ class OldCluster:
             wait_until(member.healthy, f"{member.name} is healthy")
 
     def stop(self) -> None:
-        # The leader last, since it would wait for a follower to take over.
+        # Stop the leader last; otherwise it waits for a follower to take over.
         leader = self.servers.leader()
         for member in sorted(self.servers.members, key=lambda one: one is leader):
             self.services[member.name].run("stop")
@@ -170,17 +170,17 @@ class OldCluster:
         }
 
     def systemctl(self) -> Path:
-        """Return a folder with a systemctl that knows the members."""
+        """Return a folder with a fake systemctl that controls the members."""
         folder = self.folder / "bin"
         folder.mkdir()
         (folder / "systemctl").write_text(SYSTEMCTL.format(folder=self.folder))
         (folder / "systemctl").chmod(0o755)
         return folder
 
-    # The old store
+    # The v2 store
 
     def request(self, method: str, path: str, query: str = "", **form: Any) -> dict[str, Any]:
-        """Ask /v2/keys of the first member that runs."""
+        """Send a /v2/keys request to the first running member."""
         member = next(one for one in self.servers.members if self.services[one.name].running)
         words = "&".join(part for part in (query, urllib.parse.urlencode(form)) if part)
         url = f"{member.endpoint}/v2/keys{urllib.parse.quote(path)}?{words}"
@@ -191,7 +191,7 @@ class OldCluster:
         return self.request("PUT", path, value=value, **form)
 
     def fill(self, count: int, size: int = 64, writers: int = 32, folders: int = 20) -> None:
-        """Write count keys of random values through the members that run."""
+        """Write `count` keys with random values through the running members."""
         ports = [member.client_port for member in self.servers.members if self.services[member.name].running]
 
         def write(number: int) -> None:
@@ -221,7 +221,7 @@ class OldCluster:
         return found
 
     def new_keys(self) -> dict[str, str]:
-        """Return all keys of the v3 store, as the first member has them."""
+        """Return all keys of the v3 store, read from the first member."""
         member = self.servers.member(0)
         found: dict[str, str] = {}
         start = b"\0"
@@ -246,7 +246,7 @@ class OldCluster:
 def old_cluster(
     version: str = V3_4, target: str = V3_6, members: int = 3, pki: Pki | None = None
 ) -> Iterator[OldCluster]:
-    """Run a cluster with a v2 store while the block runs."""
+    """Run a cluster with a v2 store for the duration of the block."""
     with tempfile.TemporaryDirectory(prefix="old-etcd-") as base:
         cluster = OldCluster(Path(base), version, target, members, pki)
         try:
@@ -262,12 +262,12 @@ def old_cluster(
 
 
 class KeyWriter:
-    """A process that writes to the old store at a steady rate and notes what was acknowledged."""
+    """A process that writes to the v2 store at a steady rate and records the acknowledged writes."""
 
     def __init__(self, cluster: OldCluster, rate: int) -> None:
         self.notes = cluster.folder / "writer.notes"
         ports = ",".join(str(member.client_port) for member in cluster.servers.members)
-        # As a program of its own, this file finds what it imports where pytest does.
+        # This file runs as a script here and needs the same import path as under pytest.
         command = ["env", f"PYTHONPATH={os.pathsep.join(sys.path)}", sys.executable, __file__]
         command += [ports, str(rate), str(self.notes)]
         self.service = Service(cluster.folder / "writer", cluster.folder / "writer.log", command, command)
@@ -296,7 +296,7 @@ class KeyWriter:
 
 
 def write_steadily(ports: list[int], rate: float, notes: Path) -> None:
-    """Write, overwrite and delete keys until a SIGTERM comes, which lets the write in flight be acknowledged."""
+    """Write, overwrite and delete keys until SIGTERM. The write in flight still completes."""
     # Not an Event: if the signal comes while wait() holds the event's lock, set() waits for it forever.
     ended: list[int] = []
     signal.signal(signal.SIGTERM, lambda number, _frame: ended.append(number))
@@ -325,7 +325,7 @@ def write_steadily(ports: list[int], rate: float, notes: Path) -> None:
 
 
 def write_burst(port: int, count: int, writers: int = 16) -> None:
-    """Write keys as fast as the server takes them."""
+    """Write keys as fast as the server accepts them."""
 
     def write(first: int) -> None:
         connection = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
@@ -343,7 +343,7 @@ if __name__ == "__main__":
 
 
 def play(cluster: OldCluster, **variables: Any) -> subprocess.CompletedProcess[str]:
-    """Run the migration's playbook as an operator does. Its services are the tests' own."""
+    """Run the migration playbook as an operator would, against the test's fake services."""
     programs = Path(cluster.arguments()["etcd"]).parent
     hosts = {
         member.name: {

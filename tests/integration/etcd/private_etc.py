@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Playbooks that find this machine as one or several hosts of a cluster, with files in /etc that nobody else sees."""
+"""Runs playbooks against this machine as one or more cluster hosts, with a private copy of /etc."""
 
 from __future__ import annotations
 
@@ -17,26 +17,26 @@ from quick_python import quick_python
 
 CHECKOUT = Path(__file__).resolve().parents[3]
 PLAYBOOK = Path(sys.executable).with_name("ansible-playbook")
-# In a mount namespace of its own: the copy stands in the place of /etc for this command alone.
+# Runs in a separate mount namespace, so the copy replaces /etc for this command only.
 SCRIPT = 'mount --bind "$0" /etc && exec "$@"'
 
 
 class PrivateEtc:
-    """A copy of /etc with more files in it."""
+    """A copy of /etc that tests can add files to."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder / "etc"
         shutil.copytree("/etc", self.folder, symlinks=True, ignore_dangling_symlinks=True)
 
     def write(self, files: Mapping[str, str]) -> None:
-        """Write files by the path that they are to have."""
+        """Write files into the copy, keyed by their absolute path under /etc."""
         for path, text in files.items():
             target = self.folder / Path(path).relative_to("/etc")
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_text(text)
 
     def remove(self, *paths: str) -> None:
-        """Remove files and folders again."""
+        """Remove files and folders from the copy."""
         for path in paths:
             target = self.folder / Path(path).relative_to("/etc")
             if target.is_dir():
@@ -47,7 +47,7 @@ class PrivateEtc:
     def play(
         self, play: Path, inventory: Mapping[str, Any], variables: Mapping[str, Any], *options: str
     ) -> subprocess.CompletedProcess[str]:
-        """Run a playbook against this machine. variables: given on the command line."""
+        """Run a playbook against this machine, with `variables` as extra vars."""
         hosts = play.with_suffix(".hosts.json")
         hosts.write_text(json.dumps(inventory))
         given = {"ansible_connection": "local", "ansible_python_interpreter": quick_python(), **variables}

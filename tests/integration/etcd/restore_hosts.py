@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Three hosts on one machine for the role etcd_restore: real members and their clients, as services.
+"""Three simulated hosts for the etcd_restore role, with real members and their clients running as services.
 
-Each host has a systemctl of its own, which stands in the place of the machine's for all that Ansible does there. As its
-kube-apiserver.service a client writes all the time, and notes what was acknowledged.
+On each host, Ansible sees a fake systemctl instead of the machine's. Its kube-apiserver.service is a client that
+writes continuously and records the acknowledged writes.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ PLAYBOOK = """
 
 
 class RestoreHosts:
-    """Hosts with a member and its clients each, and what Ansible needs to know about them."""
+    """Hosts that each run a member and its clients, and their Ansible variables."""
 
     def __init__(self, servers: EtcdServers, etcd: Path) -> None:
         self.servers = servers
@@ -44,7 +44,7 @@ class RestoreHosts:
         self.folder: Path = servers.folder
         self.services: dict[str, Services] = {}
         self.notes = self.folder / "acknowledged"
-        # In the inventory alone.
+        # Hosts that exist only in the inventory.
         self.extra_hosts: list[str] = []
         for member in servers.members:
             member.folder.mkdir(parents=True, exist_ok=True)
@@ -59,7 +59,7 @@ class RestoreHosts:
         (self.folder / "variables.json").write_text(json.dumps(self.variables()))
 
     def _python(self, name: str, services: Path) -> None:
-        """Write the interpreter of a host: the same Python, with another systemctl."""
+        """Write a host's interpreter: a wrapper that runs Python with the fake systemctl."""
         shim = self.folder / "systemctl"
         shim.write_text(f'#!/bin/sh\nexec {sys.executable} {host_services.__file__} systemctl "$@"\n')
         shim.chmod(0o755)
@@ -70,7 +70,7 @@ class RestoreHosts:
         interpreter.chmod(0o755)
 
     def variables(self) -> dict[str, Any]:
-        """Return what the contract and the role etcd would say, and where things are that are not in their place."""
+        """Return the variables that the contract and the etcd role would set, and overrides for the test's paths."""
         members = self.servers.members
         names = [member.name for member in members]
         programs = {name: str(self.etcd / name) for name in ("etcdctl", "etcdutl")}
@@ -118,7 +118,7 @@ class RestoreHosts:
         ]
 
     def begin(self, *words: str, **extra: Any) -> subprocess.Popen[str]:
-        """Begin a restore."""
+        """Start a restore in the background."""
         checkout = Path(__file__).resolve().parents[3]
         return subprocess.Popen(
             self.command(*words, **extra),
@@ -137,13 +137,13 @@ class RestoreHosts:
         )
 
     def restore(self, *words: str, **extra: Any) -> tuple[int, str]:
-        """Restore, and return the exit code and what was said, in one line."""
+        """Run a restore and return its exit code and its output as a single line."""
         process = self.begin(*words, **extra)
         output, _errors = process.communicate(timeout=600)
         return process.returncode, " ".join(output.split())
 
     def start(self) -> None:
-        """Start everything, as a host does that boots."""
+        """Start and enable all services, as on a freshly booted host."""
         for unit in ("etcd.service", *WRITERS):
             for services in self.services.values():
                 services.start(unit)

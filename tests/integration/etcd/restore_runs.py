@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Restores as the playbook does them, member by member, for tests."""
+"""Test helpers that restore a cluster member by member, as the playbook does."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PREFIX = "/registry/pods/"
 
 
 class Restore:
-    """A restore of a cluster, taken step by step on each of its members as a playbook does."""
+    """A cluster restore, run step by step on each member as the playbook does."""
 
     def __init__(self, servers: EtcdServers, snapshot: Path, token: str = "t1", **options: Any) -> None:
         self.servers = servers
@@ -41,18 +41,18 @@ class Restore:
         return run_module("etcd_restore", self.arguments(member, state, **more), check)
 
     def known(self, member: Member) -> dict[str, Any]:
-        """Return how far the restore is on a member's host."""
+        """Return the restore's progress on a member's host."""
         return run_module("etcd_restore_info", self.servers.arguments(data_dir=str(member.data_dir)))
 
     def all(self, state: str, check: bool = False, **more: Any) -> list[dict[str, Any]]:
-        """Take a step on every member, which must succeed."""
+        """Run a step on every member and assert that it succeeds."""
         answers = [self.step(member, state, check, **more) for member in self.servers.members]
         for answer in answers:
             assert not answer.get("failed"), answer["msg"]
         return answers
 
     def whole(self) -> dict[str, Any]:
-        """Restore the whole cluster and return what the check of it found."""
+        """Restore the whole cluster and return the result of the final check."""
         self.all("staged")
         self.servers.stop()
         self.all("swapped")
@@ -72,13 +72,13 @@ def refusal(answer: dict[str, Any]) -> str:
 
 
 def warnings(answer: dict[str, Any]) -> str:
-    """Return what people are warned of, in whatever form this version of Ansible hands it on."""
+    """Return the module's warnings as JSON text, because their structure depends on the Ansible version."""
     assert not answer.get("failed"), answer["msg"]
     return json.dumps(answer.get("warnings", []))
 
 
 def objects(servers: EtcdServers) -> dict[str, Any]:
-    """Return all keys with values and revisions as one member has them."""
+    """Return all keys with their values and revisions, read from the first member."""
     answer = json.loads(servers.member(0).etcdctl("get", "", "--prefix", "--write-out=json").stdout)
     return {entry["key"]: entry for entry in answer.get("kvs", [])}
 
@@ -89,7 +89,7 @@ def snapshot_of(member: Member, target: Path) -> Path:
 
 
 def start_watch(servers: EtcdServers, prefix: str, output: Path, revision: int = 0) -> subprocess.Popen[bytes]:
-    """Start a client that watches for as long as it lives, from now or a revision; what it prints goes to a file."""
+    """Start an etcdctl watch, from now or from a given revision, with its output redirected to a file."""
     command = [str(binaries(servers.version) / "etcdctl"), f"--endpoints={','.join(servers.endpoints)}"]
     with output.open("wb") as stream:
         return subprocess.Popen(
@@ -98,7 +98,7 @@ def start_watch(servers: EtcdServers, prefix: str, output: Path, revision: int =
 
 
 def beside(member: Member) -> list[str]:
-    """Return what stands beside a member's data and what is in it at the top."""
+    """Return the names of extra files next to a member's data directory and at its top level."""
     names = [path.name for path in member.data_dir.parent.iterdir() if path.name not in ("data", "log")]
     return sorted([*names, *(f"data/{path.name}" for path in member.data_dir.iterdir() if path.name != "member")])
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Snapshots as the module takes them, for tests."""
+"""Test helpers that take snapshots with the etcd_snapshot module."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def snapshot(servers: EtcdServers, dest: Path, check: bool = False, **options: A
 
 
 def visible(folder: Path) -> list[str]:
-    """Return what is in a folder, without the file that runs lock."""
+    """Return the names in a folder, except the lock file."""
     return sorted(path.name for path in folder.iterdir() if path.name != LOCK_NAME)
 
 

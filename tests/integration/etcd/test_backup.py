@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The program etcd-backup as hosts have it, with real etcd, real restic and a real S3 server, all on loopback."""
+"""etcd-backup as installed on hosts, with real etcd, real restic and a real S3 server, all on loopback."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ REST_PASSWORD = "the-password-of-the-server"
 
 @pytest.fixture(scope="module", autouse=True)
 def restic() -> str:
-    """Return where restic is, the distribution's as hosts have it."""
+    """Return the path of restic. Like real hosts, the tests use the distribution's package."""
     found = shutil.which("restic")
     assert found, "there is no restic on this machine: install the distribution's package restic"
     return found
@@ -36,13 +36,13 @@ def restic() -> str:
 
 @pytest.fixture(scope="module")
 def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Return the program, laid out as the role does it, apart from this checkout."""
+    """Return the program, installed with the role's layout and independent of the checkout."""
     return laid_out(tmp_path_factory.mktemp("program"))
 
 
 @pytest.fixture(scope="module")
 def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[EtcdServers]:
-    """Three members that know their clients by certificates, as this collection installs them."""
+    """Three members that require client certificates, as this collection installs them."""
     with cluster(V3_7, tls=True, folder=tmp_path_factory.mktemp("servers")) as running:
         running.fill(200)
         yield running
@@ -50,7 +50,7 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[EtcdServers]:
 
 @pytest.fixture(scope="module")
 def new_repository(program: Path, servers: EtcdServers, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A repository in which nothing is yet. To make one takes restic seconds."""
+    """An empty repository, created once because restic init takes seconds."""
     folder = tmp_path_factory.mktemp("new")
     made = Host(program, folder / "e1", servers, str(folder / "repository"))
     assert made.good("init").startswith("created the repository ")
@@ -59,7 +59,7 @@ def new_repository(program: Path, servers: EtcdServers, tmp_path_factory: pytest
 
 @pytest.fixture
 def host(program: Path, servers: EtcdServers, new_repository: Path, tmp_path: Path) -> Host:
-    """A host with a repository of its own in a folder. Restores are tried where they matter."""
+    """A host with its own local repository. Tests that need verification by restore enable it themselves."""
     shutil.copytree(new_repository, tmp_path / "repository")
     return Host(program, tmp_path / "e1", servers, str(tmp_path / "repository"), settings={"verify": "file"})
 
@@ -87,13 +87,13 @@ def test_a_proven_snapshot_is_stored_once_and_told_of(host: Host, servers: EtcdS
     assert notes.stat().st_mode & 0o777 == 0o644
     assert not list((host.folder / "work").glob("*/*"))
 
-    # Young enough, for this host and for the others.
+    # The snapshot is recent enough, so every host skips the backup.
     assert host.good("backup").startswith("unchanged: nothing to do: snapshot ")
     other = another(host, "e2")
     assert "stored by e1" in other.good("backup")
     assert other.metrics("backup")["snapshot_revision"] == revision
 
-    # Old enough, and nothing happened since.
+    # A backup is due, but the revision has not changed.
     assert "has the current revision" in host.good("backup", "--now")
     assert len(host.listed()) == 1
     assert host.metrics("backup")["last_run_ok"] == 1
@@ -172,7 +172,7 @@ def test_files_of_a_host_are_stored_beside_it_when_they_change(host: Host, tmp_p
 def test_retention_counts_proven_snapshots_alone_and_keeps_the_newest(host: Host, servers: EtcdServers) -> None:
     host.settings["keep"] = {"yearly": 1}
     host.good("backup")
-    # Somebody stores a file that nobody proved, and it is newer than all others.
+    # Store an unverified file that is newer than all existing snapshots.
     (host.folder / "etcd.db").write_bytes(b"not proven")
     host.restic("backup", "--host", NAME, "--tag", "plainkube-etcd", "etcd.db", folder=host.folder)
     for number in range(2):
@@ -182,12 +182,12 @@ def test_retention_counts_proven_snapshots_alone_and_keeps_the_newest(host: Host
     found = host.listed()
     assert [item["proven"] for item in found] == [False, True]
     assert found[1]["revision"] == revision
-    # Not counted for what is due either.
+    # The unverified file does not affect when a backup is due either.
     assert host.good("backup").startswith("unchanged: nothing to do")
 
 
 def test_a_clock_that_was_ahead_costs_no_snapshot(host: Host, servers: EtcdServers) -> None:
-    """One that claims to be of a later time would count as the newest, and the rules would remove the others."""
+    """A snapshot dated in the future would count as the newest, and retention would remove the others."""
     host.good("backup")
     (first,) = host.listed()
     tags = json.loads(host.restic("snapshots", "--json"))[0]["tags"]
@@ -201,7 +201,7 @@ def test_a_clock_that_was_ahead_costs_no_snapshot(host: Host, servers: EtcdServe
     assert [item["revision"] for item in host.listed()] == [revision]
 
 
-# What must not be stored
+# Snapshots that must not be stored
 
 
 DAMAGING = """\
@@ -236,7 +236,7 @@ def test_a_damaged_snapshot_is_never_stored(host: Host, servers: EtcdServers, tm
 def test_a_snapshot_that_changes_while_it_is_sent_does_not_stay(
     host: Host, servers: EtcdServers, tmp_path: Path
 ) -> None:
-    """restic stores what it reads, and whoever restores it would find the damage first."""
+    """restic stores whatever it reads, so the damage would go unnoticed until a restore."""
     servers.put("/registry/a", "to be changed on its way")
     wrapper = tmp_path / "restic"
     wrapper.write_text(
@@ -251,7 +251,7 @@ def test_a_snapshot_that_changes_while_it_is_sent_does_not_stay(
     assert host.metrics("backup")["proven"] == 0
 
 
-# Repositories that are not there
+# Missing or inaccessible repositories
 
 
 def test_a_wrong_password_is_said_and_told(host: Host) -> None:
@@ -281,7 +281,7 @@ def test_a_repository_that_cannot_be_reached_is_said_and_told(host: Host, reposi
     assert words in said
     assert host.repository in said
     assert host.metrics("backup")["last_run_ok"] == 0
-    # A timer never makes a repository: the one that is missing may be a disk that is not mounted.
+    # A scheduled backup never creates a repository: the missing one may be on an unmounted disk.
     assert not (host.folder / "elsewhere").exists()
 
 
@@ -292,7 +292,7 @@ def test_an_existing_repository_is_not_made_again(host: Host) -> None:
 
 
 def test_a_disk_that_is_not_mounted_gets_no_new_repository(host: Host) -> None:
-    """The folder is empty then, or has an older repository that the disk hid."""
+    """The mount point is then empty, or contains an older repository that the mount was hiding."""
     identity = host.good("repository").strip()
     host.good("backup")
     repository = Path(host.repository)
@@ -306,7 +306,7 @@ def test_a_disk_that_is_not_mounted_gets_no_new_repository(host: Host) -> None:
     assert (metrics["last_run_ok"], metrics["repository_ok"], metrics["proven"]) == (0, 0, 1)
     host.bad("backup")
     assert host.metrics("backup")["repository_ok"] == 0
-    # A host that was added since has used none.
+    # A newly added host has not used any repository yet.
     added = another(host, "e9")
     assert added.good("repository").strip() == ""
     assert "but on other etcd hosts it does" in added.bad("repository", "--required")
@@ -325,7 +325,7 @@ def test_a_disk_that_is_not_mounted_gets_no_new_repository(host: Host) -> None:
 def test_a_lock_of_a_dead_process_holds_nobody_up(host: Host, servers: EtcdServers) -> None:
     host.settings["keep"] = {"daily": 1}
     host.good("backup")
-    # A check that reads all data holds an exclusive lock, here for long: it reads 1 KiB a second.
+    # restic check holds an exclusive lock. Reading all data at 1 KiB/s makes it hold the lock for a long time.
     process = subprocess.Popen(
         ["restic", "check", "--read-data", "--limit-download", "1"],
         env={"PATH": os.environ["PATH"], "RESTIC_REPOSITORY": host.repository, "RESTIC_PASSWORD": PASSWORD},
@@ -334,7 +334,7 @@ def test_a_lock_of_a_dead_process_holds_nobody_up(host: Host, servers: EtcdServe
     )
 
     def locks() -> list[str]:
-        """The locks in the repository; a lock that is being written has another name until it is complete."""
+        """Return the repository's locks, ignoring temporary files that are still being written."""
         return [path.name for path in Path(host.repository, "locks").iterdir() if "tmp" not in path.name]
 
     try:
@@ -414,7 +414,7 @@ def test_a_snapshot_is_fetched_by_time_by_id_or_as_the_newest(host: Host, server
         revisions.append(servers.put("/registry/a", f"fetched {number}"))
         host.good("backup", "--now")
     old, new = host.listed()
-    # A host on which the cluster is to be made anew has no etcd yet.
+    # A host on which the cluster is being rebuilt has no etcd yet.
     host.settings.update({"endpoints": ["https://127.0.0.1:1"], "ca_cert": "/nowhere", "client_cert": "/nowhere"})
     target = tmp_path / "restore" / "etcd.db"
     for wanted, revision in (
@@ -435,7 +435,7 @@ def test_a_snapshot_is_fetched_by_time_by_id_or_as_the_newest(host: Host, server
     assert target.exists()
 
 
-# A program that is killed
+# Interrupted backups
 
 
 def test_a_backup_that_was_ended_leaves_a_note_and_nothing_else(host: Host, servers: EtcdServers) -> None:
@@ -461,7 +461,7 @@ def test_a_backup_that_was_ended_leaves_a_note_and_nothing_else(host: Host, serv
 
 @pytest.fixture(scope="module")
 def s3(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """Run an S3 server and return the address of a repository in a bucket of it."""
+    """Run an S3 server and return the URL of a repository in one of its buckets."""
     folder = tmp_path_factory.mktemp("s3")
     (folder / "data").mkdir()
     (port,) = free_ports(1)
@@ -501,7 +501,7 @@ def test_s3_takes_backups_and_gives_them_back_and_no_secret_is_seen(
     assert not [path for path in kept if S3_SECRET.encode() in path.read_bytes()]
 
 
-# A server that lets hosts append and nothing else
+# An append-only server
 
 
 @pytest.fixture
@@ -531,11 +531,11 @@ def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
     said += host.good("rehearse") + host.good("check") + host.good("fetch", "--to", str(tmp_path / "out/etcd.db"))
     assert len(host.listed()) == 2
 
-    # Whoever controls a host knows its password too, but cannot delete a backup.
+    # An attacker who controls a host also has its password, but cannot delete a backup.
     address = rest["repository"].removeprefix("rest:")
     for snapshot in (tmp_path / "rest/data/etcd/snapshots").iterdir():
         assert deletion_status(f"{address}/snapshots/{snapshot.name}", "east", REST_PASSWORD) == 403
-    # With rules that the hosts are to keep themselves, the backup is stored and the fault is said.
+    # If hosts are configured to apply retention, the backup is still stored and the failed cleanup is reported.
     host.settings["keep"] = {"last": 1}
     servers.put("/registry/a", "appended again")
     told = host.run("backup", "--now")
@@ -549,7 +549,7 @@ def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
 
 @pytest.fixture
 def sftp(tmp_path: Path) -> Iterator[dict[str, Any]]:
-    """Run an SSH server on loopback that lets one key in, and return what a host needs to use it."""
+    """Run an SSH server on loopback that accepts one key, and return what a host needs to use it."""
     folder = tmp_path / "sshd"
     folder.mkdir(mode=0o700)
     for name in ("server", "client"):

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Backups of several clusters under one name, with real etcd: a lost one and its successor, namesakes, cut-off members.
+"""Backups under one cluster name, with real etcd: a rebuilt cluster, two separate clusters, partitioned members.
 
-And those of a cluster without a repository, which stay on its hosts.
+Also covers a cluster without a repository, whose backups stay on its hosts.
 """
 
 from __future__ import annotations
@@ -27,18 +27,18 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def found_kubernetes(servers: EtcdServers) -> None:
-    """Write what the first API server of a new cluster writes, with a UID of its own."""
+    """Write the kube-system namespace with a fresh UID, as the first API server of a new cluster does."""
     servers.put(NAMESPACE_KEY, f'{{"kind":"Namespace","metadata":{{"name":"kube-system","uid":"{uuid.uuid4()}"}}}}')
 
 
 def host_of(program: Path, folder: Path, servers: EtcdServers, name: str = "e1") -> Host:
-    """Return a host that keeps the newest snapshot alone, with a repository that all hosts of a test share."""
+    """Return a host that keeps only the newest snapshot, in a repository shared by all hosts of the test."""
     settings = {"verify": "file", "keep": {"last": 1}}
     return Host(program, folder / name, servers, str(folder / "repository"), name, settings)
 
 
 def test_the_lost_cluster_s_newest_backup_comes_back(program: Path, tmp_path: Path) -> None:
-    """All hosts are lost and built anew with the same name and addresses; the timer goes on with the new cluster."""
+    """All hosts are lost and rebuilt with the same name and addresses; the timer then backs up the new cluster."""
     with cluster(V3_7, members=1, folder=tmp_path) as servers:
         host = host_of(program, tmp_path, servers)
         host.good("init")
@@ -54,7 +54,7 @@ def test_the_lost_cluster_s_newest_backup_comes_back(program: Path, tmp_path: Pa
         host = host_of(program, tmp_path, servers, "rebuilt")
         host.good("repository")
         host.good("backup", "--now")
-        # Also when it has written more than the lost one ever did.
+        # The old backup must survive even when the new cluster's revision exceeds the lost one's.
         for _number in range(2 * lost):
             servers.put("/new", "2")
         host.good("backup", "--now")
@@ -69,7 +69,7 @@ def test_the_lost_cluster_s_newest_backup_comes_back(program: Path, tmp_path: Pa
         assert "snapshots of 2 clusters with this name" in said and old["id"][:8] in said
         host.good("fetch", "--snapshot", old["id"][:8], "--to", str(target))
         assert json.loads(target.with_name("etcd.db.json").read_text())["revision"] == old["revision"]
-        # What the timer rehearses is the cluster that runs.
+        # The scheduled rehearsal uses a backup of the running cluster.
         assert f"revision {old['revision']}," not in host.good("rehearse")
 
 
@@ -82,7 +82,7 @@ def test_two_clusters_with_one_name_never_see_each_other_s_backups(program: Path
         hosts[0].good("init")
         for host in hosts:
             found_kubernetes(host.servers)
-            # The other one's young snapshot is no reason to skip.
+            # The other cluster's recent snapshot must not cause this backup to be skipped.
             assert "stored snapshot" in host.good("backup")
         for _number in range(2):
             revisions = []
@@ -98,7 +98,7 @@ def test_two_clusters_with_one_name_never_see_each_other_s_backups(program: Path
 def test_a_member_that_is_cut_off_neither_hides_nor_replaces_newer_backups(program: Path, tmp_path: Path) -> None:
     with cluster(V3_7, folder=tmp_path) as servers:
         found_kubernetes(servers)
-        # The first member is the one that a test asks.
+        # Do not pick the first member: the test sends its requests there.
         cut_off = servers.followers()[-1]
         others = [member for member in servers.members if member is not cut_off]
         healthy, alone = host_of(program, tmp_path, servers), host_of(program, tmp_path, servers, "cut-off")
@@ -113,14 +113,14 @@ def test_a_member_that_is_cut_off_neither_hides_nor_replaces_newer_backups(progr
             member.thaw()
             member.wait_healthy()
         servers.put("/a", "2")
-        # The one that was cut off has just stored a snapshot.
+        # The snapshot that the partitioned member just stored must not suppress this backup.
         assert "stored snapshot" in healthy.good("backup")
 
         cut_off.freeze()
-        # It may have become the leader.
+        # The frozen member may have been the leader, so wait for an election.
         for member in others:
             member.wait_healthy()
-        # More than waits for it on its connections.
+        # Write more than the frozen member's socket buffers can hold.
         revision = servers.fill(4000, size=4096)
         healthy.good("backup", "--now")
         for member in others:
@@ -194,7 +194,7 @@ def test_one_host_makes_the_repository_and_only_where_none_has_one(program: Path
                 "ansible_python_interpreter": quick_python(),
                 "cluster_topology": {"etcd": [{"name": name} for name in hosts]},
                 "etcd_backup_new_repository": False,
-                # On real hosts it is one path, and each has its own file there.
+                # Real hosts all use the same path; here each host needs its own.
                 "__etcd_backup_program": f"{tmp_path}/{{{{ host }}}}/etcd-backup",
                 "host": "{{ __etcd_backup_host | default(inventory_hostname) }}",
             }

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The units of backups, and the rules that tell of them."""
+"""The backup's systemd units and Prometheus alerting rules."""
 
 from __future__ import annotations
 
@@ -51,13 +51,13 @@ def test_prometheus_takes_the_rules_and_they_fire_when_they_should(tmp_path: Pat
     def series(name: str, numbers: str) -> dict[str, str]:
         return {"series": f'plainkube_etcd_{name}{{cluster="{NAME}",instance="etcd-1"}}', "values": numbers}
 
-    # Five minutes from number to number. The last good backup is from the beginning, after four hours all goes wrong,
-    # after seven nobody tells anything.
+    # One sample every five minutes. The last successful backup is at time 0, everything fails after four hours,
+    # and the run metrics disappear after seven.
     given = [series(f"{name}_last_success_timestamp_seconds", "0x4400") for name in ("backup", "rehearsal")]
     given += [series(f"{name}_last_run_ok", "1x48 0x35") for name in ("backup", "check", "rehearsal")]
     given += [series(f"backup_{name}", "1x48 0x35") for name in ("proven", "repository_ok")]
     given += [series("backup_last_run_timestamp_seconds", "0+300x84")]
-    # Alert -> the last hour in which it is silent, the first in which it fires.
+    # Alert -> (an hour at which it is still inactive, an hour at which it fires).
     wanted = {
         "EtcdBackupTooOld": (3, 4),
         "EtcdBackupFailed": (4, 5),
@@ -74,7 +74,7 @@ def test_prometheus_takes_the_rules_and_they_fire_when_they_should(tmp_path: Pat
     for name, (silent, fires) in wanted.items():
         labels = {**rules[name]["labels"]}
         if "max(" not in rules[name]["expr"]:
-            # What is told by a host names it; the newest of all hosts names none.
+            # Per-host alerts have an instance label; max() over all hosts drops the labels.
             labels["cluster"] = NAME
             labels.update({} if "absent(" in rules[name]["expr"] else {"instance": "etcd-1"})
         fired = {"exp_labels": labels, "exp_annotations": rules[name]["annotations"]}

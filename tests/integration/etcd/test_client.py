@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""module_utils/_etcd/client.py against real servers, and against what only pretends to be one."""
+"""module_utils/_etcd/client.py against real servers and misbehaving fake ones."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, KeysV2, decode, encode
 from etcd_servers import V3_4, V3_7, VERSIONS, EtcdServers, Pki, cluster, free_ports, wait_until
 
-# Seconds within which something with a limit of a second has ended, however busy this machine is.
+# Upper bound in seconds for an operation with a one-second timeout, even on a busy machine.
 PATIENCE = 15
 
 
@@ -162,11 +162,11 @@ def test_a_server_certificate_for_another_name_is_not_accepted(tmp_path: Path) -
         assert "its certificate is not trusted" in wait_until(answered, "the server answers")
 
 
-# --- Endpoints that are no servers ------------------------------------------------------------------------------------
+# --- Endpoints that are not etcd servers ------------------------------------------------------------------------------
 
 
 class Pretender:
-    """Accepts connections and sends what it is told, byte by byte."""
+    """A fake server that accepts connections and sends the given content byte by byte."""
 
     def __init__(self, content: bytes = b"", pause: float = 0.0) -> None:
         self.content, self.pause = content, pause
@@ -208,7 +208,7 @@ def test_the_deadline_holds_for_the_whole_exchange(content: bytes) -> None:
             Gateway(Connection((pretender.endpoint,), timeout=0.5), pretender.endpoint).call("kv/range", {})
     finally:
         pretender.close()
-    # All that the pretenders have to say would take longer.
+    # The fake servers would need longer than this to send all their content.
     assert time.monotonic() - begin < PATIENCE
 
 
@@ -271,7 +271,7 @@ def test_etcdctl_is_asked_where_clients_are_known_by_their_certificates(tmp_path
         api.require_quorum()
 
 
-# --- The old store ----------------------------------------------------------------------------------------------------
+# --- The v2 store -----------------------------------------------------------------------------------------------------
 
 
 def test_the_old_store_is_read_and_followed(tmp_path: Path) -> None:

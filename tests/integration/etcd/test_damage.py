@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Snapshots with damage: what etcd's own programs say of it, and what ours do."""
+"""Damaged snapshots: what etcd's own tools detect, and what ours do."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ Change = Callable[[bytearray], object]
 
 @pytest.fixture(scope="module", params=[V3_5, V3_7])
 def whole(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> tuple[str, bytes]:
-    """A version, and a snapshot of a server of it which has two levels of pages."""
+    """An etcd version and an intact snapshot from it, large enough for two levels of B+tree pages."""
     folder = tmp_path_factory.mktemp("damage")
     with cluster(request.param, members=1, folder=folder) as servers:
         servers.fill(2500, size=300)
@@ -36,7 +36,7 @@ def whole(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
 
 
 def refusal(content: bytes, folder: Path) -> str:
-    """Return what is said of a file with this content; that it is refused is asserted."""
+    """Assert that a file with this content is rejected, and return the error message."""
     path = folder / "damaged.db"
     path.write_bytes(content)
     with pytest.raises(DamagedDatabase) as raised:
@@ -45,13 +45,13 @@ def refusal(content: bytes, folder: Path) -> str:
 
 
 def resealed(content: bytearray) -> bytes:
-    """Return content with the SHA-256 that it should have, as if the server had sent it so."""
+    """Return the content with a recomputed SHA-256, as if the server had sent it that way."""
     body = bytes(content[:-DIGEST_BYTES])
     return body + hashlib.sha256(body).digest()
 
 
 def set_meta(content: bytearray, number: int, **values: int) -> None:
-    """Change fields of a meta page, and its checksum to go with them."""
+    """Change fields of a meta page and update its checksum."""
     base = number * PAGE
     for name, value in values.items():
         struct.pack_into("<Q", content, base + META_FIELDS[name], value)
@@ -60,7 +60,7 @@ def set_meta(content: bytearray, number: int, **values: int) -> None:
 
 
 def key_leaf(content: bytes) -> int:
-    """Return where a page begins that holds revisions of keys."""
+    """Return the offset of a leaf page that holds key revisions."""
     for base in range(2 * PAGE, len(content) - PAGE, PAGE):
         number, flags, count, _overflow = struct.unpack_from("<QHHI", content, base)
         if number == base // PAGE and flags == 2 and count > 3 and content[base + 16 * (count + 1) + 8] == ord("_"):
@@ -87,7 +87,7 @@ def test_one_flipped_bit_anywhere(whole: tuple[str, bytes], tmp_path: Path) -> N
         assert "SHA-256" in message or "meta page" in message or "bytes" in message, (offset, message)
 
 
-# Name, damage, what is said here, and whether `etcdutl snapshot status` finds nothing wrong.
+# Name, damage, expected message, and whether `etcdutl snapshot status` accepts the file.
 ROWS: list[tuple[str, Callable[[bytes], bytes], str, bool]] = [
     ("one bit flipped", lambda whole: bytes([*whole[:9000], whole[9000] ^ 4, *whole[9001:]]), "changed after", True),
     ("digest missing", lambda whole: whole[:-32], "the SHA-256 at its end is missing", True),
@@ -108,7 +108,7 @@ ROWS: list[tuple[str, Callable[[bytes], bytes], str, bool]] = [
 def test_every_row(
     whole: tuple[str, bytes], tmp_path: Path, name: str, damage: Callable[[bytes], bytes], said: str, silent: bool
 ) -> None:
-    """What etcd's own program finds nothing wrong with is refused here all the same."""
+    """Every damaged file is rejected, including those that etcdutl accepts."""
     version, content = whole
     message = refusal(damage(content), tmp_path)
     assert said in message and str(tmp_path / "damaged.db") in message, message
@@ -120,7 +120,7 @@ def test_every_row(
     assert (finished.returncode == 0) == silent, "what etcdutl finds is not what stands here"
 
 
-# What the server itself would send with a digest that is right: here only the structure can tell.
+# Damage that the server itself would send with a valid digest. Only the structural check can detect it.
 def _swap_elements(content: bytearray) -> None:
     base = key_leaf(content) + 16
     first, second = content[base : base + 16], content[base + 16 : base + 32]
@@ -164,7 +164,7 @@ def test_damage_that_the_digest_cannot_tell(
 
 
 def test_a_page_in_two_places(whole: tuple[str, bytes], tmp_path: Path) -> None:
-    """Two branches that lead to one page: the second would be read twice, and another page not at all."""
+    """Two branch elements point to the same page: it would be read twice, and another page not at all."""
     content = bytearray(whole[1])
     for base in range(2 * PAGE, len(content) - PAGE, PAGE):
         number, flags, count, _overflow = struct.unpack_from("<QHHI", content, base)
@@ -175,7 +175,7 @@ def test_a_page_in_two_places(whole: tuple[str, bytes], tmp_path: Path) -> None:
 
 
 def test_a_database_without_digest_is_told_from_a_snapshot(whole: tuple[str, bytes], tmp_path: Path) -> None:
-    """A copy of a stopped member's file can be read, and is no snapshot."""
+    """A copy of a stopped member's database is readable, but is not a snapshot."""
     path = tmp_path / "db"
     path.write_bytes(whole[1][:-DIGEST_BYTES] + bytes(16 * PAGE))
     with open_database(str(path)) as database:

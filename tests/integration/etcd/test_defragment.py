@@ -13,12 +13,12 @@ from etcd_servers import V3_3, V3_4, V3_7, EtcdServers, Member, cluster, wait_un
 from run_module import run_module
 
 Answer = dict[str, Any]
-# Small files make quick tests.
+# Small databases keep the tests fast.
 SMALL = {"min_size": 1_000_000}
 
 
 def fragment(servers: EtcdServers) -> int:
-    """Write much, delete most of it, and return the revision when the room is free on all members."""
+    """Write a lot of data, delete most of it, and return the revision once the space is free on all members."""
     for number in range(20):
         servers.put(f"large/{number:02}", b"x" * 250_000)
     servers.member(0).call("kv/deleterange", key="bGFyZ2UvMA==", range_end="bGFyZ2UvMTk=")  # large/0 to large/19
@@ -26,7 +26,7 @@ def fragment(servers: EtcdServers) -> int:
     servers.member(0).call("kv/compaction", revision=revision, physical=True)
 
     def free() -> bool:
-        # Pages that were given back can be used, and are counted, from the next write on.
+        # Freed pages become reusable, and count as free, only after the next write.
         servers.put("last", "two")
         sizes = [member.status() for member in servers.members]
         return all(int(size["dbSizeInUse"]) < int(size["dbSize"]) / 2 for size in sizes)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A running member is named when its disk gets slow or its database full."""
+"""The health check warns about a running member whose disk is slow or whose database is nearly full."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from run_module import run_module
 
 
 def look(member: Member, seconds: int = 0) -> dict[str, Any]:
-    """Return what the module says about a member's figures."""
+    """Return the health module's result for a member's metrics."""
     definition = {"type": "etcd_figures", "endpoint": member.endpoint, "member": "node-1", "seconds": seconds}
     return run_module("health", {"checks": ["figures"], "deadline": 0, "definitions": {"figures": definition}})
 
 
 def warnings_of(answer: dict[str, Any]) -> list[str]:
-    """Return its warnings, which people see as those of the task."""
+    """Return the check's warnings and assert that they also appear as task warnings."""
     texts: list[str] = answer["results"][0]["warnings"]
     assert [warning["event"]["msg"] for warning in answer.get("warnings", [])] == texts
     return texts
@@ -31,7 +31,7 @@ def warnings_of(answer: dict[str, Any]) -> list[str]:
 
 @contextmanager
 def slow_disk(member: Member, milliseconds: int) -> Iterator[None]:
-    """Let each fdatasync of a running member take so much longer."""
+    """Delay every fdatasync of a running member by the given time."""
     assert member.process
     delay = f"inject=fdatasync:delay_exit={milliseconds * 1000}"
     command = ["strace", "-f", "-p", str(member.process.pid), "-e", "trace=fdatasync", "-e", delay, "-o", "/dev/null"]
@@ -46,7 +46,7 @@ def slow_disk(member: Member, milliseconds: int) -> Iterator[None]:
 
 @contextmanager
 def writes(servers: EtcdServers) -> Iterator[None]:
-    """Write all the time."""
+    """Write continuously for the duration of the block."""
     over = threading.Event()
 
     def write() -> None:

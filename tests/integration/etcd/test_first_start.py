@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Members that have no data, or have it no longer: real servers that found a cluster, join one, or must not start."""
+"""Real members that have no data yet or have lost it: they bootstrap a cluster, join one, or must not start."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from run_module import run_module
 
 
 def question(servers: EtcdServers, member: Member, **more: Any) -> dict[str, Any]:
-    """Return what the role asks for a member without data, on a cluster whose other hosts were looked at."""
+    """Return the arguments that the role passes for a member without data, after it has inspected the other hosts."""
     return {
         "cluster": "tests",
         "name": member.name,
@@ -26,12 +26,12 @@ def question(servers: EtcdServers, member: Member, **more: Any) -> dict[str, Any
 
 
 def never_without_data(member: Member) -> None:
-    """Give a member what the role writes once it has data."""
+    """Set the flags that the role writes once a member has data."""
     member.flags = {"initial-cluster-state": "existing", "initial-cluster": f"{member.name}={member.peer_url}"}
 
 
 def ends(member: Member) -> str:
-    """Start a member that must not come up, and return what it says."""
+    """Start a member that must fail to start, and return its last log lines."""
     member.start(wait=False)
     wait_until(lambda: not member.running, f"{member.name} has ended")
     return member.last_log(3)
@@ -47,7 +47,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
         for member in lost:
             member.wipe()
 
-        # A run asks while the survivor is down, and while it comes up again without a quorum.
+        # Run the module while the survivor is down, and again while it starts up without a quorum.
         deaf = run_module("etcd_first_start", question(servers, lost[0], deadline=0))
         assert "m0 has data, but etcd does not answer there" in deaf["msg"]
         asking = start_module("etcd_first_start", question(servers, lost[0], deadline=3))
@@ -55,7 +55,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
         said, _errors = asking.communicate(timeout=60)
         assert "playbooks/restore_etcd.yml -e confirm=tests -e etcd_restore_from_member=m0" in said, said
 
-        # Without any run, when the hosts boot: the two would be a quorum.
+        # The hosts boot without a playbook run: the two empty members must not form a quorum.
         survivor.kill()
         for member in lost:
             assert "cannot fetch cluster info from peer urls" in ends(member)
@@ -64,7 +64,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
 
 def test_a_cluster_is_founded_and_its_members_restart(tmp_path: Path) -> None:
     with cluster(V3_7, folder=tmp_path, start=False) as servers:
-        # A run was killed when it had started the first one.
+        # Simulate a run that was killed after it started the first member.
         for number, member in enumerate(servers.members):
             start = run_module("etcd_first_start", question(servers, member, deadline=30))
             assert (start.get("state"), start.get("initial_cluster")) == ("new", servers.initial_cluster), start

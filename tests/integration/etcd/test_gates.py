@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What stands between a run and a member that the others need, against real servers."""
+"""The checks that keep a run from stopping a member needed for quorum, against real servers."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from run_module import run_module
 
 
 def check(servers: EtcdServers, endpoints: list[str], seconds: int = 0, **definition: Any) -> dict[str, Any]:
-    """Return what the check of members says about these endpoints, those that the inventory has."""
+    """Return the result of the etcd_members check for the endpoints in the inventory."""
     pki = servers.pki
     tls = {"ca": pki.ca["certificate"], **pki.client} if pki else {}
     whole = {"type": "etcd_members", "endpoints": endpoints, "timeout": 10, **tls, **definition}
@@ -22,7 +22,7 @@ def check(servers: EtcdServers, endpoints: list[str], seconds: int = 0, **defini
 
 def test_two_of_five_members_gone_from_the_inventory_still_count_for_the_quorum(pki: Pki, tmp_path: Path) -> None:
     with cluster(V3_7, members=5, tls=pki, folder=tmp_path) as servers:
-        # Without their leader the others would not be healthy either, until they have chosen the next one.
+        # Kill only followers: without the leader, the others would also be unhealthy until the next election.
         own, *_others, fourth, fifth = servers.followers()
         inventory = [member.endpoint for member in servers.members if member not in (fourth, fifth)]
         assert check(servers, inventory, 30, own=own.endpoint, expect_healthy="others_safe")["healthy"]
@@ -33,7 +33,7 @@ def test_two_of_five_members_gone_from_the_inventory_still_count_for_the_quorum(
         assert "only 2 of the other 4 voting members are healthy, and 3 are needed" in refused["msg"]
         assert f"{fourth.name} (" in refused["msg"] and f"{fifth.name} (" in refused["msg"]
 
-        # The command that the message names is the way on.
+        # The commands suggested in the message fix the problem.
         (commands,) = re.findall(r"etcdctl\.env; (etcdctl .*)", refused["msg"])
         for command in commands.split("; "):
             servers.run_etcdctl(V3_7, inventory, *command.split()[1:])
@@ -57,5 +57,5 @@ def test_of_three_one_is_down(tmp_path: Path) -> None:
         for wish in ("all", "others_safe"):
             answer = check(servers, servers.endpoints, own=own.endpoint, expect_healthy=wish)
             assert answer["failed"] and f"{down.name} (" in answer["msg"]
-        # The one that is down may start.
+        # The check allows the member that is down to start.
         assert check(servers, servers.endpoints, 10, own=down.endpoint, expect_healthy="others_safe")["healthy"]

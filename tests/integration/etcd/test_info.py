@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""plainkube.cluster.etcd_info against real servers, well and ill."""
+"""plainkube.cluster.etcd_info against real servers, healthy and unhealthy."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ def info(servers: EtcdServers, **more: Any) -> Answer:
 
 
 def in_time(servers: EtcdServers, timeout: float, **more: Any) -> Answer:
-    """Return what the module does, and see that its limit holds for all questions together.
+    """Return the same facts as the module, and check that the timeout covers all requests together.
 
-    In this process, since the start of another one can take seconds on a busy machine.
+    Runs in this process, because starting another one can take seconds on a busy machine.
     """
     connection = connection_from(servers.arguments(timeout=timeout, **more))
     begin = time.monotonic()
     view = survey(connection)
-    # With a limit for each question, those to a member that hangs would take four times as long.
+    # With a per-request timeout, the requests to a hung member would take four times as long.
     assert time.monotonic() - begin < timeout * 2.5
     return cluster_facts(view)
 
@@ -51,12 +51,12 @@ def of(answer: Answer, key: str) -> dict[str, Any]:
 def test_a_sound_cluster_of_any_version_is_told_completely(version: str, tls: bool, pki: Pki, tmp_path: Path) -> None:
     with cluster(version, tls=pki if tls else False, folder=tmp_path) as servers:
         revision = servers.fill(250)
-        # On a busy machine, a follower applies the last write after its client has the answer.
+        # On a busy machine, a follower may apply the last write after the client has its response.
         wait_until(
             lambda: {member.status()["header"]["revision"] for member in servers.members} == {str(revision)},
             "every member has all keys",
         )
-        # One endpoint is enough to find all.
+        # One endpoint is enough to discover all members.
         answer = info(servers, endpoints=servers.endpoints[1:2])
         leader = servers.leader().name
         hashes = {member.name: member.hash(revision)[0] for member in servers.members}
@@ -65,7 +65,7 @@ def test_a_sound_cluster_of_any_version_is_told_completely(version: str, tls: bo
     assert of(answer, "version") == dict.fromkeys(hashes, version)
     assert of(answer, "hash") == hashes
     assert of(answer, "safe_to_stop") == dict.fromkeys(hashes, True)
-    # To ask 3.3 for its alarms writes to its log.
+    # On 3.3, listing the alarms appends to the Raft log.
     assert max(of(answer, "lag").values()) <= (3 if version == V3_3 else 0)
     assert of(answer, "endpoint") == {member.name: member.endpoint for member in servers.members}
     assert of(answer, "leader") == {name: name == leader for name in hashes}
@@ -92,7 +92,7 @@ def test_members_are_lost_one_after_the_other(tmp_path: Path) -> None:
         assert "only 1 of the other 2" in of(answer, "unsafe_reason")[last.name]
         assert any(text.startswith(f"{lost.name} (") for text in answer["problems"])
 
-        # The second one does not end but hangs, and the survivor gives up to lead after some time.
+        # The second member hangs instead of exiting, and the survivor eventually steps down as leader.
         hung.freeze()
         wait_until(lambda: "leader" not in last.status(), "the survivor has no leader")
         answer = in_time(servers, endpoints=[last.endpoint], timeout=6)
@@ -114,11 +114,11 @@ def test_an_endpoint_that_hangs_costs_no_more_than_the_time(three: EtcdServers) 
     assert (answer["data_agree"], answer["quorum"]["margin"], len(answer["members"])) == (True, 1, 3)
 
 
-# --- Data that differ -------------------------------------------------------------------------------------------------
+# --- Inconsistent data ------------------------------------------------------------------------------------------------
 
 
 def restore(member: Member, snapshot: Path, *options: str) -> None:
-    """Put a snapshot in place of a member's data."""
+    """Replace a member's data with a snapshot."""
     member.wipe()
     servers = member.cluster
     finished = subprocess.run(
@@ -147,7 +147,7 @@ def test_members_that_hold_different_data_are_found_though_all_are_healthy(versi
         older, newer = tmp_path / "older.db", tmp_path / "newer.db"
         servers.put("key", "first")
         servers.members[0].etcdctl("snapshot", "save", str(older))
-        # The same revision with another value would differ as well; this one differs by a revision too.
+        # A different value at the same revision would also be detected; here the revision differs too.
         servers.put("key", "second")
         servers.members[0].etcdctl("snapshot", "save", str(newer))
         servers.kill()
@@ -225,7 +225,7 @@ def test_a_busy_cluster_is_not_suspected(three: EtcdServers) -> None:
     assert [answer["problems"] for answer in answers] == [[]] * 5
 
 
-# --- Other ills -------------------------------------------------------------------------------------------------------
+# --- Other failures ---------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("version", [V3_4, V3_7])

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A controller that has lost files, or all of them, meets a cluster that exists: no key is ever made anew.
+"""A controller that has lost some or all of its state files never regenerates the keys of an existing cluster.
 
-The role authorities runs as in site.yml. The hosts have what the role control_plane writes.
+The `authorities` role runs as in site.yml. The hosts have the files that the `control_plane` role writes.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ NAMES = ["n1", "n2", "n3"]
 CONTRACT = {"ansible.builtin.import_role": {"name": "plainkube.cluster.cluster", "tasks_from": "contract"}}
 AUTHORITIES = [
     CONTRACT,
-    # It says of the host what preflight_facts says, and needs to know less.
+    # reset_facts reports the host facts needed here like preflight_facts does, but takes fewer inputs.
     {"plainkube.cluster.reset_facts": {}, "register": "__preflight_facts"},
     {"ansible.builtin.import_role": {"name": "plainkube.cluster.authorities"}},
 ]
@@ -42,7 +42,7 @@ HAND_OUT = [
 
 
 class Cluster:
-    """Three hosts of one cluster, which are all this machine, and their controller's folder."""
+    """Three hosts of one cluster, all on this machine, and their controller's state folder."""
 
     def __init__(self, folder: Path) -> None:
         self.state, self.folder = folder / "state", folder
@@ -65,7 +65,7 @@ class Cluster:
 
 @pytest.fixture(scope="module")
 def running(tmp_path_factory: pytest.TempPathFactory) -> Cluster:
-    """A cluster whose hosts have their files."""
+    """A cluster whose files have been distributed to its hosts."""
     cluster = Cluster(tmp_path_factory.mktemp("lost"))
     for tasks in (AUTHORITIES, HAND_OUT):
         code, said = cluster.run(tasks)
@@ -75,7 +75,7 @@ def running(tmp_path_factory: pytest.TempPathFactory) -> Cluster:
 
 @pytest.fixture
 def cluster(running: Cluster) -> Cluster:
-    """The same with a whole state folder, whatever the test before it did."""
+    """The running cluster with a complete state folder, whatever the previous test did."""
     whole = running.folder / "whole"
     if not whole.exists():
         shutil.copytree(running.state, whole)
@@ -102,7 +102,7 @@ def test_what_hosts_have_is_taken_back(cluster: Cluster) -> None:
     assert code == 0, said
     assert whole["secrets/encryption-key"].decode() not in said
     found = cluster.files()
-    # The way in for people is made anew, by the same authority.
+    # The admin kubeconfig is reissued by the same CA.
     assert found.pop("admin.conf") != whole.pop("admin.conf")
     assert found == whole
     assert all((cluster.state / name).stat().st_mode & 0o077 == 0 for name in lost[:2])

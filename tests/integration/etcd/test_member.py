@@ -25,7 +25,7 @@ def do(servers: EtcdServers, check: bool = False, **arguments: Any) -> Answer:
 
 
 def refused(servers: EtcdServers, **arguments: Any) -> str:
-    """Return the message of a refusal, which is the same in check mode, and leaves the list of members alone."""
+    """Return the error of a refused change. Assert that check mode agrees and the member list is unchanged."""
     before = listed(servers)
     answers = [ask(servers, check, **arguments) for check in (True, False)]
     assert [answer.get("failed") for answer in answers] == [True, True]
@@ -36,7 +36,7 @@ def refused(servers: EtcdServers, **arguments: Any) -> str:
 
 
 def listed(servers: EtcdServers) -> list[tuple[str, bool]]:
-    """Return names of the members and whether they are learners, as a running member has them."""
+    """Return (name, is learner) for each member, as reported by a running member."""
     member = next(member for member in servers.members if member.running)
     entries = member.call("cluster/member/list")["members"]
     return sorted((entry.get("name", ""), entry.get("isLearner", False)) for entry in entries)
@@ -45,7 +45,7 @@ def listed(servers: EtcdServers) -> list[tuple[str, bool]]:
 def join(servers: EtcdServers, member: Member, initial_cluster: str) -> None:
     """Start a member that has been added to the list."""
     member.flags = {"initial-cluster": initial_cluster, "initial-cluster-state": "existing"}
-    # A learner never says that it is healthy.
+    # A learner never reports healthy.
     member.start(wait=False)
 
 
@@ -113,7 +113,7 @@ def test_a_lost_member_is_removed_first_and_replaced_then(version: str, tmp_path
         new = servers.add("new")
         wanted = {"name": "new", "peer_urls": [new.peer_url]}
         assert f"{lost.name} (" in (message := refused(servers, **wanted)) and "is not healthy" in message
-        # The two that are left are the quorum; only the lost one may go.
+        # Both remaining members are needed for quorum; only the lost one may be removed.
         assert "the cluster would lose its quorum" in refused(servers, state="absent", name=other.name)
 
         # A host that comes back under its old name with another address.
@@ -194,7 +194,7 @@ def test_nothing_is_changed_without_quorum(tmp_path: Path) -> None:
 def test_a_member_is_replaced_unless_another_is_down(tmp_path: Path) -> None:
     with cluster(V3_7, folder=tmp_path, start=False) as servers:
         odd, other, down = servers.members
-        # It votes, but no client reaches it; so it is not well.
+        # This member votes, but clients cannot reach it, so it counts as unhealthy.
         odd.flags = {"advertise-client-urls": "http://127.0.0.1:9"}
         servers.start()
         servers.fill(10)
@@ -209,7 +209,7 @@ def test_a_member_is_replaced_unless_another_is_down(tmp_path: Path) -> None:
         down.start()
         added = do(servers, state="replaced", **reached)
         assert (added["changed"], added["member"]["learner"], added["member"]["name"]) == (True, True, "")
-        # A run that was cut off before the member started begins with a new entry.
+        # If a run was interrupted before the member started, the next run adds a new member entry.
         again = do(servers, state="replaced", **reached)
         assert again["changed"] and again["member"]["id"] != added["member"]["id"]
         odd.kill()

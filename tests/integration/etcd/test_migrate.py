@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Moving keys from v2 to v3 with real servers of several versions, real writers, and runs that are killed."""
+"""Migration from v2 to v3 with real servers of several versions, real writers and killed runs."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def migrate(cluster: OldCluster, check: bool = False, **more: Any) -> dict[str, 
 
 
 def require_migrated(cluster: OldCluster, wanted: dict[str, str]) -> None:
-    """See that the new cluster holds exactly this, on all members, and that nothing is left to do."""
+    """Check that all members of the new cluster hold exactly these keys and that another run changes nothing."""
     assert cluster.new_keys() == wanted
     hashes = {member.hash() for member in cluster.servers.members}
     assert len(hashes) == 1
@@ -61,7 +61,7 @@ def require_migrated(cluster: OldCluster, wanted: dict[str, str]) -> None:
 
 
 def require_untouched(cluster: OldCluster, wanted: dict[str, str]) -> None:
-    """See that the old cluster serves what it had."""
+    """Check that the old cluster still serves its data."""
     cluster.wait_healthy()
     assert cluster.old_keys() == wanted
     for member in cluster.servers.members:
@@ -81,7 +81,7 @@ def script(folder: Path, name: str, text: str) -> str:
 
 
 def lease_left(cluster: OldCluster, key: str) -> int:
-    """Return the seconds that a key of the new cluster has left, 0 if it stays."""
+    """Return the remaining TTL of a key in the new cluster in seconds, or 0 if it has no lease."""
     found = json.loads(cluster.servers.run_etcdctl(cluster.target, cluster.endpoints, "get", key, "-w", "json").stdout)
     lease = found["kvs"][0].get("lease", 0)
     if not lease:
@@ -105,7 +105,7 @@ class TestUnderAWriter:
             assert not answer.get("failed"), answer
             assert answer["changed"]
             acknowledged = writer.acknowledged()
-            # What was deleted last is not there; what was acknowledged last is.
+            # Each key must reflect its last acknowledged write or deletion.
             wanted = {**KEYS, **before, **acknowledged}
             require_migrated(cluster, {key: value for key, value in wanted.items() if value is not None})
             assert answer["last_changes"] > 0
@@ -125,7 +125,7 @@ class TestUnderAWriter:
 
     def test_a_value_larger_than_v3_takes_by_default(self, one: OldCluster) -> None:
         large = "x" * 2_500_000
-        # In the body: an address cannot be that long.
+        # Send the value in the body: it is too long for a URL.
         connection = http.client.HTTPConnection("127.0.0.1", one.servers.member(0).client_port, timeout=30)
         connection.request(
             "PUT", "/v2/keys/large", f"value={large}", {"Content-Type": "application/x-www-form-urlencoded"}
@@ -139,7 +139,7 @@ class TestUnderAWriter:
         require_migrated(one, {**KEYS, "/large": large})
 
     def test_more_events_than_the_server_keeps(self, one: OldCluster) -> None:
-        """A burst during the freeze command, faster than events can be followed: they are lost, the keys are not."""
+        """A burst of writes during the freeze command overflows the event history. Events are lost, but no keys."""
         burst = f"""
 import sys
 sys.path[:0] = {sys.path!r}
@@ -152,7 +152,7 @@ write_burst({one.servers.member(0).client_port}, 3000)
         require_migrated(one, {**KEYS, **{f"/burst/{number}": "x" for number in range(3000)}})
 
     def test_a_hidden_key_of_the_last_moment(self, one: OldCluster) -> None:
-        """No event shows it, and no list; nobody knew of it when the run began."""
+        """The key is created during the run and appears in neither events nor listings."""
         late = script(
             one.folder,
             "late",
@@ -173,7 +173,7 @@ class TestLifetimes:
             cluster.request("PUT", "/folder", dir="true", ttl=300)
             cluster.put("/folder/key", "x")
             cluster.put("/stays", "x")
-            # The writers' last change: a lifetime is renewed without an event.
+            # The writers' last change is a TTL refresh, which produces no event.
             renewed = script(
                 cluster.folder,
                 "renew",
@@ -215,7 +215,7 @@ class TestRefused:
         assert answer["census"]["hidden_keys"] == ["/_hidden", "/_hidden/inside/_deeper", "/registry/_too"]
         assert not (one.folder / "work").exists()
         one.servers.run_etcdctl(V3_4, one.endpoints, "del", "/already")
-        # A scratch server with such a quota would refuse before all is known.
+        # With this quota the scratch server would reject writes before all faults are found.
         del arguments["quota_bytes"]
         refused = migrate(one, **arguments)
         assert refused.get("failed"), refused
@@ -244,7 +244,7 @@ class TestRefused:
             require_migrated(cluster, wanted)
 
     def test_a_write_that_found_no_quorum(self) -> None:
-        """It is in the log of one member only. Whatever becomes of it, the new cluster holds what the old one had."""
+        """The write is in only one member's log. Whether or not it commits, the new cluster matches the old one."""
         with old_cluster() as cluster:
             fill(cluster)
             leader = cluster.servers.leader()
@@ -299,7 +299,7 @@ class TestRolledBack:
         require_migrated(one, {**KEYS, **acknowledged})
 
     def test_a_write_after_the_proof(self, one: OldCluster) -> None:
-        """It comes when nobody looks any more, just before the member stops: its log tells."""
+        """The write arrives after the verification, just before the member stops, and is detected in its WAL."""
         arguments = one.arguments()
         stop = " ".join(arguments["members"][0]["stop_command"])
         late = script(
@@ -327,7 +327,7 @@ class TestRolledBack:
         require_migrated(one, KEYS)
 
     def test_a_copy_that_outgrows_the_quota(self, one: OldCluster) -> None:
-        # So much that the server has committed some of it before all is there: only then does it look at its size.
+        # The server sees its new size only after a commit, so write enough for one to happen during the copy.
         one.fill(5000, 500)
         before = one.old_keys()
         wrapper = script(one.folder, "etcd", f'exec {one.arguments()["etcd"]} "$@" --quota-backend-bytes=300000\n')
@@ -352,7 +352,7 @@ class TestRolledBack:
 
 
 class TestKilled:
-    """Killed after each step that a journal notes, and run again."""
+    """Kill the migration after each journaled step, then run it again."""
 
     def killed(self, arguments: dict[str, Any], journal: str, state: str) -> None:
         sent = json.dumps({"ANSIBLE_MODULE_ARGS": {**arguments, "_ansible_remote_tmp": "/tmp"}})
@@ -451,7 +451,7 @@ class TestKilled:
 
 
 def test_members_on_several_hosts() -> None:
-    """Phase by phase, as the playbook does it, each member's data handled by calls of its own."""
+    """Run phase by phase as the playbook does, with separate module calls for each member's data."""
     with old_cluster() as cluster:
         fill(cluster)
         cluster.fill(500)

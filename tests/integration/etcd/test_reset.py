@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What must not be reset is refused before anything is removed: hosts of another cluster, members that etcd needs.
+"""Unsafe resets are refused before anything is removed: hosts of another cluster, and members needed for quorum.
 
-The role's own tasks run against three real members, up to the one that removes things.
+The role's tasks run against three real members and stop before the removal task.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ GOES_ON = "Here everything would be removed"
 
 
 class ClusterPki(Pki):
-    """The authority of etcd as the role authorities makes it, with the certificates of a member."""
+    """The etcd CA as the `authorities` role creates it, with a member's certificates."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -55,7 +55,7 @@ class ClusterPki(Pki):
 
 
 class Resets:
-    """Three hosts of the cluster lab, and a controller that wants to reset some."""
+    """Three hosts of the cluster `lab`, and a controller that resets some of them."""
 
     def __init__(self, folder: Path, servers: EtcdServers) -> None:
         assert isinstance(servers.pki, ClusterPki)
@@ -90,12 +90,12 @@ class Resets:
         self.play.write_text(json.dumps([play]))
 
     def run(self, *options: str, **variables: Any) -> str:
-        """Return what a reset says."""
-        # Names tell members apart here, since all are on loopback.
+        """Run a reset and return its output."""
+        # All members are on loopback, so they are identified by name.
         hosts = {name: {"plainkube_address": f"192.0.2.{number}"} for number, name in enumerate(NAMES, start=1)}
         groups = {group: {"hosts": hosts} for group in ("etcd", "control_plane", "workers")}
         given = {"plainkube_cluster_name": "lab", "cluster_etcd_endpoints": self.servers.endpoints, **variables}
-        # Inputs of a role stand below these, as they do when the role itself runs.
+        # These take precedence over the role's inputs, as they do when the role itself runs.
         given.setdefault("reset_confirm", given["plainkube_cluster_name"])
         given.setdefault("plainkube_state_dir", str(self.state))
         done = self.etc.play(self.play, {"all": {"children": groups}}, given, *options)
@@ -125,7 +125,7 @@ def test_a_member_goes_if_the_others_can_do_without_it_and_stays_if_not(resets: 
         said = resets.run("--limit=m0")
         assert "Without m0, only 1 of etcd's 3 members would be healthy, and its quorum is 2" in said
         assert "Repair m1 first." in said
-        # The cluster as a whole may go, and so may the one that is down.
+        # Resetting the whole cluster is allowed, and so is resetting the member that is down.
         assert GOES_ON in resets.run()
         assert GOES_ON in resets.run("--limit=m1")
     finally:

@@ -22,12 +22,12 @@ from restore_runs import BUMP, Restore, beside, objects, refusal, revision_of, s
 
 @pytest.fixture(scope="module")
 def taken(three: EtcdServers, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A snapshot of three running members that are only read and refused."""
+    """A snapshot of the three shared members, whose data the tests never replace."""
     three.fill(300)
     return snapshot_of(three.member(0), tmp_path_factory.mktemp("taken") / "etcd.db")
 
 
-# The whole way
+# End-to-end restores
 
 
 @pytest.mark.parametrize("version", [V3_7, V3_5])
@@ -58,7 +58,7 @@ def test_objects_come_back_and_an_open_watch_is_told(version: str, tmp_path: Pat
             assert not any(answer["changed"] for answer in restore.all("staged"))
             assert servers.get("/registry/later") == b"lost"
 
-            # At once: members that end one after the other cancel watches for want of a leader.
+            # Kill all at once: if members stop one by one, the loss of the leader cancels watches.
             servers.kill()
             assert all(answer["changed"] for answer in restore.all("swapped", check=True))
             assert all(answer["changed"] for answer in restore.all("swapped"))
@@ -114,7 +114,7 @@ def test_a_single_member(tmp_path: Path) -> None:
 
 
 def test_a_member_on_a_mount_point_is_restored_inside_of_it(taken: Path, tmp_path: Path) -> None:
-    """The folder itself cannot be renamed there. The steps run where a file system is mounted on it."""
+    """A mount point cannot be renamed. The steps run in a namespace with a tmpfs on the data directory."""
     with cluster(V3_7, members=1, folder=tmp_path) as servers:
         member = servers.member(0)
         servers.put("/old", "1")
@@ -129,7 +129,7 @@ def test_a_member_on_a_mount_point_is_restored_inside_of_it(taken: Path, tmp_pat
 
 
 def in_mount(folder: Path, calls: list[str]) -> list[dict[str, Any]]:
-    """Return the answers of module calls that see a mount point at a folder, with what is in it."""
+    """Run module calls with the folder turned into a mount point with the same content, and return their results."""
     copy = folder.with_name("mounted")
     script = (
         'cp -a "$0" "$1" && mount -t tmpfs tmpfs "$0" && cp -a "$1/." "$0/" && shift && '
@@ -148,7 +148,7 @@ def in_mount(folder: Path, calls: list[str]) -> list[dict[str, Any]]:
     return [json.loads(line) for line in done.stdout.splitlines() if line]
 
 
-# What is refused, with the running members left as they are
+# Refused restores, which leave the running members untouched
 
 
 @pytest.mark.parametrize(
@@ -179,7 +179,7 @@ def flip(content: bytes, at: int) -> bytes:
 
 
 def untouched(servers: EtcdServers) -> None:
-    """See that the members run, and that nothing was left beside or in their data."""
+    """Check that the members are healthy and that nothing was left in or next to their data directories."""
     for member in servers.members:
         assert member.healthy()
         assert beside(member) == []
@@ -264,7 +264,7 @@ def test_a_running_member_is_not_swapped(three: EtcdServers, taken: Path) -> Non
 
 
 def test_a_full_disk_leaves_nothing(three: EtcdServers, taken: Path) -> None:
-    """A limit for the size of files stands for a disk that fills up after it was asked for its free space."""
+    """A file size limit simulates a disk that fills up after the free space check."""
     member = three.member(0)
     call = json.dumps({"ANSIBLE_MODULE_ARGS": Restore(three, taken).arguments(member, "staged")})
     module = "ansible_collections.plainkube.cluster.plugins.modules.etcd_restore"
@@ -342,7 +342,7 @@ def test_new_hosts_with_other_names_and_addresses(taken: Path, three: EtcdServer
 def test_members_restored_in_different_ways_are_found(
     taken: Path, tmp_path: Path, options: dict[str, Any], words: str
 ) -> None:
-    """All but the one with another token call themselves healthy."""
+    """All members report healthy, except one that was restored with a different token."""
     with cluster(V3_7, folder=tmp_path, start=False) as servers:
         for member, more in zip(servers.members, ({}, {}, options), strict=True):
             member.folder.mkdir()
@@ -357,7 +357,7 @@ def test_members_restored_in_different_ways_are_found(
 
 # Killed runs
 
-# Runs the module and kills it before the change of that number, counted from 0.
+# Runs the module and kills it before its Nth file system change, counting from 0.
 KILLER = """
 import os, runpy, signal, sys
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
@@ -380,7 +380,7 @@ runpy.run_module("ansible_collections.plainkube.cluster.plugins.modules.etcd_res
 
 
 def killed(arguments: dict[str, Any], before: int) -> bool:
-    """Run the module until this change; return whether it was killed there, and did not end before."""
+    """Run the module and kill it before the given change. Return False if it finished first."""
     done = subprocess.run(
         [sys.executable, "-c", KILLER, str(before)],
         input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
@@ -395,7 +395,7 @@ def killed(arguments: dict[str, Any], before: int) -> bool:
 
 @pytest.fixture(scope="module")
 def stopped(tmp_path_factory: pytest.TempPathFactory) -> Iterator[EtcdServers]:
-    """A member that was stopped, with one key that the snapshot has not."""
+    """A stopped member with one key that is not in the snapshot."""
     with cluster(V3_7, members=1, folder=tmp_path_factory.mktemp("stopped")) as servers:
         servers.put("/old", "1")
         servers.stop()
@@ -404,7 +404,7 @@ def stopped(tmp_path_factory: pytest.TempPathFactory) -> Iterator[EtcdServers]:
 
 @pytest.fixture
 def member(stopped: EtcdServers, tmp_path: Path) -> Member:
-    """The stopped member, with a copy of its data for this test alone."""
+    """The stopped member, with a private copy of its data for this test."""
     original = stopped.member(0)
     copied = Member(stopped, original.name, tmp_path, original.client_port, original.peer_port, original.version)
     shutil.copytree(original.data_dir, copied.data_dir)
@@ -444,7 +444,7 @@ def test_a_run_that_is_killed_anywhere_is_finished_by_the_next(
 def test_what_outlives_a_killed_run_does_not_disturb_the_next(
     stopped: EtcdServers, member: Member, taken: Path, tmp_path: Path
 ) -> None:
-    """etcdutl goes on restoring after its run was killed, into a folder that nobody else uses."""
+    """etcdutl keeps running after the module is killed, but restores into a folder that no other run uses."""
     slow, begun, ended = tmp_path / "etcdutl", tmp_path / "begun", tmp_path / "ended"
     program = binaries(V3_7) / "etcdutl"
     restoring = f'touch {begun}; sleep 2; {program} "$@"; touch {ended}'
@@ -506,7 +506,7 @@ def test_two_runs_at_once(stopped: EtcdServers, member: Member, taken: Path) -> 
         second = restore.step(member, "staged")
     finally:
         output, errors = running.communicate(timeout=60)
-    # Whether the second came in time for the first is up to the machine; either way one copy is made.
+    # Whether the two runs overlap depends on timing; either way only one copy is made.
     assert json.loads(output)["changed"], errors
     assert second.get("failed") is None or "another restore is running here" in second["msg"]
     assert restore.known(member)["phase"] == "staged"

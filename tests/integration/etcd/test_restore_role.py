@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The role etcd_restore as Ansible runs it, on three hosts with real members and clients that write all the time."""
+"""The etcd_restore role run by Ansible, on three hosts with real members and clients that write continuously."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def snapshot(hosts: RestoreHosts) -> Path:
 
 
 def require_restored(hosts: RestoreHosts) -> None:
-    """See that all members serve the snapshot, that clients write again, and that nothing they ever wrote is lost."""
+    """Check that all members serve the snapshot, that clients write again, and that no acknowledged write is lost."""
     hosts.wait_healthy()
     before = len(hosts.acknowledged())
     wait_until(lambda: len(hosts.acknowledged()) > before, "the clients write again")
@@ -48,7 +48,7 @@ def require_restored(hosts: RestoreHosts) -> None:
     for folder in hosts.servers.folder.glob("*/data.before-*"):
         with open_database(str(folder / "member/snap/db")) as database:
             there |= {found.key.decode() for found in database.keys(b"")}
-    # What was acknowledged since the list was made does not count.
+    # Keys acknowledged after the listing are not missing, so look each one up again.
     missing = {key for key in written - there if not hosts.servers.member(0).etcdctl("get", key).stdout}
     assert not missing
 
@@ -58,7 +58,7 @@ def test_a_run_that_leaves_hosts_out_is_refused(hosts: RestoreHosts, snapshot: P
     code, said = hosts.restore("--limit", "m0,m1", etcd_restore_snapshot=str(snapshot))
     assert code != 0
     assert "A restore needs the whole cluster, but this run leaves out m2: run it without --limit" in said
-    # A control-plane host that is none of etcd's may not go on writing either.
+    # A control-plane host that is not an etcd member must stop writing too.
     topology = hosts.variables()["cluster_topology"]
     topology["control_plane"] = [*topology["control_plane"], {"name": "api", "address": "127.0.0.1"}]
     hosts.extra_hosts = ["api"]
@@ -70,8 +70,8 @@ def test_a_run_that_leaves_hosts_out_is_refused(hosts: RestoreHosts, snapshot: P
 
 
 def test_one_host_after_the_other_is_no_obstacle(hosts: RestoreHosts, snapshot: Path) -> None:
-    """With one fork nobody waits for a quorum that only the next host would bring."""
-    # What a killed run has left on the controller, with all Secrets of the cluster.
+    """With one fork, no host may block on a quorum that needs the next host."""
+    # A snapshot that a killed run left on the controller. A real one contains all of the cluster's Secrets.
     fetched = hosts.folder / "state/etcd-restore"
     left = fetched / "restore-20260101T000000Z-abcd/snapshot.db"
     left.parent.mkdir(parents=True)
@@ -84,7 +84,7 @@ def test_one_host_after_the_other_is_no_obstacle(hosts: RestoreHosts, snapshot: 
 
 
 def test_nobody_else_can_read_a_member_s_snapshot_on_the_controller(hosts: RestoreHosts) -> None:
-    """Not even if the run is killed while it is there."""
+    """The folder is private, so this holds even if a killed run leaves the snapshot behind."""
     folder = hosts.folder / "fetched"
     code, said = hosts.restore(etcd_restore_from_member="m1", etcd_restore_controller_folder=str(folder))
     assert code == 0, said[-6000:]
@@ -94,7 +94,7 @@ def test_nobody_else_can_read_a_member_s_snapshot_on_the_controller(hosts: Resto
 
 
 def test_of_two_controllers_at_once_the_later_one_goes_on(hosts: RestoreHosts, snapshot: Path) -> None:
-    """They want different snapshots, and neither takes what the other one has copied to the hosts."""
+    """The runs restore different snapshots, and neither uses the file that the other copied to the hosts."""
     member = hosts.servers.member(0)
     member.etcdctl("put", "/wanted-later", "1")
     later = hosts.folder / "later.db"

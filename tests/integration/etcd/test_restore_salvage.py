@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Data that a restore finds: salvaged without a snapshot, and put back after another restore."""
+"""Existing member data in a restore: salvaging it without a snapshot, and putting it back after a restore."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def test_lost_quorum_from_the_survivor(tmp_path: Path) -> None:
         for lost in (servers.member(0), servers.member(2)):
             lost.kill()
             lost.wipe()
-        # What runs gives a snapshot without quorum; what does not run is served for a moment.
+        # A running member provides a snapshot even without quorum; a stopped one needs a temporary server.
         running = snapshot_of(survivor, tmp_path / "running.db")
         made = tmp_path / "made.db"
         restore = Restore(servers, made)
@@ -42,7 +42,7 @@ def test_lost_quorum_from_the_survivor(tmp_path: Path) -> None:
 def test_what_stands_only_in_the_log_is_salvaged(version: str, tmp_path: Path) -> None:
     with cluster(version, folder=tmp_path, backend_batch_interval="1h") as servers:
         certain = servers.fill(100)
-        # That a write was agreed on stands in the log with the one after it.
+        # The WAL records that a write was committed only with the next write.
         servers.put("/last", "write")
         servers.kill()
         member = servers.member(0)
@@ -59,7 +59,7 @@ def test_of_a_member_with_a_broken_log_the_database_is_salvaged(tmp_path: Path) 
         member = servers.member(0)
         servers.stop()
         made = tmp_path / "made.db"
-        # A run that was killed before has left this.
+        # Left over from a killed run.
         (tmp_path / "made.db.plainkube-work/data/member").mkdir(parents=True)
         log = min((member.data_dir / "member/wal").glob("*.wal"))
         content = bytearray(log.read_bytes())
@@ -85,13 +85,13 @@ def test_a_database_is_proven_before_it_is_used_without_its_log(tmp_path: Path) 
         servers.stop()
         made = tmp_path / "made.db"
         restore = Restore(servers, made, etcd="/missing/etcd")
-        # This says nothing about the log, which has the latest writes.
+        # A missing binary does not mean that the WAL, which has the latest writes, is damaged.
         assert "/missing/etcd" in refusal(restore.step(member, "salvaged", token=None))
         for log in (member.data_dir / "member/wal").glob("*.wal"):
             log.write_bytes(b"damaged" * 1000)
         database = member.data_dir / "member/snap/db"
         content = bytearray(database.read_bytes())
-        # Whatever the pages after the two first ones hold, their numbers are wrong now.
+        # Rotate all pages after the two meta pages, so that their page numbers are wrong.
         content[2 * 4096 :] = content[3 * 4096 :] + content[2 * 4096 : 3 * 4096]
         database.write_bytes(content)
         assert "page " in refusal(Restore(servers, made).step(member, "salvaged", token=None))
@@ -100,7 +100,7 @@ def test_a_database_is_proven_before_it_is_used_without_its_log(tmp_path: Path) 
 
 @pytest.mark.parametrize("version", [V3_7, V3_5])
 def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Path) -> None:
-    """And who watches from a revision that the old data never had is told."""
+    """A client that watches from a revision that the old data never had gets a compaction error."""
     with cluster(version, folder=tmp_path) as servers:
         servers.fill(100)
         snapshot = snapshot_of(servers.member(0), tmp_path / "etcd.db")
@@ -118,7 +118,7 @@ def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Pat
         assert {(answer["finished"], answer["kept_revision"] > 0) for answer in known} == {("t1", True)}
         assert "clients have seen its revisions" in refusal(first.step(servers.member(0), "rolled_back"))
 
-        # While everything runs
+        # Salvage the old data while the cluster is running.
         found = [
             first.step(member, "salvaged", snapshot=str(tmp_path / f"{member.name}.db")) for member in servers.members
         ]
@@ -126,7 +126,7 @@ def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Pat
         undo = Restore(servers, tmp_path / "m1.db", token="undo-1", revision=newest)
         undo.all("staged")
         known = [undo.known(member) for member in servers.members]
-        # Staged, or rolled back: it is still the first that can be undone.
+        # While the undo is only staged or rolled back, the first restore remains the one that can be undone.
         assert {(answer["phase"], answer["finished"], answer["kept_revision"] > 0) for answer in known} == {
             ("staged", "t1", True)
         }
@@ -153,7 +153,7 @@ def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Pat
 
 
 def test_what_was_written_to_an_unfinished_restore_is_not_lost(tmp_path: Path) -> None:
-    """The run died after it had started the members, and clients came back before the next one."""
+    """The run died after it started the members, and clients resumed writing before the next run."""
     with cluster(V3_7, folder=tmp_path) as servers:
         servers.fill(100)
         restore = Restore(servers, snapshot_of(servers.member(0), tmp_path / "etcd.db"))
@@ -181,7 +181,7 @@ def test_what_was_written_to_an_unfinished_restore_is_not_lost(tmp_path: Path) -
 
 
 def test_restored_data_that_only_expired_goes_back(tmp_path: Path) -> None:
-    """Kubernetes keeps keys that live for seconds, and a member may take longer than that to fail."""
+    """Some Kubernetes keys expire within seconds, and a member may take longer than that to fail."""
     with cluster(V3_7, members=1, folder=tmp_path) as servers:
         member = servers.member(0)
         lease = member.call("lease/grant", TTL="2")["ID"]
@@ -206,7 +206,7 @@ def test_an_alarm_for_space_does_not_come_back(tmp_path: Path) -> None:
                 break
         assert "database space exceeded" in done.stderr
         snapshot = snapshot_of(member, tmp_path / "etcd.db")
-        # Fewer bytes than the file has, whatever etcd left of its quota.
+        # A quota below the file's size, no matter how close etcd came to its own quota.
         restore = Restore(servers, snapshot, quota_bytes=1024 * 1024)
         assert "the restored cluster would refuse writes at once" in refusal(restore.step(member, "proven"))
         restore.options["quota_bytes"] = 64 * 1024 * 1024

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The restore of a whole cluster with real members: cut off at every boundary, used meanwhile, gone on with, undone."""
+"""Whole-cluster restores with real members: interrupted after each step, written to meanwhile, resumed and undone."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ ETCD, API = "etcd.service", "kube-apiserver.service"
 
 
 class Module:
-    """What a module's code wants of Ansible."""
+    """The parts of AnsibleModule that the modules use."""
 
     check_mode = False
 
@@ -42,20 +42,20 @@ class Module:
 
 
 class Hosts:
-    """The hosts of a cluster whose members run as processes. The test itself is the clients, when they are started."""
+    """The hosts of a cluster whose members run as processes. The test itself acts as the clients."""
 
     def __init__(self, servers: EtcdServers, monkeypatch: pytest.MonkeyPatch) -> None:
         self.servers = servers
         self.writing = dict.fromkeys((member.name for member in servers.members), True)
         self.here = servers.member(0)
-        # As long as no test expects a failure, a busy machine may take its time.
+        # Generous, for busy machines. Tests that expect a timeout lower it.
         self.deadline = 120
         # The name of a host whose member does not come up.
         self.refuses_to_start = ""
         monkeypatch.setattr(units_io, "show", self.show)
         monkeypatch.setattr(units_io, "systemctl", self.systemctl)
 
-    # systemd, of the host that a module runs on
+    # Fake systemd of the host that the module currently runs on
 
     def show(self, names: list[str]) -> dict[str, Unit]:
         runs = {ETCD: self.here.running, API: self.writing[self.here.name]}
@@ -81,7 +81,7 @@ class Hosts:
         return etcd_restore_info.look(Module(own, etcd_restore_info.ARGUMENTS).params)
 
     def take(self, member: Member, step: dict[str, Any], snapshot: Path) -> dict[str, Any]:
-        """Take a step on a host, as the role does."""
+        """Run a step on a host, as the role does."""
         self.here = member
         target = snapshot
         given = {
@@ -110,14 +110,14 @@ class Hosts:
             return {"failed": True, "msg": str(error)}
 
     def run(self, snapshot: Path, until: str = "", **asked: Any) -> dict[str, Any]:
-        """Restore, and return the end. until: title of the last step of a run that is cut off."""
+        """Run a restore and return its last step. If `until` is set, stop after the step with that title."""
         for step in self.steps(snapshot, **asked):
             if step["over"] or step["title"] == until:
                 return step
         raise AssertionError("a run without an end")
 
     def steps(self, snapshot: Path, **asked: Any) -> Iterator[dict[str, Any]]:
-        """Restore, and yield each step when it was taken, and the end."""
+        """Run a restore, yielding each step after it has run and then the final result."""
         members = {member.name: member for member in self.servers.members}
         wish = {"snapshot": str(snapshot), "state_dir": str(self.servers.folder / "state"), **asked}
         wish.update(cluster="tests", confirm="tests")
@@ -133,7 +133,7 @@ class Hosts:
             arguments = {**wish, **names, "memory": step["memory"]}
             checked = ArgumentSpecValidator(DECISION_ARGUMENTS).validate(arguments).validated_parameters
             task_vars = {"hostvars": hostvars, "ansible_play_hosts_all": [*members]}
-            # What is refused at once is no step.
+            # An immediate refusal is not a step, so "over" defaults to True.
             step = {"over": True, **Decision(checked, task_vars, False).result()}
             for name in step["hosts"] if not step["over"] else ():
                 hostvars[name]["results"] = self.take(members[name], step, snapshot)
@@ -142,7 +142,7 @@ class Hosts:
                 return
 
     def start(self) -> None:
-        """Start what does not run, as somebody does who knows nothing of a restore."""
+        """Start everything that is stopped, like an operator who is unaware of the restore."""
         for member in self.servers.members:
             if not member.running:
                 member.start(wait=False)
@@ -170,7 +170,7 @@ def one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Hosts]:
 
 
 def test_a_run_that_ends_after_any_step_is_gone_on_with(one: Hosts, tmp_path: Path) -> None:
-    """Clients come back in between, and what they write to restored data stays."""
+    """Clients resume between the runs, and their writes to the restored data are kept."""
     servers = one.servers
     servers.put("/old", "1")
     snapshot = tmp_path / "etcd.db"
@@ -194,7 +194,7 @@ def test_a_run_that_ends_after_any_step_is_gone_on_with(one: Hosts, tmp_path: Pa
 def test_a_copied_inventory_and_a_changed_data_folder_are_refused(
     one: Hosts, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Both would replace data that is not meant, or that no member uses."""
+    """The first would replace another cluster's data, the second data that no member uses."""
     servers = one.servers
     servers.put("/kept", "1")
     snapshot = tmp_path / "etcd.db"
@@ -229,7 +229,7 @@ def count(servers: EtcdServers, prefix: str) -> int:
 
 
 def test_what_was_written_to_an_unfinished_restore_is_never_lost(three_hosts: Hosts, tmp_path: Path) -> None:
-    """The run dies after it has started the members, clients come back, and the restore is run again, and undone."""
+    """The run dies after starting the members and clients resume. The restore is then run again and undone."""
     servers = three_hosts.servers
     servers.fill(50, prefix="/old/")
     snapshot = tmp_path / "etcd.db"
@@ -261,10 +261,10 @@ def test_what_was_written_to_an_unfinished_restore_is_never_lost(three_hosts: Ho
 
 
 def test_a_survivor_that_runs_and_answers_nobody(three_hosts: Hosts, tmp_path: Path) -> None:
-    """Two of three lost their disks, and the third was restarted: it holds its data and waits for a quorum for ever."""
+    """Two of three members lost their disks. The third restarted, has its data open and waits forever for a quorum."""
     servers = three_hosts.servers
     servers.fill(200)
-    # The last write of a killed member may be missing; what it reads through the others it has itself.
+    # A killed member may lose its last write. A linearizable read ensures that the survivor has caught up.
     servers.put("last", "write")
     servers.member(1).etcdctl("get", "last")
     servers.kill()

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster's state outlives every controller: each run here has only the passphrase, as a job of AWX has.
+"""A cluster's state outlives its controller: each run here starts with only the passphrase, like an AWX job.
 
-The roles run as in site.yml. The three hosts are this machine, with a folder each for their copies.
+The roles run as in site.yml. All three hosts are this machine, each with its own folder for the sealed copies.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ MAKE = [
 
 
 class Site:
-    """Runs the first plays of site.yml with an empty home."""
+    """Runs the first plays of site.yml without a state folder on the controller."""
 
     def __init__(self, folder: Path) -> None:
         self.folder, self.state, self.etc = folder, folder / "state", PrivateEtc(folder)

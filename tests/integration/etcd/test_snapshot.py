@@ -47,12 +47,12 @@ def filled(three: EtcdServers) -> EtcdServers:
 
 
 def key_count(servers: EtcdServers) -> int:
-    """Return how many keys the cluster says that it has."""
+    """Return the number of keys that the cluster reports."""
     answer = servers.member(0).call("kv/range", key="AA==", range_end="AA==", count_only=True)
     return int(answer["count"])
 
 
-# --- What is taken ----------------------------------------------------------------------------------------------------
+# --- Taking a snapshot ------------------------------------------------------------------------------------------------
 
 
 def test_a_snapshot_is_taken_of_a_follower_proven_and_described(filled: EtcdServers, tmp_path: Path) -> None:
@@ -83,7 +83,7 @@ def test_nobody_else_may_read_it_and_no_secret_is_told(filled: EtcdServers, tmp_
 
 
 def test_the_file_is_private_while_it_is_written(filled: EtcdServers, tmp_path: Path) -> None:
-    """A program in etcdctl's place looks at the modes at the moment when it is called."""
+    """An etcdctl wrapper records the permissions at the time it is called."""
     spy = tmp_path / "spy"
     spy.write_text(
         "#!/bin/sh\nfor word; do case $word in */snapshot.db)\n"
@@ -116,7 +116,7 @@ def test_while_keys_are_written_compacted_and_defragmented(filled: EtcdServers, 
         for _number in range(4):
             answer = snapshot(filled, tmp_path)
             assert answer.get("changed"), answer
-        # Compacted so often, a restored copy may find nothing to be compared with; then that is said.
+        # Frequent compaction may remove the revision needed to compare the restored copy; the error must say so.
         compared = snapshot(filled, tmp_path, verify="restore")
         assert compared.get("changed") or "find out what compacts so often" in compared["msg"], compared
     finally:
@@ -126,7 +126,7 @@ def test_while_keys_are_written_compacted_and_defragmented(filled: EtcdServers, 
         assert len(list(database.select(bool))) == database.key_count == answer["manifest"]["key_count"]
 
 
-# --- Which member -----------------------------------------------------------------------------------------------------
+# --- Choosing the member ----------------------------------------------------------------------------------------------
 
 
 def test_another_cluster_is_refused(filled: EtcdServers, tmp_path: Path) -> None:
@@ -165,7 +165,7 @@ def test_nobody_answers(tmp_path: Path) -> None:
         assert answer["failed"] and "no etcd endpoint answers" in answer["msg"] and "refused" in answer["msg"]
 
 
-# --- When nothing is to be done ---------------------------------------------------------------------------------------
+# --- Skipping the snapshot --------------------------------------------------------------------------------------------
 
 
 def test_a_young_one_of_the_same_revision_is_enough(filled: EtcdServers, tmp_path: Path) -> None:
@@ -223,7 +223,7 @@ def test_a_fixed_name_is_replaced_by_a_proven_one_only(filled: EtcdServers, tmp_
 
 
 def damaging(folder: Path, command: str = 'printf X | dd of="$last" bs=1 seek=20000 conv=notrunc 2>/dev/null') -> Path:
-    """Return a program in etcdctl's place which does harm to what etcdctl wrote, and ends well."""
+    """Return an etcdctl wrapper that damages the saved snapshot and exits with status 0."""
     program = folder / "damaging-etcdctl"
     program.write_text(
         f'#!/bin/sh\n{binaries(V3_7) / "etcdctl"} "$@" || exit\n'
@@ -237,7 +237,7 @@ def damaging(folder: Path, command: str = 'printf X | dd of="$last" bs=1 seek=20
     ("command", "said"),
     [
         ('printf X | dd of="$last" bs=1 seek=20000 conv=notrunc 2>/dev/null', "SHA-256"),
-        # Late enough for the proof that follows the file to have seen all of it.
+        # The delay lets the streaming verification read the whole file before it is damaged.
         ('sleep 0.5; printf X | dd of="$last" bs=1 seek=20000 conv=notrunc 2>/dev/null', "SHA-256"),
         ('sleep 0.5; truncate -s -20 "$last"', "the last 20 bytes are missing"),
         ('truncate -s -32 "$last"', "is missing"),
@@ -258,7 +258,7 @@ def test_what_came_damaged_is_never_kept(filled: EtcdServers, tmp_path: Path, co
 def test_of_200_files_that_change_while_they_are_proven_none_is_kept(
     filled: EtcdServers, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """One byte changes after the end of etcdctl, each time a moment later, until all of the file was read."""
+    """Change one byte after etcdctl exits, slightly later each time, until the change comes after the last read."""
     whole = Path(snapshot(filled, tmp_path / "whole")["path"])
     copying = tmp_path / "copying-etcdctl"
     copying.write_text(f'#!/bin/sh\nfor last; do :; done\ncp {whole} "$last"\n')
@@ -286,7 +286,7 @@ def test_of_200_files_that_change_while_they_are_proven_none_is_kept(
 
 
 def test_a_file_that_is_changed_during_its_rehearsal_is_not_kept(filled: EtcdServers, tmp_path: Path) -> None:
-    """A program in etcdutl's place changes what it was given to restore, after it has done so."""
+    """An etcdutl wrapper modifies the snapshot file after restoring it."""
     program = tmp_path / "changing-etcdutl"
     program.write_text(
         f'#!/bin/sh\n{binaries(V3_7) / "etcdutl"} "$@" || exit\n'
@@ -301,7 +301,7 @@ def test_a_file_that_is_changed_during_its_rehearsal_is_not_kept(filled: EtcdSer
 
 @pytest.mark.parametrize("end", ["kill", "stop"])
 def test_the_server_ends_in_mid_stream(end: str, tmp_path: Path) -> None:
-    """etcdctl is held as soon as bytes have come; what has not been sent then is more than fits on the way."""
+    """etcdctl is paused when the first bytes arrive. The rest of the snapshot is too large for the buffers."""
     holding = tmp_path / "holding-etcdctl"
     holding.write_text(
         "#!/bin/sh\nfor last; do :; done\n"
@@ -325,7 +325,7 @@ def test_the_server_ends_in_mid_stream(end: str, tmp_path: Path) -> None:
         (tmp_path / "go").touch()
         answer = json.loads(process.communicate(timeout=60)[0])
     if end == "stop" and answer.get("changed"):
-        # A server that is asked to end may finish what it has begun.
+        # During a graceful shutdown the server may finish the transfer.
         assert answer["manifest"]["key_count"] == 5000
     else:
         assert answer["failed"] and " failed: " in answer["msg"], answer
@@ -333,7 +333,7 @@ def test_the_server_ends_in_mid_stream(end: str, tmp_path: Path) -> None:
 
 
 class Resetting:
-    """Passes one server's connections on, and breaks each off with a reset after some bytes of answers."""
+    """A TCP proxy for one server that resets each connection after a given number of response bytes."""
 
     def __init__(self, port: int, after: int) -> None:
         self.target, self.after, self.resets = port, after, 0
@@ -362,9 +362,9 @@ class Resetting:
                 sent += len(part)
             if sent >= self.after:
                 self.resets += 1
-                # Closing with a linger of no seconds sends a reset instead of an orderly end.
+                # Closing with a linger time of zero sends RST instead of FIN.
                 client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-            # Before the close: the other thread still reads from this socket, which would hold the close back.
+            # Shut down first: the other thread is still reading from this socket, which would delay the close.
             client.shutdown(socket.SHUT_RD)
         client.close()
         server.close()
@@ -390,7 +390,7 @@ def test_connections_that_are_reset_in_mid_stream(tmp_path: Path) -> None:
 
 
 def test_the_disk_is_full(filled: EtcdServers, tmp_path: Path) -> None:
-    """A file that may not grow stands for a disk that is full without a warning."""
+    """A file size limit simulates a disk that fills up unexpectedly."""
     full = tmp_path / "full-etcdctl"
     full.write_text(f'#!/bin/sh\nulimit -f 40\nexec {binaries(V3_7) / "etcdctl"} "$@"\n')
     full.chmod(0o755)
@@ -425,7 +425,7 @@ def test_what_a_killed_run_left_is_removed(filled: EtcdServers, tmp_path: Path) 
 def test_the_folder_does_not_grow_for_ever(filled: EtcdServers, tmp_path: Path) -> None:
     own = tmp_path / "by-hand.db"
     own.touch()
-    # A run that was killed after it had moved its file.
+    # Left by a run that was killed after it moved its snapshot into place.
     (tmp_path / "etcd-20260101T000000Z-5.db").touch()
     taken = []
     for number in range(3):

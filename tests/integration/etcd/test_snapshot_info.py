@@ -15,7 +15,7 @@ from snapshot_runs import flip, snapshot
 
 @pytest.fixture(scope="module")
 def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[str, str]]:
-    """Two snapshots of one cluster, between which keys came, went and changed."""
+    """Two snapshots of one cluster, with keys added, removed and changed in between."""
     folder = tmp_path_factory.mktemp("pair")
     with cluster(V3_7, members=1, folder=folder) as servers:
         servers.fill(150)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Snapshots of clusters of other versions, with TLS, and with members in trouble."""
+"""Snapshots of clusters with older versions, TLS or unhealthy members."""
 
 from __future__ import annotations
 
@@ -130,7 +130,7 @@ def test_a_member_that_is_down_is_no_obstacle_and_without_quorum_it_is_said(tmp_
 
 @pytest.mark.parametrize("fate", ["killed", "moved"])
 def test_the_leader_goes_while_a_follower_sends_the_snapshot(fate: str, tmp_path: Path) -> None:
-    """A program in etcdctl's place takes the leader away at the moment when it is called."""
+    """An etcdctl wrapper kills the leader or transfers leadership just before it saves the snapshot."""
     with cluster(V3_7, folder=tmp_path) as servers:
         servers.fill(2000, size=4096)
         leader = servers.leader()

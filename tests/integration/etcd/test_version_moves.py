@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Real clusters from one version to the next, with a writer that notes what was acknowledged."""
+"""Upgrades and downgrades of real clusters, with a writer that records the acknowledged writes."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from run_module import run_module
 
 
 class Writer:
-    """Writes one key after the other, to the next member when one does not answer, until it is told to stop."""
+    """Writes keys in sequence until stopped, and fails over to the next member when a write fails."""
 
     def __init__(self, servers: EtcdServers) -> None:
         self.servers = servers
         self.acknowledged: list[str] = []
-        self.failed: dict[str, list[str]] = {}  # key -> what the members said that did not take it
+        self.failed: dict[str, list[str]] = {}  # key -> errors of the failed attempts
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._run)
 
@@ -69,7 +69,7 @@ def info(servers: EtcdServers) -> dict[str, Any]:
 
 
 def roll(servers: EtcdServers, version: str) -> None:
-    """Give each member the other binary, as the role does: followers first, the leader last, each behind the gate."""
+    """Restart each member on a version as the role does: followers first, with a health check after each member."""
     leader = servers.leader()
     for member in [*(other for other in servers.members if other is not leader), leader]:
         member.stop()
@@ -93,7 +93,7 @@ def old(tmp_path: Path) -> Iterator[EtcdServers]:
 
 
 def forget_the_old_store(servers: EtcdServers) -> None:
-    """See that the gate keeps 3.6 away from the log that 3.4 left, and do what it says."""
+    """Check that the gate refuses 3.6 while the WAL has v2 content from 3.4, then apply the suggested fix."""
     for member in servers.members:
         answer = gate(servers, V3_6, data_dir=str(member.data_dir))
         assert f"{member.data_dir}: detected custom v2 content in WAL records" in answer["msg"]
@@ -115,7 +115,7 @@ def test_from_3_4_to_3_7_and_back_to_3_6_with_a_writer(old: EtcdServers) -> None
         assert dry["changed"] == answer["changed"]
         with Writer(old) as writer:
             roll(old, version)
-        # A request that meets the member that is away succeeds at another one.
+        # A request that hits the restarting member succeeds on another one.
         assert [said for key, said in writer.failed.items() if key not in writer.acknowledged] == []
         assert len(writer.acknowledged) > 20
         missing = [key for key in writer.acknowledged if old.get(key) != b"written"]
@@ -129,7 +129,7 @@ def test_what_is_refused_and_left_as_it_is(tmp_path: Path) -> None:
         servers.put_v2("/old", "content")
         before = [member.process.pid for member in servers.members if member.process]
         data_dir = str(servers.member(0).data_dir)
-        # The check of the old store is that of a 3.5 which looks into the log as well.
+        # Use an etcdutl 3.5 whose v2 store check also inspects the WAL.
         etcdutl = str(binaries(V3_5) / "etcdutl")
         answer = gate(servers, V3_6, flags=["enable-v2"], data_dir=data_dir, etcdutl=etcdutl)
         assert answer["failed"]
@@ -153,7 +153,7 @@ def added(servers: EtcdServers, learner: Member) -> bool:
 def test_a_cluster_that_is_not_well_does_not_move(tmp_path: Path) -> None:
     with cluster(V3_6, folder=tmp_path) as servers:
         learner = servers.add("learner")
-        # A member takes no new ones in until it has known the others for some seconds.
+        # etcd rejects new members until the existing ones have been connected for a few seconds.
         wait_until(lambda: added(servers, learner), "the learner is added")
         servers.member(2).kill()
         answer = gate(servers, V3_7)
@@ -169,5 +169,5 @@ def test_nobody_answers(tmp_path: Path) -> None:
     with cluster(V3_7, folder=tmp_path, start=False, members=1) as servers:
         answer = gate(servers, V3_7)
         assert "no etcd endpoint answers" in answer["msg"]
-        # What has never run has nothing to lose.
+        # A member that has never run has no data to lose, so the gate passes.
         assert gate(servers, V3_7, data_dir=str(servers.member(0).data_dir))["move"] == "none"

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A real kube-apiserver with its etcd as processes on loopback, and a proxy that makes it answer badly."""
+"""A real kube-apiserver and etcd running on loopback, and a fault-injecting proxy."""
 
 from __future__ import annotations
 
@@ -33,9 +33,9 @@ from server_ports import free_port
 
 CHECKOUT = Path(__file__).resolve().parents[3]
 START_SECONDS = 60
-# The release of Kubernetes that tests run against, one of the catalogue; its newest without it.
+# Selects the Kubernetes version to test against. Defaults to the newest in the catalogue.
 VERSION = "PLAINKUBE_KUBERNETES_VERSION"
-# What the audit log holds: who wrote which workload, without their contents.
+# The audit log records who wrote which workload, without request bodies.
 AUDIT_POLICY = {
     "apiVersion": "audit.k8s.io/v1",
     "kind": "Policy",
@@ -45,9 +45,9 @@ AUDIT_POLICY = {
         {"level": "None"},
     ],
 }
-# Namespaces that the API server makes for itself.
+# Namespaces that the API server creates itself.
 OWN_NAMESPACES = frozenset({"default", "kube-system", "kube-public", "kube-node-lease"})
-# What tests leave behind in namespaces, in the order in which it can be removed.
+# Namespaced kinds that tests leave behind, in deletion order.
 LEFTOVERS = (
     "Pod",
     "Deployment",
@@ -70,7 +70,7 @@ LEFTOVERS = (
 
 
 def artifacts(versions: Mapping[str, str]) -> dict[str, Path]:
-    """Return the paths of some artifacts in the mirror, which are filled in first."""
+    """Add the given artifacts to the mirror if needed, and return their paths."""
     only = [word for name, wanted in versions.items() for word in ("--only", f"{name}={wanted}")]
     subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True, capture_output=True)
     mirror, catalogue = Mirror(CACHE / "mirror"), load()
@@ -78,7 +78,7 @@ def artifacts(versions: Mapping[str, str]) -> dict[str, Path]:
 
 
 def extract(archive: Path, name: str, folder: Path) -> Path:
-    """Write a program out of an archive, or out of a layer of an image, into a folder and return its path."""
+    """Extract a binary from an archive or image layer into a directory, and return its path."""
 
     def search(tar: tarfile.TarFile) -> bytes | None:
         for member in tar:
@@ -102,7 +102,7 @@ def extract(archive: Path, name: str, folder: Path) -> Path:
 
 
 def programs(version: str, folder: Path, *more: str) -> dict[str, Path]:
-    """Return the paths of etcd, kube-apiserver, kubectl and more programs of Kubernetes, from the mirror."""
+    """Return the paths of etcd, kube-apiserver, kubectl and any extra Kubernetes binaries, from the mirror."""
     ours = ("kube-apiserver", "kubectl", *more)
     found = artifacts({**dict.fromkeys(ours, version), "etcd": component_versions(version)["etcd"]})
     for name in ours:
@@ -129,8 +129,8 @@ class ApiServer:
     ) -> None:
         """Start both and wait until the API is ready.
 
-        durable: etcd writes to the disk as it does in a cluster. authority: signs all certificates here; a new one
-        without it. trusted_clients: certificates of the authorities whose clients are let in; this one without it.
+        durable: etcd syncs to disk as it does in a cluster. authority: the CA that signs all certificates; defaults to
+        a new one. trusted_clients: the CA bundle for client authentication; defaults to that CA.
         """
         self.folder = folder
         self.version = version or os.environ.get(VERSION) or kubernetes_versions(load())[0]
@@ -186,7 +186,7 @@ class ApiServer:
             "--service-cluster-ip-range=10.96.0.0/24",
             "--authorization-mode=RBAC",
             "--allow-privileged=true",
-            # No controller makes default service accounts here, and pods shall be accepted nevertheless.
+            # No controller creates default service accounts here, but pods must still be admitted.
             "--disable-admission-plugins=ServiceAccount",
             "--endpoint-reconciler-type=none",
             f"--audit-policy-file={self.folder / 'audit-policy.yml'}",
@@ -200,7 +200,7 @@ class ApiServer:
 
     @contextlib.contextmanager
     def controllers(self, *names: str) -> Iterator[None]:
-        """Run these controllers of kube-controller-manager meanwhile."""
+        """Run kube-controller-manager with these controllers for the duration of the block."""
         self._programs |= artifacts({"kube-controller-manager": self.version})
         self._programs["kube-controller-manager"].chmod(0o755)
         self._run(
@@ -218,7 +218,7 @@ class ApiServer:
             process.wait()
 
     def wait_until(self, is_true: Callable[[], bool], what: str) -> None:
-        """Wait for what controllers do. Raises AssertionError with their log when they do not do it."""
+        """Wait until the controllers make a condition true. Raises AssertionError with their log on timeout."""
         deadline = time.monotonic() + START_SECONDS
         while not is_true():
             log = self.folder / "kube-controller-manager.log"
@@ -260,7 +260,7 @@ class ApiServer:
     def _write_kubeconfig(self, user: str, groups: tuple[str, ...] = ()) -> Path:
         certificate, key = self._issue(user, ("client",), groups)
         authority = x509.certificate_pem([self._authority.certificate]).encode()
-        # A colon ends a path, to those who read a list of kubeconfigs.
+        # A colon is the separator in a list of kubeconfig paths.
         path = self.folder / f"{user.replace(':', '-')}.conf"
         path.touch(mode=0o600)
         content = kubeconfig.Kubeconfig("tests", self.url, user, authority, certificate, key)
@@ -270,7 +270,7 @@ class ApiServer:
     def kubeconfig_for(
         self, user: str, rules: Sequence[dict[str, Any]], namespace: str = "", groups: tuple[str, ...] = ()
     ) -> Path:
-        """Return the kubeconfig of a user with these rules of a role, in one namespace or in the whole cluster."""
+        """Return a kubeconfig for a user with these RBAC rules, in one namespace or cluster-wide."""
         kind = "Role" if namespace else "ClusterRole"
         where = {"namespace": namespace} if namespace else {}
         group = "rbac.authorization.k8s.io"
@@ -292,11 +292,11 @@ class ApiServer:
         return self._write_kubeconfig(user, groups)
 
     def api(self, path: Path | None = None) -> Api:
-        """Return the collection's own client, the admin's or that of a kubeconfig."""
+        """Return the collection's API client for a kubeconfig, by default the admin's."""
         return Api({"kubeconfig": str(path or self.kubeconfig)})
 
     def kubectl(self, *arguments: str, stdin: str = "", check: bool = True) -> str:
-        """Run kubectl as admin and return what it says, stderr included. Raises AssertionError when it fails."""
+        """Run kubectl as admin and return its output, including stderr. Raises AssertionError on failure."""
         done = subprocess.run(
             [self._programs["kubectl"], f"--kubeconfig={self.kubeconfig}", *arguments],
             input=stdin,
@@ -310,7 +310,7 @@ class ApiServer:
         return done.stdout
 
     def apply(self, *things: dict[str, Any], field_manager: str = "tests", force: bool = False) -> None:
-        """Apply objects as another manager than the modules'. Raises ApiError."""
+        """Apply objects, by default with a field manager other than the modules'. Raises ApiError."""
         api = self.api()
         for thing in things:
             api.apply(thing, field_manager, force)
@@ -329,7 +329,7 @@ class ApiServer:
         assert status_code == 200, body
 
     def make_namespaces(self, names: Iterable[str], labels: dict[str, str] | None = None) -> list[str]:
-        """Make namespaces that are not the modules' own."""
+        """Create namespaces that the modules do not manage."""
         made = list(names)
         things = [
             {
@@ -345,7 +345,7 @@ class ApiServer:
         return made
 
     def clean(self) -> None:
-        """Remove all namespaces that tests made, with what is in them, and nodes; there is no controller to do it."""
+        """Delete all nodes, and all test namespaces with their contents; no controller runs here to do it."""
         api = self.api()
         for kind in LEFTOVERS:
             path = RESOURCES[kind].path()
@@ -365,19 +365,19 @@ class ApiServer:
         api.ask("update", f"{path}/finalize", body)
 
     def stop(self) -> None:
-        """End both processes at once: nothing of them is to be kept."""
+        """Kill both processes; their data is disposable."""
         for process in reversed(self._processes):
             process.kill()
             process.wait()
 
 
-Fault = str  # "429", "500", "503", "break" (no answer), "half" (done, but the answer breaks off in its middle)
+Fault = str  # "429", "500", "503", "break" (no response), "half" (processed, but the response is truncated)
 
 
 class FaultProxy:
-    """Stands before an API server as its admin, by plain HTTP on loopback, and answers badly when `misbehave` says so.
+    """A plain HTTP proxy on loopback that forwards requests to an API server as admin and injects faults.
 
-    misbehave gets number, method and path of a request and returns a fault or None.
+    `misbehave` receives a request's sequence number, method and path, and returns a fault or None.
     """
 
     def __init__(self, server: ApiServer) -> None:
@@ -388,7 +388,7 @@ class FaultProxy:
         self._lock = threading.Lock()
 
         class Server(ThreadingHTTPServer):
-            # Whoever gives up before its answer came is no error of the proxy's.
+            # A client that disconnects before the response is not a proxy error.
             def handle_error(self, request: Any, client_address: Any) -> None:
                 """Keep the tests' output clean."""
 
@@ -410,7 +410,7 @@ class FaultProxy:
         threading.Thread(target=self._server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
 
     def _handler(self, server: ApiServer) -> type[BaseHTTPRequestHandler]:
-        """Return the class that hands requests on to an API server, or answers them badly."""
+        """Return the handler class, which forwards a request to the API server or injects a fault."""
         pool, target, outer = server.api().pool, server.url, self
 
         class Handler(BaseHTTPRequestHandler):
@@ -453,7 +453,7 @@ class FaultProxy:
         return Handler
 
     def fail_each_once(self, fault: Fault) -> None:
-        """Answer each request badly when it comes for the first time, whatever is asked in between."""
+        """Fail the first attempt at each distinct request, regardless of request order."""
         self.misbehave = lambda _number, method, path: fault if self.asked.count((method, path)) == 1 else None
 
     def writes(self) -> list[tuple[str, str]]:
@@ -461,6 +461,6 @@ class FaultProxy:
         return [(method, path) for method, path in self.asked if method != "GET" and "dryRun" not in path]
 
     def close(self) -> None:
-        """End it."""
+        """Stop the proxy."""
         self._server.shutdown()
         self._server.server_close()

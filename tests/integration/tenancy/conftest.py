@@ -15,7 +15,7 @@ COUNTER = itertools.count(1)
 
 @pytest.fixture(scope="session")
 def api_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ApiServer]:
-    """A kube-apiserver with etcd for the whole session. Tests share it: take namespaces of your own."""
+    """A session-wide kube-apiserver with etcd. It is shared, so each test should use its own namespaces."""
     server = ApiServer(tmp_path_factory.mktemp("api"))
     yield server
     server.stop()
@@ -23,14 +23,14 @@ def api_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ApiServer]:
 
 @pytest.fixture
 def clean_server(api_server: ApiServer) -> ApiServer:
-    """The same server without anything that tests left there."""
+    """The shared server, cleared of leftovers from earlier tests."""
     api_server.clean()
     return api_server
 
 
 @pytest.fixture
 def make_namespaces(api_server: ApiServer) -> Callable[..., list[str]]:
-    """Make fresh namespaces: make_namespaces(2, labels={...}) returns their names."""
+    """Create fresh namespaces: make_namespaces(2, labels={...}) returns their names."""
 
     def make(count: int = 1, labels: dict[str, str] | None = None) -> list[str]:
         return api_server.make_namespaces([f"test-{next(COUNTER)}" for _number in range(count)], labels)
@@ -46,7 +46,7 @@ def namespace(make_namespaces: Callable[..., list[str]]) -> str:
 
 @pytest.fixture
 def fault_proxy(api_server: ApiServer) -> Iterator[FaultProxy]:
-    """A way to the API server that answers badly on demand; its kubeconfig is the way in."""
+    """A proxy to the API server that injects faults on demand. Connect with its kubeconfig."""
     proxy = FaultProxy(api_server)
     yield proxy
     proxy.close()

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Modules' answers, failures too."""
+"""Run modules and return their results, including failures."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from module_processes import run
 
 @dataclass(frozen=True)
 class Answer:
-    """What a module said: its JSON, and what it wrote beside it."""
+    """A module's JSON result, standard error and exit status."""
 
     result: dict[str, Any]
     stderr: str
@@ -20,11 +20,11 @@ class Answer:
 
     @property
     def message(self) -> str:
-        """The message of a failure."""
+        """The failure message."""
         return str(self.result.get("msg", ""))
 
 
 def run_module(module: str, arguments: dict[str, Any], *, check: bool = False, diff: bool = False) -> Answer:
-    """Run a module of this collection with these arguments and return its answer; a failure is an answer too."""
+    """Run one of the collection's modules and return its result, even if it failed."""
     ended = run(module, arguments, check, diff)
     return Answer(ended.answer, ended.stderr, ended.code)

@@ -1,7 +1,7 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ingresses of ingress-nginx as Traefik serves them: a list of objects in place of an API, and a backend that tells
-what arrives. A real API server would not take pods at loopback, and Traefik is all that is looked at here.
+"""Traefik serving ingress-nginx Ingresses, with a fake API server and an echo backend.
+A real API server would reject loopback pod addresses, and only Traefik is under test here.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ CLASS = {
     "metadata": {"name": "nginx"},
     "spec": {"controller": "k8s.io/ingress-nginx"},
 }
-# What Traefik asks the API for.
+# The resources that Traefik lists.
 KINDS = {
     "configmaps": "ConfigMap",
     "endpointslices": "EndpointSlice",
@@ -46,12 +46,12 @@ KINDS = {
     "secrets": "Secret",
     "services": "Service",
 }
-# What is asked until Traefik has read all Ingresses.
+# This host is polled until Traefik has loaded all Ingresses.
 KNOWN = "known.example.org"
 
 
 def ingress(name: str, host: str, service: str, *, path: str = "/", kind: str = "Prefix", **options: Any) -> Object:
-    """Return an Ingress of ingress-nginx. Options are annotations, with _ for -, and parts of spec."""
+    """Return an ingress-nginx Ingress. Options are annotations (with _ for -) or spec fields."""
     spec = {key: options.pop(key) for key in ("tls", "defaultBackend") if key in options}
     rule: Object = {"http": {"paths": [{"path": path, "pathType": kind, "backend": backend(service)}]}}
     return {
@@ -71,7 +71,7 @@ def backend(service: str) -> Object:
 
 
 class _Api(BaseHTTPRequestHandler):
-    """Lists objects by path. Who watches waits, since nothing changes."""
+    """Lists objects by path. Watches block forever, since nothing changes."""
 
     protocol_version = "HTTP/1.1"
     lists: Mapping[str, list[Object]] = {}
@@ -79,7 +79,7 @@ class _Api(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         url = urlsplit(self.path)
         if "sendInitialEvents" in url.query:
-            # The client lists instead.
+            # The client falls back to a list request.
             self._say(
                 422, {"apiVersion": "v1", "kind": "Status", "status": "Failure", "reason": "Invalid", "code": 422}
             )
@@ -103,11 +103,11 @@ class _Api(BaseHTTPRequestHandler):
         self.wfile.write(content)
 
     def log_message(self, format: str, *arguments: Any) -> None:
-        """Say nothing."""
+        """Suppress request logging."""
 
 
 class Answer:
-    """What a client sees."""
+    """An HTTP response."""
 
     def __init__(self, answer: http.client.HTTPResponse) -> None:
         self.status = answer.status
@@ -117,7 +117,7 @@ class Answer:
 
     @property
     def arrived(self) -> Object:
-        """What the backend saw of the request; empty when it was not asked."""
+        """The request as the backend received it; empty if it never reached the backend."""
         try:
             found: Object = json.loads(self.text)
         except ValueError:
@@ -142,9 +142,9 @@ def ask(
     headers: Mapping[str, str],
     patience: float = 60,
 ) -> Answer:
-    """Return what a client is answered at a port of this machine; the rest is as in Moved.ask.
+    """Send a request to a local port and return the response. See Moved.ask for the other arguments.
 
-    Raises IncompleteRead if the answer is not there after so many seconds of patience.
+    Raises IncompleteRead if the response is not complete after `patience` seconds.
     """
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=patience, source_address=(source, 0))
     try:
@@ -153,10 +153,10 @@ def ask(
             connection.sock.sendall(f"PROXY TCP4 {client} 192.0.2.1 40000 {port}\r\n".encode())
         if tls:
             connection.sock = tls.wrap_socket(connection.sock, server_hostname=host)
-        # connection forgets its socket when the answer begins.
+        # Capture the socket now: the connection may drop its reference when the response starts.
         end = threading.Timer(patience, connection.sock.shutdown, (socket.SHUT_RDWR,))
         end.start()
-        # A server can answer before it has read the whole body.
+        # A server can respond before it has read the whole body.
         with contextlib.suppress(BrokenPipeError, ConnectionResetError):
             connection.request(method, path, body, {"Host": host, **headers})
         try:
@@ -168,7 +168,7 @@ def ask(
 
 
 class Moved:
-    """Traefik that serves Ingresses of ingress-nginx."""
+    """A Traefik process that serves ingress-nginx Ingresses."""
 
     def __init__(
         self,
@@ -180,9 +180,9 @@ class Moved:
         pods: int = 1,
         **inputs: Any,
     ) -> None:
-        """Start it. things are Ingresses and whatever they need; every Service that an Ingress names is there.
+        """Start Traefik. `things` are Ingresses and their dependencies; referenced Services are created automatically.
 
-        handler answers for all Services, each of which has so many pods.
+        `handler` serves all Services, and `pods` is the number of pods per Service.
         """
         given = [CLASS, ingress("known", KNOWN, "known", enable_global_auth="false"), *things]
         names = {(thing["metadata"].get("namespace", ""), name) for thing in given for name in _services_of(thing)}
@@ -194,7 +194,7 @@ class Moved:
         services = {address: name for (_namespace, name), own in addresses.items() for address in own}
         self._backend = serve(handler, "0.0.0.0", services=services)
         port = self._backend.server_address[1]
-        # Where a proxy reaches the pods of each Service, and with /service the Service itself.
+        # Each Service's pod addresses; a key that ends in /service gives the address of the Service itself.
         self.upstreams: dict[str, str] = {}
         for (namespace, name), (address, *own) in addresses.items():
             given += _service(namespace, name, address, own, port)
@@ -230,16 +230,16 @@ class Moved:
         client: str = "",
         **headers: str,
     ) -> Answer:
-        """Return what a client is answered. headers have _ for -. With tls, it speaks TLS and names the host.
+        """Send a request and return the response. Header names use _ for -. With `tls`, use HTTPS with SNI.
 
-        client is an address that the PROXY protocol names.
+        `client` is the source address to send in a PROXY protocol header.
         """
         port = self.traefik.ports["websecure" if tls else "web"]
         named = {name.replace("_", "-"): value for name, value in headers.items()}
         return ask(port, host, path, method, body, tls, source, client, headers=named)
 
     def end(self) -> None:
-        """End all of it."""
+        """Stop Traefik, the fake API server and the backend."""
         self.traefik.end()
         for server in (self._api, self._backend):
             server.shutdown()
@@ -279,7 +279,7 @@ def _service(namespace: str, name: str, address: str, pods: list[str], port: int
 
 
 def _by_kind(things: Iterable[Object]) -> dict[str, list[Object]]:
-    """Return objects by kind, each with what the API would add."""
+    """Return objects by kind, with the metadata that an API server would add."""
     found: dict[str, list[Object]] = {}
     for number, thing in enumerate(things):
         metadata = {"uid": str(number), "resourceVersion": "1", "creationTimestamp": "2026-01-01T00:00:00Z"}

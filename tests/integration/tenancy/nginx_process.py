@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""nginx as a process in place of ingress-nginx."""
+"""A local nginx process that emulates ingress-nginx."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from traefik_process import get, until
 
 
 class IngressNginx:
-    """Serves Ingresses by the rules of ingress-nginx. known is a host that answers once it runs."""
+    """Serves Ingresses as ingress-nginx would. `known` is the host to poll for readiness."""
 
     def __init__(self, rules: Rules, folder: Path, known: str) -> None:
         self.ports = (free_port(), free_port())
-        # Its workers could not read the test's folder as another user.
+        # Workers running as another user could not read the test's directory.
         user = "root" if os.geteuid() == 0 else ""
         (folder / "nginx.conf").write_text(rules.render(*self.ports, user))
         self.log = folder / "nginx.log"

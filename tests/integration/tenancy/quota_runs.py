@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tenants documents, and the module quota as tests run it."""
+"""Helpers to build tenants documents and run the quota module."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def counts(answer: Answer) -> dict[str, int]:
 
 
 def snapshot(server: ApiServer) -> dict[str, Any]:
-    """Return everything that the module could write, with versions."""
+    """Return the resourceVersion of every object that the module could write."""
     api = server.api()
     kinds = ("Namespace", "ResourceQuota", "LimitRange", "NetworkPolicy", "PodDisruptionBudget", "ServiceAccount")
     return {

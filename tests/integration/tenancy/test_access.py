@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What somebody can do who has the key of the signer on control-plane hosts, and whom the audit log misses.
+"""What an attacker can do with the signer key from a control-plane host, and whether the audit log misses anyone.
 
-A real API server and a real controller manager run with the files and flags of the roles.
+A real API server and controller manager run with the roles' files and flags.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ NODES = ("system:nodes",)
 
 
 def wait_for(condition: Callable[[], Any], what: str) -> Any:
-    """Return what a condition returns as soon as it is true."""
+    """Poll a condition and return its first truthy result."""
     until = time.monotonic() + SECONDS
     while not (found := condition()):
         assert time.monotonic() < until, f"after {SECONDS} s still not: {what}"
@@ -48,7 +48,7 @@ def wait_for(condition: Callable[[], Any], what: str) -> Any:
 
 
 class Cluster:
-    """An API server as it is after a cluster of version 0.3.0 was upgraded, and what an intruder has."""
+    """The API server of a cluster upgraded from version 0.3.0, and the keys that an attacker could steal."""
 
     def __init__(self, folder: Path) -> None:
         self.state = StateFolder(str(folder / "state"))
@@ -56,7 +56,7 @@ class Cluster:
         maker.make_folder()
         maker.make_parts()
         root = x509.make_authority("cluster", "lab cluster", YEARS, 1, None, NOW)
-        # As that version made it: it could sign for anybody, and its key was on all control-plane hosts.
+        # The 0.3.0 signer: it could sign for any identity, and its key was on all control-plane hosts.
         self.former = x509.make_authority("signer", "lab signer", YEARS, 0, root, NOW)
         maker.write_authority(root)
         maker.write_authority(self.former)
@@ -69,12 +69,12 @@ class Cluster:
             api,
             authority=self.authority,
             trusted_clients=self.state.read(TRUSTED_CLIENTS).decode(),
-            # Without rules of a site's own.
+            # Omit site-specific rules.
             audit_policy=re.sub(r"{%.*%}\n", "", policy, flags=re.DOTALL),
         )
 
     def upgrade(self, now: datetime) -> None:
-        """Do to the state folder what site.yml does."""
+        """Update the state directory as site.yml does."""
         maker = authorities.StateMaker(self.state, now, False)
         maker.make_authorities([authorities.AuthoritySpec("cluster", "lab cluster", YEARS)])
         signer = SignerMaker(maker, authorities.AuthoritySpec("signer", "lab signer", timedelta(days=365)))
@@ -84,7 +84,7 @@ class Cluster:
     def issue(
         self, by: x509.Authority, name: str, groups: tuple[str, ...] = (), usage: str = "client", chain: bool = False
     ) -> Path:
-        """Return a file with key and certificate that somebody signs who has an authority's key."""
+        """Issue a certificate with a CA's key, and return a file with the new key and certificate."""
         names = {"dns_names": ("localhost",), "ip_addresses": ("127.0.0.1",)} if usage == "server" else {}
         leaf = Leaf(
             *("stolen", "", "", by.name, name),
@@ -100,7 +100,7 @@ class Cluster:
         return path
 
     def ask(self, path: str, certificate: Path | None = None, token: str = "") -> int:
-        """Return the status with which the API answers."""
+        """Send a GET request to the API server and return the status code."""
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         files = {"cert_file": str(certificate), "key_file": str(certificate)} if certificate else {}
         ca = str(self.server.folder / "ca.crt")
@@ -119,7 +119,7 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 
 
 class Impostor(BaseHTTPRequestHandler):
-    """What a client asks that took a server for the API."""
+    """A server that impersonates the API server."""
 
     def do_GET(self) -> None:
         body = b'{"major": "1", "gitVersion": "v1.0.0-impostor"}'
@@ -139,7 +139,7 @@ def impostor(certificate: Path) -> Iterator[str]:
     context.load_cert_chain(certificate)
 
     class Server(HTTPServer):
-        # Clients that break the handshake off are what this is for.
+        # Clients are expected to abort the handshake.
         def handle_error(self, request: Any, client_address: Any) -> None:
             """Keep the tests' output clean."""
 
@@ -154,7 +154,7 @@ def impostor(certificate: Path) -> Iterator[str]:
 
 
 def test_the_signer_makes_no_api_server(cluster: Cluster) -> None:
-    """Clients believe neither the new one nor the former one, not even if they trust the file for API servers."""
+    """Clients trust neither signer for server certificates; the new one fails even with the client CA bundle."""
     folder = cluster.server.folder
     for by in (cluster.signer, cluster.former):
         with impostor(cluster.issue(by, "kube-apiserver", usage="server", chain=True)) as url:
@@ -164,7 +164,7 @@ def test_the_signer_makes_no_api_server(cluster: Cluster) -> None:
                 said = cluster.server.kubectl("version", *flags, check=False)
                 assert "impostor" not in said
                 assert "failed to verify certificate" in said, said
-    # With a certificate of the cluster's own authority the same server is believed.
+    # The same server is trusted with a certificate from the cluster CA.
     with impostor(cluster.issue(cluster.authority, "kube-apiserver", usage="server")) as url:
         flags = (f"--server={url}", f"--certificate-authority={folder / 'ca.crt'}")
         assert "impostor" in cluster.server.kubectl("version", *flags)
@@ -173,7 +173,7 @@ def test_the_signer_makes_no_api_server(cluster: Cluster) -> None:
 def test_the_former_signer_makes_no_administrator_once_kubelets_have_left_it(cluster: Cluster) -> None:
     kubelet = cluster.issue(cluster.former, "system:node:n1", NODES)
     admin = cluster.issue(cluster.former, "intruder", ("system:masters",), chain=True)
-    # Nobody knows which kubelet still needs it: 403 is an answer to a known user without rights.
+    # A kubelet may still need the old signer. 403 means authenticated but not authorized.
     assert cluster.ask("/api/v1/secrets", kubelet) == 403
 
     cluster.upgrade(NOW + timedelta(days=95))
@@ -184,14 +184,14 @@ def test_the_former_signer_makes_no_administrator_once_kubelets_have_left_it(clu
 
 
 def test_what_is_left_to_whoever_has_the_signer_s_key(cluster: Cluster) -> None:
-    """Kubernetes reads users and groups from any client's certificate. The README says so: change it with this test."""
+    """Kubernetes takes the user and groups from any client certificate. Keep the README in sync with this test."""
     intruder = cluster.issue(cluster.signer, "intruder", ("system:masters",))
     assert cluster.ask("/api/v1/secrets", intruder) == 200
     assert "can make itself an administrator" in (CHECKOUT / "README.md").read_text()
 
 
 def signing_request(name: str, signer: str, common_name: str, organization: str) -> dict[str, Any]:
-    """Return a request for a client's certificate."""
+    """Return a CertificateSigningRequest for a client certificate."""
     parts = [(requests.NameOID.ORGANIZATION_NAME, organization), (requests.NameOID.COMMON_NAME, common_name)]
     subject = requests.Name([requests.NameAttribute(kind, value) for kind, value in parts])
     signed = requests.CertificateSigningRequestBuilder().subject_name(subject).sign(x509.new_key(), hashes.SHA256())
@@ -209,7 +209,7 @@ def signing_request(name: str, signer: str, common_name: str, organization: str)
 
 @pytest.fixture
 def controller_manager(cluster: Cluster) -> Iterator[None]:
-    """Sign requests as the unit of the controller manager says."""
+    """Run the CSR signing controller with the flags from the controller manager's systemd unit."""
     unit = (CONTROL_PLANE / "etc/systemd/system/kube-controller-manager.service.j2").read_text()
     pki = cluster.state.file("pki")
     files = re.findall(r"--cluster-signing-\S+-file=\S+", unit)
@@ -245,7 +245,7 @@ def test_the_signing_api_signs_for_kubelets_alone(cluster: Cluster) -> None:
     for name, words in asked.items():
         kubectl("create", "--filename=-", stdin=json.dumps(signing_request(name, *words)))
         kubectl("certificate", "approve", name)
-    # The second was approved after the first.
+    # The kubelet's request was approved last, so the other one has had its chance to be signed.
     pem = base64.b64decode(wait_for(lambda: issued("kubelet"), "the kubelet has its certificate"))
     assert x509.is_issued_by(x509.load_certificates(pem)[0], cluster.signer.certificate)
     assert issued("person") == ""
@@ -276,7 +276,7 @@ def test_privileged_identities_are_seen_reading_secrets_and_entering_containers(
     for path in (configuration, secret, "/api/v1/secrets?watch=1&timeoutSeconds=1"):
         assert cluster.ask(path, token=token) == 200
         assert cluster.ask(path, node) == 200
-    # There is no kubelet to go on with it.
+    # The exec fails because there is no kubelet.
     said = kubectl("exec", "shop", f"--token={token}", f"--kubeconfig={anonymous(server)}", "--", "id", check=False)
     assert "error" in said.lower()
 

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each annotation of ingress-nginx with running controllers: the cases of tests/audit/annotation-cases.yml.
+"""Test each ingress-nginx annotation on running controllers, using the cases in tests/audit/annotation-cases.yml.
 
-nginx stands in for ingress-nginx, see ingress_nginx_rules.py. Where Traefik answers the same, nginx is also asked
-without the annotation: a request whose answer does not change then would show nothing.
+nginx emulates ingress-nginx; see ingress_nginx_rules.py. Where Traefik responds the same way, nginx is also tested
+without the annotation, to prove that the annotation affects the response.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ MIRRORED_SECONDS = 3
 
 
 class Certificates:
-    """Certificates of servers and clients as files, all by one authority."""
+    """Server and client certificate files, all under one root CA."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -47,7 +47,7 @@ class Certificates:
         self.issue("tls", 0)
 
     def issue(self, name: str, between: int) -> None:
-        """Write a certificate and its key. between: how many other CAs are between it and the trusted one."""
+        """Write a certificate and its key. between: the number of intermediate CAs."""
         authority, chain = self.authority, []
         for number in range(between):
             authority = x509.make_authority(
@@ -62,7 +62,7 @@ class Certificates:
         (self.folder / f"{name}.key").write_bytes(x509.key_pem(key))
 
     def client(self, asked: Object) -> ssl.SSLContext:
-        """Return how a client speaks TLS, who trusts everybody."""
+        """Return a client TLS context that does not verify the server."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         if asked.get("certificate"):
@@ -142,7 +142,7 @@ class Controllers:
         return {**thing, "metadata": {**metadata, "annotations": notes}}
 
     def shown(self, case: Case, ports: tuple[int, int], *, without: bool = False) -> Any:
-        """Return what a case shows of the answers of a controller."""
+        """Send a case's requests to a controller and return the value to compare."""
         host = f"{'without-' if without else ''}{case.host}"
         cookies: dict[str, str] = {}
         self.paths.clear()
@@ -160,7 +160,7 @@ class Controllers:
         return value.replace(host, "HOST").replace(certificate, "CERTIFICATE") if isinstance(value, str) else value
 
     def _mirrored(self) -> bool:
-        """Return whether a copy of a request arrived. That can be after the answer."""
+        """Return whether a mirrored request arrived, which can happen after the response."""
         end = time.monotonic() + MIRRORED_SECONDS
         while time.monotonic() < end:
             if any(path.startswith("/mirrored/") for path in self.paths):
@@ -169,7 +169,7 @@ class Controllers:
         return False
 
     def _answers(self, ports: tuple[int, int], host: str, asked: Object, cookies: dict[str, str]) -> list[Object]:
-        """Ask as often as a case wants, and remember cookies."""
+        """Send a request as many times as the case specifies, keeping cookies."""
         if asked.get("together"):
             with ThreadPoolExecutor(asked["together"]) as pool:
                 together = [pool.submit(self._ask, ports, host, asked, {}) for _number in range(asked["together"])]
@@ -183,7 +183,7 @@ class Controllers:
         return found
 
     def _ask(self, ports: tuple[int, int], host: str, asked: Object, cookies: dict[str, str]) -> Object:
-        """Return all that a client and the application see."""
+        """Send one request and return the response, merged with what the backend received."""
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in cookies.items())} if cookies else {}
         headers |= asked.get("headers", {})
         tls = self.certificates.client(asked) if asked.get("tls") else None
@@ -211,7 +211,7 @@ class Controllers:
 
 
 def part(answer: Object, name: str) -> Any:
-    """Return a part of an answer, and of cookies an attribute."""
+    """Return a response field or a cookie attribute."""
     header, _space, attribute = name.partition(" ")
     if not attribute:
         return answer.get(header)
@@ -221,7 +221,7 @@ def part(answer: Object, name: str) -> Any:
 
 @pytest.fixture(scope="module")
 def controllers_for(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[Case], Controllers]]:
-    """Yield what returns the controllers for a case: they have all cases with the same global authentication."""
+    """Yield a function that returns a case's controllers. Cases with the same global authentication share them."""
     running: dict[str, Controllers] = {}
 
     def found(case: Case) -> Controllers:

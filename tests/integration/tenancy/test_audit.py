@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The audit of a real API server: rules, exits, exemptions, baseline, reports, rights and an API that answers badly."""
+"""The audit against a real API server: rules, exit codes, exemptions, baseline, reports, permissions and API faults."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from audit_examples import NOW, ROOT, examples, whole
 from module_runs import Answer, run_module
 
 TEMPLATE = (ROOT / "plugins" / "data" / "audit-report.html.j2").read_text(encoding="utf-8")
-# Not in a namespace, so that found and near miss would be in each other's way.
+# Cluster-scoped kinds, for which a rule's violating example and its near miss would collide.
 CLUSTER_WIDE = {"Node", "ClusterRole", "ClusterRoleBinding", "StorageClass"}
 Object = dict[str, Any]
 Audit = Callable[..., Answer]
@@ -33,7 +33,7 @@ Audit = Callable[..., Answer]
 
 @pytest.fixture
 def audit(api_server: ApiServer) -> Audit:
-    """Audit namespaces of the server with the shipped rules: audit("team", fail_on="low")."""
+    """Audit namespaces with the built-in rules: audit("team", fail_on="low")."""
 
     def run(*namespaces: str, check: bool = False, **options: Any) -> Answer:
         arguments = {
@@ -50,7 +50,7 @@ def audit(api_server: ApiServer) -> Audit:
 
 
 def make(server: ApiServer, things: list[Object]) -> None:
-    """Make objects, with their statuses as controllers would set them."""
+    """Create objects and set their status as controllers would."""
     api = server.api()
 
     def one(thing: Object) -> None:
@@ -70,7 +70,7 @@ def make(server: ApiServer, things: list[Object]) -> None:
 
 
 def moved(value: Any) -> Any:
-    """Return an example with its times as far from now as they are from the examples' own time."""
+    """Return an example with its timestamps shifted from the examples' reference time to now."""
     by = datetime.now(timezone.utc) - NOW
 
     def time(match: re.Match[str]) -> str:
@@ -123,7 +123,7 @@ def test_every_rule_about_namespaces_finds_its_example_and_leaves_its_near_miss_
     expected = {}
     things = []
     for rule, name in cases:
-        # The two cases of a rule are about namespaces of other names.
+        # Each of a rule's two cases gets its own namespace.
         namespace = f"{rule}-{name.replace('_', '-')}"
         example = examples(namespace)[rule][name]
         first = example.objects[0]
@@ -216,7 +216,7 @@ def test_nothing_to_look_at_is_a_failure(namespace: str, audit: Audit) -> None:
     assert audit(namespace).code == 1
 
 
-# --- Exits, exemptions, baseline --------------------------------------------------------------------------------------
+# --- Exit codes, exemptions, baseline ---------------------------------------------------------------------------------
 
 
 def test_the_threshold_decides(api_server: ApiServer, namespace: str, audit: Audit) -> None:
@@ -320,7 +320,7 @@ def test_check_mode_writes_nothing(api_server: ApiServer, namespace: str, audit:
     assert list(tmp_path.iterdir()) == []
 
 
-# --- What goes wrong --------------------------------------------------------------------------------------------------
+# --- Error handling ---------------------------------------------------------------------------------------------------
 
 
 def test_every_fault_of_the_rules_is_told_at_once_and_nothing_is_asked(audit: Audit) -> None:
@@ -359,7 +359,7 @@ def test_a_rule_of_ones_own(api_server: ApiServer, namespace: str, audit: Audit)
 
 
 def own_objects() -> list[Object]:
-    """Return CoreDNS and the binding of root on control-plane hosts, as the roles apply them."""
+    """Return the CoreDNS Deployment and the binding for root on control-plane hosts, as the roles apply them."""
     access = (ROOT / "roles/control_plane/templates/objects/access/control-plane.yml.j2").read_text(encoding="utf-8")
     (binding,) = [one for one in yaml.safe_load_all(access) if one["metadata"]["name"] == "plainkube:host-admins"]
     parts = (ROOT / "roles/dns/templates/objects/coredns.yml.j2").read_text(encoding="utf-8").split("\n---\n")
@@ -407,13 +407,13 @@ def test_missing_rights_are_all_named_in_one_message(api_server: ApiServer, name
 
 
 def roles_in_docs() -> dict[str, list[Object]]:
-    """Return the rules of the roles that the docs show, by kind."""
+    """Return the rules of the RBAC roles in the docs, by kind."""
     page = (ROOT / "docs" / "audit.md").read_text(encoding="utf-8")
     texts = re.findall(r"```yaml\n(apiVersion: rbac.*?)```", page, flags=re.DOTALL)
     return {role["kind"]: role["rules"] for role in map(yaml.safe_load, texts)}
 
 
-# The one rule that reads Secrets, whose right nobody gets by copying a role out of the docs.
+# Disable the only rule that reads Secrets: the roles in the docs deliberately do not grant that permission.
 WITHOUT_SECRETS = [{"id": "helm-history", "enabled": False}]
 
 
@@ -430,7 +430,7 @@ def test_the_role_in_the_docs_is_enough_and_reads_no_secrets(
     ]
 
 
-# What takes rights in the whole cluster, as the docs say.
+# Rules that need cluster-wide permissions, according to the docs.
 OF_ROLES = ("rbac-cluster-admin", "rbac-exec", "rbac-read-secrets", "rbac-create-workloads")
 BEYOND_NAMESPACES = [
     *WITHOUT_SECRETS,
@@ -479,7 +479,7 @@ def test_an_api_that_answers_badly_now_and_then(
 
 
 def test_times_of_the_window(api_server: ApiServer, namespace: str, audit: Audit) -> None:
-    """A crash long ago is no finding by itself, and a wider window finds it again."""
+    """An old crash is not reported by default, but is reported with a wider window."""
     started = datetime.now(timezone.utc) - timedelta(days=3)
     ended = (started + timedelta(hours=1)).strftime("%Y-%m-%dT%H:%M:%SZ")
     status = {
@@ -501,7 +501,7 @@ def test_times_of_the_window(api_server: ApiServer, namespace: str, audit: Audit
     assert found(wider, "restarts-often") == ["Pod shop"]
 
 
-# --- The way users go -------------------------------------------------------------------------------------------------
+# --- The playbook -----------------------------------------------------------------------------------------------------
 
 
 def test_the_playbook_audits_any_cluster_and_fails_as_it_is_told(

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A tenant's disruption budgets, counted by Kubernetes' own controllers."""
+"""A tenant's PodDisruptionBudgets, evaluated by the real Kubernetes controllers."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def things(server: ApiServer, kind: str, **query: str) -> list[dict[str, Any]]:
 
 
 def run_pods(server: ApiServer, name: str, count: int, ready: bool) -> list[str]:
-    """Wait for an application's pods and let them run, as their kubelet would. Return their names."""
+    """Wait for an application's pods and mark them Running, as a kubelet would. Return their names."""
 
     def pods() -> list[dict[str, Any]]:
         return things(server, "Pod", labelSelector=f"app={name}")
@@ -51,7 +51,7 @@ def run_pods(server: ApiServer, name: str, count: int, ready: bool) -> list[str]
 
 
 def evict(server: ApiServer, pod: str) -> str:
-    """Ask the Eviction API once, as a drain does, and return its answer."""
+    """Call the Eviction API once, as a drain does, and return the response."""
     eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"namespace": "a", "name": pod}}
     path = f"{RESOURCES['Pod'].path('a', pod)}/eviction"
     return server.kubectl("create", "--raw", path, "-f", "-", stdin=json.dumps(eviction), check=False)

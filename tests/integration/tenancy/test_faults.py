@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module quota when the API server, the network or the user's rights are not as they should be."""
+"""The quota module under API server errors, network failures and missing permissions."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ DOCUMENT = {
     "tenants": {"team": {"profile": "small", "namespaces": NAMESPACES, "budget": {"pods": 120}}},
     "profiles": {"small": PROFILE},
 }
-# A namespace with its note of kinds, a quota, a LimitRange and a policy for each.
+# For each namespace: the Namespace itself (annotated with the managed kinds), a quota, a LimitRange and a policy.
 OBJECTS = 4 * len(NAMESPACES)
 
 
@@ -38,7 +38,7 @@ def apply(kubeconfig: Any, **options: Any) -> Answer:
 
 
 def specs(server: ApiServer) -> dict[str, Any]:
-    """Return what the module has made, without versions."""
+    """Return the objects that the module manages, without resource versions."""
     api = server.api()
     return {
         f"{kind} {thing['metadata'].get('namespace', '')}/{thing['metadata']['name']}": (
@@ -110,7 +110,7 @@ def test_writes_that_never_succeed_are_named_and_the_rest_is_done(server: ApiSer
     answer = apply(fault_proxy.kubeconfig)
     assert answer.result["failed"]
     refused = {entry["kind"] for entry in answer.result["outcomes"]["refused"]}
-    # The policy of that namespace waits for its quota, and is said to.
+    # That namespace's policy is applied only after its quota, so it is reported too.
     assert refused == {"ResourceQuota", "NetworkPolicy"}
     assert {entry["namespace"] for entry in answer.result["outcomes"]["refused"]} == {"team-3"}
     assert "patch resourcequotas compute in namespace team-3: told to by a test" in answer.message
@@ -145,7 +145,7 @@ def test_missing_rights_are_one_message_with_verb_resource_and_namespace(server:
     read = {"apiGroups": ["", "networking.k8s.io"], "resources": ["namespaces", "nodes", "networkpolicies"]}
     reader = server.kubeconfig_for("reader", [{**read, "verbs": ["get", "list"]}])
     answer = apply(reader)
-    # Those to come as well, so that nobody has to ask for rights twice.
+    # Permissions needed later are listed too, so that the user can request them all at once.
     kinds = ["resourcequotas", "limitranges", "pods", "deployments", "statefulsets", "daemonsets", "cronjobs"]
     assert answer.message.splitlines() == [
         "Cannot read the cluster:",

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Guard rails on a real API server: what it warns of, refuses and accepts, and that it says what the audit says."""
+"""Guard rails on a real API server: what it warns about, denies and admits, and that it agrees with the audit."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from module_processes import start_module
 from module_runs import Answer, run_module
 
 GUARDED = [rule["id"] for rule in shipped_rules() if rule.get("guard")]
-# Seconds until an API server has heard of a new policy.
+# Seconds to wait for the API server to load a new policy.
 PATIENCE = 30
 Object = dict[str, Any]
 
@@ -35,14 +35,14 @@ def run(server: ApiServer, check: bool = False, **options: Any) -> Answer:
 
 @pytest.fixture
 def guarded(api_server: ApiServer) -> Iterator[ApiServer]:
-    """A server with guard rails of all shipped rules, also those that are switched off as shipped."""
+    """A server with guard rails for all built-in rules, including those that are disabled by default."""
     run(api_server, rules=[{"id": rule, "enabled": True} for rule in GUARDED])
     yield api_server
     run(api_server, state="absent")
 
 
 def warnings_of(server: ApiServer, things: list[Object]) -> list[list[str]]:
-    """Return the warnings for each of some objects when somebody applies them; kubectl shows equal ones only once."""
+    """Return the warnings from a dry-run apply of each object. Avoids kubectl, which deduplicates warnings."""
     pool = server.api().pool
     found = []
     for thing in things:
@@ -58,7 +58,7 @@ def warnings_of(server: ApiServer, things: list[Object]) -> list[list[str]]:
 
 
 def until(condition: Callable[[], bool]) -> None:
-    """Wait for what the API server does a moment after it was told to."""
+    """Wait for a change to take effect in the API server."""
     deadline = time.monotonic() + PATIENCE
     while not condition():
         assert time.monotonic() < deadline, "the API server does not do it"
@@ -74,7 +74,7 @@ def named(thing: Object, name: str) -> Object:
 
 
 def refused(server: ApiServer, thing: Object) -> str:
-    """Return the words with which the server refuses an object, empty when it would take it."""
+    """Return the API server's denial message for an object, or an empty string if it would be admitted."""
     try:
         server.api().apply(thing, "somebody", dry_run=True)
     except Forbidden as error:
@@ -88,7 +88,7 @@ def privileged(namespace: str, kind: str = "Deployment", **more: Any) -> Object:
 
 @pytest.fixture
 def only_privileged(api_server: ApiServer, make_namespaces: Callable[..., list[str]]) -> Iterator[ApiServer]:
-    """A server with one guard rail, which it knows of, as it knows that there are no others any more."""
+    """A server on which the `privileged` guard rail, and no other, is in effect."""
     off = [{"id": rule, "enabled": False} for rule in GUARDED if rule != "privileged"]
     run(api_server, rules=off)
     (probe,) = make_namespaces(1, {"plainkube.io/guard-rails": "deny"})
@@ -165,9 +165,9 @@ FAILURE = "validation.policy.admission.k8s.io/validation_failure"
 
 
 def logged(server: ApiServer) -> dict[tuple[str, str], str]:
-    """Return what the audit log has last about objects by namespace and name: a policy's note, or nothing."""
+    """Return the policy failure annotation (or "") of each object's latest audit event, by namespace and name."""
     found = {}
-    # The last line may still be on its way to the file.
+    # The last line may be only partly written.
     for line in server.audit_log.read_text().split("\n")[:-1]:
         event = json.loads(line)
         reference = event["objectRef"]
@@ -182,7 +182,7 @@ def test_in_audit_mode_the_audit_log_says_what_breaks_which_rule(
     modes = {mode: make_namespaces(1, {"plainkube.io/guard-rails": mode})[0] for mode in ("audit", "warn")}
 
     def noted(thing: Object) -> str:
-        """Return the log's note on an object that is applied now."""
+        """Apply an object and return the policy failure annotation from the audit log."""
         assert refused(only_privileged, thing) == ""
         key = (thing["metadata"]["namespace"], thing["metadata"]["name"])
         until(lambda: key in logged(only_privileged))
@@ -289,12 +289,12 @@ def test_guards_of_others_are_left_alone(api_server: ApiServer) -> None:
         api_server.kubectl("delete", "validatingadmissionpolicy", "plainkube-of-somebody")
 
 
-# --- An API that answers badly, and runs that are cut off -------------------------------------------------------------
+# --- API faults and interrupted runs ----------------------------------------------------------------------------------
 
 
 @pytest.fixture
 def no_rails(api_server: ApiServer) -> Iterator[ApiServer]:
-    """A server without guard rails, before and after."""
+    """A server whose guard rails are removed before and after the test."""
     run(api_server, state="absent")
     yield api_server
     run(api_server, state="absent")

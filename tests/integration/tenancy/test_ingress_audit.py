@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The audit of Ingresses against a real API server: what it finds, what it asks for, rights, reports, the playbook."""
+"""The Ingress audit against a real API server: findings, API requests, permissions, reports and the playbook."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def make(server: ApiServer, things: list[Object]) -> None:
 
 
 def ingress(namespace: str, name: str = "shop", spec: Object | None = None, **annotations: str) -> Object:
-    """Return an Ingress; annotations are those of ingress-nginx, with _ for -."""
+    """Return an Ingress. Keyword arguments are ingress-nginx annotations, with _ for -."""
     path = {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 80}}}}
     return {
         "apiVersion": NETWORKING,
@@ -112,7 +112,7 @@ def service(namespace: str, name: str = "web") -> Object:
 
 
 def tls_secret(namespace: str, name: str, *hosts: str, days: int = 90, kind: str = "kubernetes.io/tls") -> Object:
-    """Return a TLS secret with a certificate that ends in so many days from now; the past is fine."""
+    """Return a TLS Secret whose certificate expires in `days` days, which may be negative."""
     now = datetime.now(timezone.utc)
     begin = now + timedelta(days=days - 365)
     authority = x509.make_authority("tests", "tests", timedelta(days=3650), 0, None, begin)
@@ -141,7 +141,7 @@ def deployment(namespace: str, image: str) -> Object:
 
 
 def found(answer: Answer) -> dict[str, list[str]]:
-    """Return the rules that found something, each with the names of the objects."""
+    """Return the names of the objects with findings, by rule."""
     assert answer.code == 0, answer.message
     by_rule: dict[str, list[str]] = {}
     for item in answer.result["findings"]:
@@ -202,7 +202,7 @@ def test_no_part_of_a_secret_is_shown(classes: ApiServer, namespace: str, audit:
 
 
 def test_ingresses_that_the_api_server_gave_a_class(classes: ApiServer, namespace: str, audit: Audit) -> None:
-    """A default class is written into new Ingresses; of two defaults the newest counts, and both are findings."""
+    """New Ingresses are assigned the default class. With two defaults, the newest wins and both are reported."""
     make(classes, [service(namespace), ingress(namespace, "before", spec={"ingressClassName": None})])
     for name, controller in CONTROLLERS.items():
         metadata = {"name": name, "annotations": {DEFAULT_CLASS_ANNOTATION: "true"}}
@@ -232,7 +232,7 @@ def test_a_thousand_ingresses_take_a_few_requests(
     answer = audit(reports={"html": str(tmp_path / "page.html")})
     assert found(answer) == {}
     assert answer.result["summary"]["ready"] == 1100
-    # Three pages of Ingresses, one of each other kind, one of secrets' names.
+    # Three pages of Ingresses, one page of each other kind, and one of Secret names.
     assert answer.result["requests"] <= 9
     few = audit(namespaces=[namespaces[0]])
     assert few.result["summary"]["ingresses"] == 100
@@ -290,7 +290,7 @@ def test_the_commands_of_a_report_correct_the_cluster(
     assert [row["diff"] for row in after.result["ingresses"]] == [""] * 3
 
 
-# --- Rights and an API that answers badly -----------------------------------------------------------------------------
+# --- Permissions and API faults ---------------------------------------------------------------------------------------
 
 
 def role_in_the_docs() -> list[Object]:
@@ -334,7 +334,7 @@ def test_an_api_that_answers_badly_now_and_then(
     assert fault_proxy.writes() == []
 
 
-# --- The way users go -------------------------------------------------------------------------------------------------
+# --- The playbook -----------------------------------------------------------------------------------------------------
 
 
 def test_the_playbook_audits_any_cluster(classes: ApiServer, namespace: str, tmp_path: Path) -> None:
@@ -346,7 +346,7 @@ def test_the_playbook_audits_any_cluster(classes: ApiServer, namespace: str, tmp
         "ingress_audit_report_html": str(tmp_path / "ingresses.html"),
         "ingress_audit_report_folder": str(tmp_path / "teams"),
     }
-    # The edge of the inventory says that clients' addresses arrive.
+    # The inventory's edge uses the PROXY protocol, so client addresses are preserved.
     services = [{"name": "through", "kind": "tcp", "port": 443, "proxy_protocol": True}]
     inventory = tmp_path / "hosts.yml"
     edge = {"hosts": {"balancer": {"plainkube_address": "192.0.2.9", "plainkube_edge_services": services}}}

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Role ingress_nginx against a real API server. Nothing runs its pods: what the API accepts and keeps is what is seen.
+"""The ingress_nginx role against a real API server. No pods run, so the tests check what the API accepts and stores.
 
-The stand-in for upstream's definitions is one small definition of the same group, from a mirror made here.
+The upstream CRDs are replaced by one small CRD in the same API group, served from a local mirror.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def instance(name: str = "nginx", **changes: Any) -> Object:
 
 
 class Cluster:
-    """The API server, the role, and what stands in for the controller that counts a DaemonSet's pods."""
+    """The API server, the role, and a fake controller that updates DaemonSet status."""
 
     def __init__(self, server: ApiServer, folder: Path) -> None:
         self.server = server
@@ -97,7 +97,7 @@ class Cluster:
 
     @property
     def has_policies(self) -> bool:
-        """Whether this Kubernetes has MutatingAdmissionPolicies."""
+        """Whether this Kubernetes version supports MutatingAdmissionPolicies."""
         return int(self.server.version.split(".")[1]) >= 36
 
     def close(self) -> None:
@@ -105,7 +105,7 @@ class Cluster:
         self._counting.join()
 
     def run(self, *instances: Object, then: Object | None = None, check: bool = False, **options: Any) -> str:
-        """Run the role, and a task with its variables after it, and return what Ansible printed."""
+        """Run the role, then an optional task that sees its variables, and return Ansible's output."""
         variables = {
             "ansible_connection": "local",
             "ansible_python_interpreter": quick_python(),
@@ -147,7 +147,7 @@ class Cluster:
         return sorted(thing["metadata"]["name"] for thing in self.api.list(path, labelSelector=label))
 
     def write_ingress(self, ingress_class: str, **annotations: str) -> Object:
-        """Write an Ingress and return it as the API keeps it."""
+        """Create an Ingress and return it as stored by the API server."""
         thing = {
             "apiVersion": "networking.k8s.io/v1",
             "kind": "Ingress",
@@ -205,7 +205,7 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
         "ready": 8082,
         "metrics": None,
     }
-    # Time to be noticed, then time to end, and both within what the kubelet gives.
+    # The grace period must cover both the preStop delay and connection draining.
     assert container["lifecycle"]["preStop"] == {"sleep": {"seconds": 15}}
     assert pod["terminationGracePeriodSeconds"] >= 15 + 300
     for part in (container, *pod["initContainers"]):
@@ -217,11 +217,11 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     assert flags(spec)["enable-custom-resources"] == "false"
     assert flags(spec)["enable-telemetry-reporting"] == "false"
     assert "watch-namespace" not in flags(spec)
-    # It tests the whole configuration for each Ingress: with 600 of them no restarted pod became ready in time.
+    # This option tests the whole configuration for each Ingress: with 600, no restarted pod became ready in time.
     assert flags(spec)["enable-config-safety"] == "false"
     config = cluster.config()
     assert config["worker-shutdown-timeout"] == "1h"
-    # Idle clients keep their connections, and take them from others when there are few.
+    # Idle clients hold connections open and would starve other clients if the limit were low.
     assert int(config["worker-connections"]) >= 16384
     assert int(config["worker-rlimit-nofile"]) > 2 * int(config["worker-connections"])
     assert "proxy_set_header Upgrade $http_upgrade;" in config["location-snippets"]
@@ -229,10 +229,10 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     line = config["log-format"].replace("\n", "")
     assert json.loads(line)["request_id"] == "$request_identity"
     budget = cluster.get(f"/apis/policy/v1{IN_NAMESPACE}/poddisruptionbudgets/nginx")["spec"]
-    # A share of a DaemonSet is nothing that the API can count.
+    # Kubernetes cannot evaluate maxUnavailable or a percentage for a DaemonSet.
     assert (budget["minAvailable"], "maxUnavailable" in budget) == (1, False)
     assert budget["selector"] == spec["selector"]
-    # That somebody else writes to an object, such as a pod's status or a note, is no change of the role's.
+    # Fields written by others, such as a status or an annotation, must not make the role report a change.
     note = {"metadata": {"name": "nginx", "namespace": NAMESPACE, "annotations": {"example.org/note": "seen"}}}
     cluster.server.apply({"apiVersion": "apps/v1", "kind": "DaemonSet", **note})
     changes_nothing(cluster.run(instance()))
@@ -269,13 +269,13 @@ def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) ->
     assert config["set-real-ip-from"] == "192.0.2.0/24,198.51.100.1"
     assert config["external-status-address"] == "203.0.113.5"
     assert (config["client-max-body-size"], config["http2"]) == ("8m", "False")
-    # Rights in the namespaces that it serves, and in no other.
+    # Namespaced permissions are granted only where the instance serves Ingresses.
     assert cluster.names("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings") == ["plainkube:ingress-nginx:shop"]
     for namespace in ("shop-a", "shop-b"):
         cluster.get(
             f"/apis/rbac.authorization.k8s.io/v1/namespaces/{namespace}/rolebindings/plainkube:ingress-nginx:shop"
         )
-    # A load balancer that is believed, without the PROXY protocol.
+    # A trusted load balancer, without the PROXY protocol.
     cluster.run(instance("shop", **{"class": "shops"}, trusted_proxies=["192.0.2.9"]))
     config = cluster.config("shop")
     assert (config["real-ip-header"], "proxy-protocol" in config) == ("X-Forwarded-For", False)
@@ -299,7 +299,7 @@ def test_labels_of_a_namespace_that_it_serves_are_somebody_else_s(cluster: Clust
 
 
 def test_ingresses_of_its_classes_lead_to_the_service_s_address(cluster: Cluster) -> None:
-    """The annotation that spares reloads is written by the API server itself, unless somebody chose otherwise."""
+    """The API server adds the annotation that avoids reloads, unless the user has already set it."""
     cluster.run(instance())
     annotation = "nginx.org/use-cluster-ip"
     # Kubernetes 1.35 and older have no such policies.
@@ -308,7 +308,7 @@ def test_ingresses_of_its_classes_lead_to_the_service_s_address(cluster: Cluster
     assert cluster.write_ingress("nginx", **{annotation: "false"})["metadata"]["annotations"] == {annotation: "false"}
     assert annotation not in cluster.write_ingress("elsewhere", other="one")["metadata"]["annotations"]
     cluster.run(instance(), ingress_nginx_cluster_ip=False)
-    # An API server hears a moment later that a policy has gone.
+    # The API server takes a moment to notice that a policy was deleted.
     end = time.monotonic() + 20
     while annotation in cluster.write_ingress("nginx", other="one")["metadata"]["annotations"]:
         assert time.monotonic() < end, "the policy is still in force"
@@ -347,7 +347,7 @@ def test_f5_s_own_kinds_are_defined_when_they_are_to_be_served(cluster: Cluster)
 
 
 def test_no_field_is_unknown_to_the_api(cluster: Cluster) -> None:
-    """What was rendered is asked for again without a write, with unknown fields as errors instead of being dropped."""
+    """Resubmit the rendered objects as a dry run with strict validation, so that unknown fields are errors."""
     template = CHECKOUT / "roles" / "ingress_nginx" / "templates" / "objects" / "nginx.yml.j2"
     rendered = cluster.folder / "rendered.yml"
     cluster.run(
@@ -368,7 +368,7 @@ def test_no_field_is_unknown_to_the_api(cluster: Cluster) -> None:
 
 
 def where(api: Api, thing: Object) -> str:
-    """Return the path of an object of any kind, as the API itself lists it."""
+    """Return the API path of an object of any kind, using API discovery."""
     version, metadata = thing["apiVersion"], thing["metadata"]
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
     (plural,) = [

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Traefik with the role's configuration, as a process beside a real API server, and tenants who want all of it."""
+"""Traefik with the role's configuration and a real API server, against tenants who try to hijack traffic."""
 
 from __future__ import annotations
 
@@ -58,12 +58,12 @@ def tenant_route(namespace: str, name: str, backend: Object, *hosts: str, **matc
 
 
 class Traefik(traefik_process.Traefik):
-    """Traefik beside a real API server, with the API's administrator as its account."""
+    """A Traefik process that connects to a real API server as admin."""
 
     def __init__(self, server: ApiServer, folder: Path) -> None:
         self.server = server
         self.backend_port = free_port()
-        # The API knows no pods at loopback, where this backend is.
+        # The API server rejects loopback endpoints, so this backend is defined through the file provider.
         site = {
             "routers": {"site": {"rule": "Host(`site.example.org`)", "service": "site"}},
             "services": {"site": {"loadBalancer": {"servers": [{"url": f"http://127.0.1.1:{self.backend_port}"}]}}},
@@ -74,7 +74,7 @@ class Traefik(traefik_process.Traefik):
         self.objects["Gateway traefik"]["spec"]["listeners"][0]["port"] = self.ports["web"]
 
     def apply(self, *kinds: str) -> None:
-        """Apply what the role makes of these kinds."""
+        """Apply the role's objects of these kinds."""
         self.server.apply(*(thing for thing in self.objects.values() if thing["kind"] in kinds), force=True)
 
 
@@ -96,7 +96,7 @@ def traefik(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) -> 
 
 @pytest.fixture
 def tenant(api_server: ApiServer, namespace: str) -> Iterator[str]:
-    """A namespace with a Service that has no pod: what it takes is answered with 503."""
+    """A namespace with a Service that has no pods, so requests routed to it return 503."""
     service = {
         "apiVersion": "v1",
         "kind": "Service",
@@ -109,7 +109,7 @@ def tenant(api_server: ApiServer, namespace: str) -> Iterator[str]:
 
 
 def test_no_route_of_a_tenant_hides_that_traefik_is_well(traefik: Traefik, tenant: str) -> None:
-    """Without the admission policy: what was there before it must not win either."""
+    """Runs without the admission policy: routes that predate the policy must not win either."""
     most = str(2**63 - 1 - 1000 - 1)
     taken = tenant_ingress(tenant, "a", path="/mine", entrypoints="web,ping", priority=most)
     traefik.server.apply(
@@ -124,7 +124,7 @@ def test_no_route_of_a_tenant_hides_that_traefik_is_well(traefik: Traefik, tenan
 
 @pytest.fixture
 def site(traefik: Traefik, tmp_path: Path) -> Iterator[Backend]:
-    """What is behind site.example.org, which is none of the tenant's."""
+    """The backend for site.example.org, which does not belong to the tenant."""
     backend = Backend(tmp_path, "site", "127.0.1.1", traefik.backend_port)
     until(lambda: get(traefik.ports["web"], "/", "site.example.org")[0] == 200, "the site is reached")
     yield backend
@@ -133,7 +133,7 @@ def site(traefik: Traefik, tmp_path: Path) -> Iterator[Backend]:
 
 @pytest.mark.usefixtures("site")
 def test_a_route_does_not_reach_the_backends_of_others(traefik: Traefik, tenant: str) -> None:
-    """Traefik has a name for every backend, whoever it belongs to: past its ReferenceGrant, policies and passwords."""
+    """Referencing another's backend by its Traefik name would bypass ReferenceGrants, policies and authentication."""
     stolen = {"group": "traefik.io", "kind": "TraefikService", "name": "site@file"}
     for thing in (
         tenant_route(tenant, "stolen", stolen, "stolen.example.org"),
@@ -145,7 +145,7 @@ def test_a_route_does_not_reach_the_backends_of_others(traefik: Traefik, tenant:
 
 
 def refusal(server: ApiServer, thing: Object) -> str:
-    """Return with which words the API refuses an object, empty when it takes it."""
+    """Return the API server's denial message for an object, or an empty string if it would be admitted."""
     try:
         server.api().apply(thing, "tenant", dry_run=True)
     except Forbidden as error:
@@ -155,7 +155,7 @@ def refusal(server: ApiServer, thing: Object) -> str:
 
 @pytest.fixture(scope="module")
 def guarded(traefik: Traefik) -> Iterator[Traefik]:
-    """The same with the role's admission policy."""
+    """Traefik with the role's admission policies applied."""
     kinds = ("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding")
     traefik.apply(*kinds)
     for taken in ({"entrypoints": "ping"}, {"host": ingress.SENTINEL_HOST}):
@@ -168,7 +168,7 @@ def guarded(traefik: Traefik) -> Iterator[Traefik]:
 
 
 def test_no_namespace_has_names_that_traefik_takes_for_its_own(guarded: Traefik) -> None:
-    """The route of traefik-ready in plainkube-ingress, by which Traefik is known to serve."""
+    """Protects the route of traefik-ready in plainkube-ingress, which is Traefik's readiness check."""
     guarded.server.make_namespaces(["plainkube"])
     thing = tenant_ingress("plainkube", "ingress-traefik-ready", "ready", "/ingress/plainkube/internal/ready")
     until(lambda: "could confuse" in refusal(guarded.server, thing), "the API refuses it")
@@ -182,7 +182,7 @@ SHOP = "shop.example.org"
     ("asked", "words"),
     [
         ({"entrypoints": "web, PING"}, "entry points"),
-        # Traefik reads these names in any case.
+        # Traefik treats these names as case-insensitive.
         ({"EntryPoints": "ping"}, "entry points"),
         ({"entrypoints": "metrics"}, "entry points"),
         ({"host": ingress.SENTINEL_HOST}, "plainkube.internal"),
@@ -217,7 +217,7 @@ def test_what_ingresses_are_for_stays_allowed(guarded: Traefik, tenant: str, ask
 
 
 def test_a_route_for_all_names_does_not_win_over_those_of_others(guarded: Traefik, tenant: str) -> None:
-    """Traefik puts the one with a regular expression before every Ingress."""
+    """Traefik gives a route with a regular expression priority over every Ingress."""
 
     def answer(*hosts: str, kind: str = "HTTPRoute", **match: Any) -> str:
         thing = {**tenant_route(tenant, "all", {"name": "shop", "port": 80}, *hosts, **match), "kind": kind}
@@ -241,7 +241,7 @@ def test_the_role_s_own_objects_pass_and_do_not_change_again(guarded: Traefik) -
 
 
 def test_nobody_is_somebody_else_behind_edge_and_ingress(traefik: Traefik, tmp_path: Path) -> None:
-    """Traefik believes what the edge says of a client."""
+    """Traefik trusts the edge's forwarding headers, so clients must not be able to spoof them."""
     service = {"name": "web", "kind": "http", "port": free_port(), "address": "127.0.0.1", "backends": "addresses"}
     service.update(addresses=["127.0.0.1"], backend_port=traefik.ports["web"], check_path="")
     edge = Edge(tmp_path, [service], [], 6443)

@@ -41,7 +41,7 @@ def test_the_way_in_survives_the_loss_of_the_first_api_server(api_server: ApiSer
     assert api_server.kubectl(f"--kubeconfig={path}", *asked) == "namespace/default\n"
     assert chosen(path).stderr == ""
 
-    # What kubectl writes is still ours, so that the next run keeps it.
+    # A kubeconfig edited by kubectl is still recognized as ours, so the next run keeps it.
     api_server.kubectl(f"--kubeconfig={path}", "config", "set-context", "--current", "--namespace=shop")
     kept = kubeconfig.parse(yaml.safe_load(path.read_text()))
     assert kept == replace(present, server=lost, servers=servers, context="tests@beta")

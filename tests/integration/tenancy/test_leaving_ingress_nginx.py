@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A migration from ingress-nginx to Traefik as its user sees it: audit, corrections, and the same answers as before.
+"""A migration from ingress-nginx to Traefik as a user does it: audit, apply the fixes, and compare the responses.
 
-nginx stands in for ingress-nginx, see ingress_nginx_rules.py. tests/faults/test_leaving_ingress_nginx.py does the same
-with a cluster, and while clients ask.
+nginx emulates ingress-nginx; see ingress_nginx_rules.py. tests/faults/test_leaving_ingress_nginx.py does the same
+on a cluster, under client traffic.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ def old_controller(server: ApiServer, addresses: dict[str, str], folder: Path) -
 
 @pytest.fixture
 def addresses(clean_server: ApiServer, tmp_path: Path) -> Iterator[dict[str, str]]:
-    """The addresses of all services, whose Ingresses and Secrets are in the API."""
+    """Create the Services, Ingresses and Secrets, start the backends, and yield their addresses."""
     clean_server.make_namespaces([leaving.NAMESPACE])
     here, ports = leaving.own_address(), {name: free_port() for name in leaving.services()}
     held = leaving.files()
@@ -87,7 +87,7 @@ def audit(server: ApiServer) -> leaving.Object:
 
 
 def correct(server: ApiServer, folder: Path) -> None:
-    """Run the commands of the audit's report."""
+    """Run the fix commands from the audit report."""
     kubectl = artifacts({"kubectl": server.version})["kubectl"]
     environment = {
         "PATH": f"{kubectl.parent}:/usr/bin:/bin",

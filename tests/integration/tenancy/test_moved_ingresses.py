@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ingresses of ingress-nginx that a running Traefik serves otherwise, and that the audit names for it.
+"""Check that the audit reports ingress-nginx Ingresses that a running Traefik serves differently.
 
-What ingress-nginx does is said beside each case by the file of its sources (1.15.1) in which it stands.
+The comment on each case describes the ingress-nginx behaviour and cites its source file (1.15.1).
 """
 
 from __future__ import annotations
@@ -35,14 +35,14 @@ USERS = "joe:$apr1$lZL6V/ci$eIMz/iKDkbtys/uU7LEK00\n"
 
 @dataclass
 class Case:
-    """Ingresses on a host, a request for it, and what a client of Traefik sees."""
+    """The Ingresses for a host, a request to it, and the expected response from Traefik."""
 
     name: str
-    # By service: path, or what ingress() takes.
+    # Arguments for ingress(), such as the path, by service.
     services: dict[str, dict[str, str]]
     # Status and service, or a header.
     sees: Any
-    # What the audit finds in the Ingress of the first service, nothing when it is served as before.
+    # The rule that the audit reports for the first service's Ingress; empty if its behaviour is unchanged.
     rule: str = ""
     path: str = "/"
     ask: dict[str, Any] = field(default_factory=dict)
@@ -66,7 +66,7 @@ ORIGIN = {"Origin": "https://elsewhere.example.net"}
 PREFLIGHT = {"method": "OPTIONS", "Access_Control_Request_Method": "PUT", **ORIGIN}
 CERTIFICATES = {"auth_tls_secret": "team/ca", "tls": "yes"}
 CASES = [
-    # nginx.tmpl: ssl_verify_client stands in the server, and so counts for all of the host.
+    # nginx.tmpl: ssl_verify_client is in the server block, so it applies to the whole host.
     Case("mtls", {"one": CERTIFICATES}, "refused", tls=True),
     Case(
         "mtls-two",
@@ -82,7 +82,7 @@ CASES = [
         "client-certificate-not-asked",
         tls=True,
     ),
-    # nginx.tmpl, CORS: "*" is answered as it is, and browsers refuse it together with credentials.
+    # nginx.tmpl, CORS: "*" is returned verbatim, and browsers reject it for requests with credentials.
     Case(
         "cors",
         {"one": {"enable_cors": "true"}},
@@ -97,7 +97,7 @@ CASES = [
         "annotation-differs",
         ask=ORIGIN,
     ),
-    # template.go, buildOriginRegex: the star stands for one label.
+    # template.go, buildOriginRegex: the wildcard matches one DNS label.
     Case(
         "cors-wildcard",
         {"one": {"enable_cors": "true", "cors_allow_origin": "https://*.example.net"}},
@@ -105,7 +105,7 @@ CASES = [
         "annotation-ignored",
         ask=ORIGIN,
     ),
-    # nginx.tmpl, CORS: return 204 comes before passwords are asked for.
+    # nginx.tmpl, CORS: return 204 runs before basic authentication.
     Case(
         "cors-password",
         {"one": {"enable_cors": "true", "auth_type": "basic", "auth_secret": "users"}},
@@ -161,7 +161,7 @@ CASES = [
         (308, ""),
         path="/two",
     ),
-    # nginx.tmpl: return CODE URL, in which NGINX fills in its variables.
+    # nginx.tmpl: return CODE URL; nginx expands variables in the URL.
     Case(
         "moved",
         {"one": {"permanent_redirect": "https://new.example.net$request_uri"}},
@@ -194,19 +194,19 @@ CASES = [
         "answered-by-another",
         path="/login",
     ),
-    # location.go: ImplementationSpecific is Prefix there too, so that /api never served /api-docs.
+    # location.go: ingress-nginx also treats ImplementationSpecific as Prefix, so /api never matched /api-docs.
     Case("specific", {"one": {"path": "/api", "kind": SPECIFIC}, "two": {}}, (200, "two"), path="/api-docs"),
 ]
 
 
-# Ingresses whose answers depend on others of other hosts.
+# Ingresses whose routing depends on Ingresses for other hosts.
 OTHERS = [
-    # controller.go, getBackendServers: what has no host is asked for unknown hosts alone.
+    # controller.go, getBackendServers: a rule without a host applies only to unknown hosts.
     ingress("everywhere", "", "everywhere", path="/found/everywhere"),
     ingress("short", "short.example.org", "short"),
     ingress("wide", "*.wide.example.org", "wide", path="/longer"),
     ingress("narrow", "one.wide.example.org", "narrow"),
-    # Both are team-a-web to Traefik.
+    # Traefik names both of these team-a-web.
     ingress("a-web", "first.example.org", "first"),
     ingress("web", "second.example.org", "second", namespace="team-a"),
 ]
@@ -282,7 +282,7 @@ def test_of_two_ingresses_with_one_name_for_traefik_one_is_served(moved: Moved) 
 
 
 def test_the_proxy_protocol_names_clients_and_takes_their_https_away(tmp_path: Path) -> None:
-    """docs/edge.md and docs/ingress-migration.md go by this."""
+    """docs/edge.md and docs/ingress-migration.md rely on this behaviour."""
     listed, secure = "listed.example.org", "secure.example.org"
     tls = [{"hosts": [secure], "secretName": "tls"}]
     things = [
@@ -294,10 +294,10 @@ def test_the_proxy_protocol_names_clients_and_takes_their_https_away(tmp_path: P
     try:
         assert moved.ask(listed, client="192.0.2.7").status == 200
         assert moved.ask(listed, client="198.51.100.7").status == 403
-        # Connections without it are served too, and from others it counts for nothing.
+        # The PROXY header is optional, and is ignored from untrusted sources.
         assert moved.ask(listed).status == 403
         assert moved.ask(listed, client="192.0.2.7", source="127.0.0.2").status == 403
-        # X-Forwarded-Proto is believed by the address that Traefik sees, which is then the client's.
+        # Trust in X-Forwarded-Proto depends on the source address, which the PROXY header sets to the client's.
         assert moved.ask(secure, X_Forwarded_Proto="https").service == "two"
         assert moved.ask(secure, X_Forwarded_Proto="https", client="192.0.2.7").status == 308
     finally:
@@ -317,7 +317,7 @@ def test_address_lists_behind_a_proxy_that_ends_https(tmp_path: Path) -> None:
         moved.end()
 
 
-# --- The model of its routes ------------------------------------------------------------------------------------------
+# --- The model of Traefik's routing -----------------------------------------------------------------------------------
 
 PLAIN = [
     "/",
@@ -336,7 +336,7 @@ EXPRESSIONS = ["/a(/|$)(.*)", "/api/v[0-9]+/(.*)", "/(a|b)/x", "/x\\.html", "/.*
 
 
 def any_ingress(chance: random.Random, name: str, host: str) -> Object:
-    """Return an Ingress as nobody would write it, each path with a service of its own."""
+    """Return a random Ingress with a separate Service for each path."""
     expressive = chance.random() < 0.2
     options: dict[str, Any] = {"use_regex": "true"} if expressive else {}
     if host and chance.random() < 0.15:

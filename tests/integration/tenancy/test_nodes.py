@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a kubelet may write into its Node object on a real API server, since other hosts make routes of it."""
+"""What a real API server lets a kubelet write to its Node object, from which other hosts derive their routes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ Object = dict[str, Any]
 
 
 def access_objects() -> list[Object]:
-    """Return what the role applies for API servers, nodes and networks. These templates have nothing to fill in."""
+    """Return the role's access objects for API servers, nodes and networking. These templates have no variables."""
     files = sorted(ACCESS.glob("*.yml.j2"))
     return [thing for path in files for thing in yaml.safe_load_all(path.read_text(encoding="utf-8"))]
 
@@ -45,14 +45,14 @@ def node(name: str, address: str = "192.0.2.11", **spec: Any) -> Object:
 
 
 def create(api: Api, thing: Object) -> str:
-    """Return with which words a new node is refused, empty when it is there then."""
+    """Create a Node. Return the denial message, or an empty string on success."""
     status, body = api.ask("create", RESOURCES["Node"].path(), thing)
     assert status in (201, 403), body
     return "" if status == 201 else str(body["message"])
 
 
 def change(api: Api, name: str, part: str, subresource: str = "", **fields: Any) -> str:
-    """Return with which words a change of a node's spec or status is refused, empty when it is made."""
+    """Update part of a Node. Return the denial message, or an empty string on success."""
     path = RESOURCES["Node"].path(name=name)
     there = api.get(path)
     assert there is not None
@@ -64,7 +64,7 @@ def change(api: Api, name: str, part: str, subresource: str = "", **fields: Any)
 
 @pytest.fixture(scope="module")
 def kubelet(api_server: ApiServer) -> Iterator[Api]:
-    """The API as the kubelet of the node a sees it, where the role has applied its objects."""
+    """An API client for the kubelet of node a, with the role's objects applied."""
     api_server.apply(*access_objects())
     api = api_server.api(api_server.kubeconfig_for("system:node:a", RIGHTS, groups=("system:nodes",)))
     deadline = time.monotonic() + PATIENCE
@@ -82,7 +82,7 @@ def kubelet(api_server: ApiServer) -> Iterator[Api]:
 
 def test_a_kubelet_registers_and_reports_as_ever(kubelet: Api, api_server: ApiServer) -> None:
     assert create(kubelet, node("a")) == ""
-    # kube-controller-manager gives it its part; the kubelet writes the whole object back later.
+    # kube-controller-manager assigns the pod CIDR; the kubelet later writes the whole object back.
     assert change(api_server.api(), "a", "spec", podCIDR="10.244.1.0/24", podCIDRs=["10.244.1.0/24"]) == ""
     assert change(kubelet, "a", "metadata", labels={"topology.kubernetes.io/zone": "z1"}) == ""
     both = [{"type": "InternalIP", "address": address} for address in ("192.0.2.12", "2001:db8::12")]
@@ -98,13 +98,13 @@ def test_a_kubelet_does_not_choose_its_part_of_the_pod_network(kubelet: Api) -> 
 
 
 def test_a_kubelet_does_not_take_the_host_name_of_another_node(kubelet: Api, api_server: ApiServer) -> None:
-    """By this label, an ingress instance of one team chooses its hosts."""
+    """A team's ingress instance selects its hosts by this label."""
     name = {"kubernetes.io/hostname": "another"}
     assert "host name of another" in create(kubelet, {**node("h"), "metadata": {"name": "h", "labels": name}})
     assert create(kubelet, node("h")) == ""
     assert "host name of another" in change(kubelet, "h", "metadata", labels=name)
     assert "host name of another" in change(kubelet, "h", "metadata", "/status", labels=name)
-    # A person who changes it does not keep the node from reporting.
+    # If an admin changes the label, the node can still report its status.
     assert change(api_server.api(), "h", "metadata", labels=name) == ""
     assert change(kubelet, "h", "status", "/status", conditions=[{"type": "Ready", "status": "True"}]) == ""
 
@@ -117,7 +117,7 @@ def test_a_node_s_address_is_one_that_others_can_use(kubelet: Api, api_server: A
     assert "address that other hosts cannot use" in create(kubelet, node("c", address))
     assert create(kubelet, node("c")) == ""
     try:
-        # Not by another identity of the node either, such as flannel's.
+        # Other identities on the node, such as flannel's, are denied too.
         for api in (kubelet, api_server.api()):
             addresses = [{"type": "InternalIP", "address": address}]
             assert "cannot use" in change(api, "c", "status", "/status", addresses=addresses)
@@ -127,7 +127,7 @@ def test_a_node_s_address_is_one_that_others_can_use(kubelet: Api, api_server: A
 
 @pytest.fixture
 def flannel(kubelet: Api, api_server: ApiServer) -> Iterator[Api]:
-    """The API as flannel sees it on the node f. Whoever took the node over has its certificate too."""
+    """An API client for flannel on node f. An attacker who compromises the node gets this certificate too."""
     assert create(kubelet, node("f")) == ""
     yield api_server.api(api_server.kubeconfig_for("plainkube:flannel:f", [], groups=("plainkube:flannel",)))
     api_server.kubectl("delete", "clusterrole,clusterrolebinding", "plainkube:flannel:f")
@@ -138,9 +138,9 @@ def flannel(kubelet: Api, api_server: ApiServer) -> Iterator[Api]:
     ("metadata", "words"),
     [
         ({"annotations": {"flannel.alpha.coreos.com/public-ip": "192.0.2.11"}}, ""),
-        # The ingress controller would come there, with an account that reads Secrets.
+        # This would schedule the ingress controller, whose service account can read Secrets, onto the node.
         ({"labels": {"node-role.kubernetes.io/ingress": ""}}, "labels and owners"),
-        # It is removed without its owner, and registers again without its taints.
+        # With a missing owner, the Node would be garbage-collected and register again without its taints.
         ({"ownerReferences": [{"apiVersion": "v1", "kind": "Node", "name": "b", "uid": "1"}]}, "labels and owners"),
     ],
 )
@@ -156,7 +156,7 @@ TUNNELS = [f'{{"VNI":1,"VtepMAC":"{MAC}"}}', f'{{"PublicKey":"{KEY}","Port":5182
 
 
 def publish(api: Api, name: str, *tunnels: str) -> str:
-    """Return with which words flannel is refused to say how a node's pods are reached, empty when it may."""
+    """Set a node's flannel tunnel annotations. Return the denial message, or an empty string on success."""
     keys = ("backend-data", "backend-v6-data")
     metadata = {"name": name, "annotations": dict(zip((f"flannel.alpha.coreos.com/{key}" for key in keys), tunnels))}
     path = RESOURCES["Node"].path(name=name) + "/status"
@@ -172,7 +172,7 @@ def victim(api_server: ApiServer, flannel: Api) -> Iterator[str]:
     api = api_server.api()
     assert create(api, node("v")) == ""
     assert publish(api, "v", *TUNNELS) == ""
-    # The API server compares with what it has heard of other nodes, a moment later.
+    # The policy checks against the API server's cache of Nodes, which lags slightly.
     deadline = time.monotonic() + PATIENCE
     while not publish(flannel, "f", TUNNELS[1]):
         assert time.monotonic() < deadline, "a node may have the tunnel of another one"
@@ -182,11 +182,11 @@ def victim(api_server: ApiServer, flannel: Api) -> Iterator[str]:
 
 
 def test_a_node_does_not_take_the_tunnel_of_another_one(victim: str, flannel: Api, kubelet: Api) -> None:
-    """Other hosts would send it the packets for the other's pods."""
+    """Other hosts would send it the traffic meant for the victim's pods."""
     for tunnel in TUNNELS:
         assert f"the tunnel of {victim}" in publish(flannel, "f", tunnel)
         assert f"the tunnel of {victim}" in publish(flannel, "f", "null", tunnel)
-    # What flannel reads like these.
+    # Non-canonical spellings that flannel would also parse.
     for tunnel in (
         TUNNELS[0].replace("9a", "9A"),
         TUNNELS[0].replace(":", ": "),
@@ -198,7 +198,7 @@ def test_a_node_does_not_take_the_tunnel_of_another_one(victim: str, flannel: Ap
         assert f"the tunnel of {victim}" in publish(flannel, "f", tunnel)
     for tunnel in (TUNNELS[0].replace(":01", ":02"), "null", TUNNELS[1].replace("A=", "E=")):
         assert publish(flannel, "f", tunnel) == ""
-    # Nor with the kubelet's account.
+    # The kubelet is denied too.
     annotations = {"flannel.alpha.coreos.com/backend-data": TUNNELS[0]}
     assert f"the tunnel of {victim}" in change(kubelet, "f", "metadata", annotations=annotations)
 
@@ -209,12 +209,12 @@ def test_the_next_run_changes_nothing(kubelet: Api, api_server: ApiServer) -> No
 
 
 def test_a_revoked_node_writes_nothing_more(api_server: ApiServer) -> None:
-    """As docs/security.md says it for a worker that was taken over."""
+    """Follows the procedure for a compromised worker in docs/security.md."""
     text = (ACCESS.parents[4] / "docs/security.md").read_text(encoding="utf-8")
     (policy,) = (block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "revoked-nodes" in block)
 
     def refused(name: str) -> list[bool]:
-        """Say whether it may neither register nor have its certificate renewed. Its rights are not the question."""
+        """Return whether registration and certificate renewal are each denied. system:masters bypasses RBAC."""
         user = f"system:node:{name}"
         who = (f"--as={user}", "--as-group=system:nodes", "--as-group=system:masters")
         things = (node(name), signing_request("renewal", "kube-apiserver-client-kubelet", user, "system:nodes"))

@@ -75,7 +75,7 @@ def step(
     kubeconfig: str = "",
     **keywords: Any,
 ) -> Object:
-    """Return a task; keywords are the task's own, such as check_mode."""
+    """Return a task. `keywords` are task keywords, such as check_mode."""
     options = {"name": name, "definitions": [*things], "replaces": replaces, "deadline": deadline}
     return {"plainkube.cluster.objects": {**options, **({"kubeconfig": kubeconfig} if kubeconfig else {})}, **keywords}
 
@@ -92,7 +92,7 @@ class Playbook:
         self.output = ""
 
     def run(self, *steps: Object) -> list[Object]:
-        """Return the result of each task; what fails is a result too."""
+        """Return the result of each task, including failed ones."""
         report = self.folder / "report.json"
         names = [f"result_{number}" for number in range(len(steps))]
         tasks = [{**task, "register": name, "ignore_errors": True} for task, name in zip(steps, names)]
@@ -133,7 +133,7 @@ def test_what_needs_others_comes_after_them_and_a_second_run_changes_nothing(pla
         step(*wanted, **CHECK), step(*wanted), step(*wanted), step(*wanted, **CHECK)
     )
     assert "msg" not in first, first
-    # The first one wrote nothing.
+    # The check mode run wrote nothing.
     assert len(foretold["created"]) == len(first["created"]) == 5
     assert "blue" in playbook.server.kubectl("-n", NAMESPACE, "get", "colours")
     for again in (second, checked):
@@ -197,7 +197,7 @@ def test_another_set_is_replaced_unless_its_names_are_wanted(playbook: Playbook)
 
 
 def test_objects_of_former_versions_are_taken_over_without_a_new_pod(playbook: Playbook) -> None:
-    """They were applied by the same field manager, without a label."""
+    """Earlier versions applied them with the same field manager, but without a label."""
     server = playbook.server
     server.make_namespaces([NAMESPACE])
     name = "plainkube:edge-backends"
@@ -205,7 +205,7 @@ def test_objects_of_former_versions_are_taken_over_without_a_new_pod(playbook: P
     rights = [thing("Role", name, rules=[rule]), thing("RoleBinding", name)]
     rights[1]["roleRef"] = {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": name}
     server.apply(workload(), config("web", gone="a", kept="b"), *rights, field_manager="plainkube")
-    # Of the same name, from somebody else.
+    # Same name, but a different field manager.
     foreign = thing("Role", name, "default")
     server.apply(foreign)
     [done] = playbook.run(step(workload(), config("web", kept="b"), name="edge"))
@@ -237,12 +237,12 @@ def test_check_mode_says_what_would_be_made_where_there_is_no_api(playbook: Play
 def test_a_message_names_the_object_the_reason_and_the_remedy(playbook: Playbook) -> None:
     service = thing("Service", "web", spec={"clusterIP": "1.2.3", "ports": [{"port": 80}]})
     done = playbook.run(
-        # One that never was: the server takes a while to notice that a namespace has gone.
+        # Use a namespace that never existed: the server takes a while to notice a deleted one.
         step(thing("ConfigMap", "web", "nowhere")),
         step(HOME),
         step(service),
         step(COLOUR),
-        # No controller makes its pods here.
+        # No controller creates its pods here.
         step(workload(), deadline=1),
     )
     homeless, _home, wrong, unknown, waiting = (" ".join(result.get("msg", "").split()) for result in done)

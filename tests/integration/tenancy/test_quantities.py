@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Quantities as a real API server takes and stores them: accepted or refused alike, and the same amount."""
+"""Check that the quantity parser agrees with a real API server on both validity and value."""
 
 from __future__ import annotations
 
@@ -79,14 +79,14 @@ def api(api_server: ApiServer) -> Api:
 
 
 def stored_by(api: Api, text: str) -> str | None:
-    """Return what the API server makes of a quantity, None when it refuses it."""
+    """Return a quantity as the API server would store it, or None if it is rejected."""
     thing = {
         "apiVersion": "v1",
         "kind": "ResourceQuota",
         "metadata": {"namespace": "quantities", "generateName": "q-"},
         "spec": {"hard": {"requests.memory": text}},
     }
-    # Not an apply: that answers 500 to what is no quantity, as if it were the server's own fault.
+    # Use create: server-side apply returns 500 for an invalid quantity, which looks like a server error.
     status, answer = api.ask("create", RESOURCES["ResourceQuota"].path("quantities"), thing, dryRun="All")
     if status != 201:
         assert status in (400, 422), answer
@@ -96,7 +96,7 @@ def stored_by(api: Api, text: str) -> str | None:
 
 
 def is_taken(text: str) -> bool:
-    """Return whether a document may say this."""
+    """Return whether this quantity is valid in a tenants document."""
     try:
         return parse_quantity(text) >= 0
     except QuantityError:

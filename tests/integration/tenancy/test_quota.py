@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module quota against a real API server."""
+"""The quota module against a real API server."""
 
 from __future__ import annotations
 
@@ -44,8 +44,8 @@ def test_everything_is_made_once_and_check_mode_says_so_before(server: ApiServer
     assert second.result["changed"] is False
     assert counts(second) == {"unchanged": 2 * OBJECTS_OF_FULL_PROFILE}
     assert second.result["writes"] == 0
-    # One for each kind that the document writes, and one in each namespace for Deployments and for StatefulSets: nodes
-    # and PriorityClasses matter to what is written alone.
+    # One request per managed kind, plus one each for Deployments and StatefulSets per namespace. Nodes and
+    # PriorityClasses are read only when there is something to write.
     assert second.result["requests"] == 6 + 2 * 2
     assert counts(apply(server, wanted, check=True)) == counts(second)
     assert snapshot(server) == after
@@ -213,7 +213,7 @@ def test_namespaces_of_a_label_belong_to_the_tenant(server: ApiServer) -> None:
 
 
 def quota_with_use(server: ApiServer, namespace: str, pods: int) -> Document:
-    """Let a namespace use so many pods under a quota of ten."""
+    """Create a namespace that uses `pods` pods out of a quota of ten."""
     wanted = document(namespace, profile=quotas_only(pods=10, requests_cpu="4"), budget={"pods": 20})
     server.make_namespaces([namespace])
     apply(server, wanted)
@@ -307,13 +307,13 @@ FOR_SOME = {
 
 
 def quotas_since(server: ApiServer, namespace: str, version: str) -> list[dict[str, Any]]:
-    """Return the quotas that the server has had in a namespace after each write since a version, specs by name."""
+    """Return the history of a namespace's quotas since a resourceVersion: specs by name after each write."""
     path = RESOURCES["ResourceQuota"].path(namespace)
     current = {thing["metadata"]["name"]: thing["spec"] for thing in server.api().list(path)}
     query = f"watch=true&resourceVersion={version}&timeoutSeconds=1"
     answer = server.api().pool.request("GET", f"{server.url}{path}?{query}")
     events = [json.loads(line) for line in answer.data.splitlines()]
-    # Backwards from now: a watch tells what was written, and not what was there before.
+    # Work backwards from the current state: a watch reports changes, not the state before them.
     history = [current]
     for event in reversed(events):
         thing = event["object"]
@@ -327,7 +327,7 @@ def quotas_since(server: ApiServer, namespace: str, version: str) -> list[dict[s
 
 
 def version_of(server: ApiServer) -> str:
-    """Return the version of everything that the server has now."""
+    """Return the server's current resourceVersion."""
     _status, body = server.api().ask("list", RESOURCES["ResourceQuota"].path())
     return str(body["metadata"]["resourceVersion"])
 
@@ -358,12 +358,12 @@ def test_scopes_change_without_a_moment_without_a_cap(
     assert counts(apply(server, wanted)) == counts(tried) == changed
     history = quotas_since(server, "a", version)
     assert set(history[0]) == set(before["quotas"]) and set(history[-1]) == set(after["quotas"])
-    # What stands in comes, the old one goes, the new one comes, what stood in goes.
+    # Create a temporary quota, delete the old one, create the new one, delete the temporary one.
     assert len(history) >= 5
     most = max(allowed(history[0]), allowed(history[-1]))
     for moment in history:
         assert allowed(moment) is not None and allowed(moment) <= most, moment
-        # Whichever scopes the name q had or will have: one of both holds, and no moment has neither.
+        # Either quota q or its temporary replacement is in force at all times.
         assert any(name.partition(".")[0] == "q" for name in moment), moment
     assert counts(apply(server, wanted)) == {"unchanged": len(after["quotas"])}
 
@@ -376,7 +376,7 @@ def test_a_change_of_scopes_that_is_cut_off_anywhere_is_finished_by_the_next_run
         apply(server, document("a", profile=FOR_ALL))
         wanted = document("a", profile=FOR_SOME)
         version, begun = version_of(server), len(fault_proxy.writes())
-        # The API goes away before the next write: whatever is left is not done.
+        # Reject all further writes to interrupt the run at this point.
         fault_proxy.misbehave = lambda _number, method, _path, limit=begun + writes: (
             "422" if method != "GET" and len(fault_proxy.writes()) > limit else None
         )
@@ -494,7 +494,7 @@ def test_the_playbook_takes_the_inventory_s_document_and_changes_nothing_twice(
     assert f"unchanged: {OBJECTS_OF_FULL_PROFILE}" in output
 
 
-# Verdicts on pods against the API server's own
+# Waiting for quotas to take effect
 
 
 def test_the_run_waits_until_kubernetes_has_counted_and_says_what_it_still_ignores(server: ApiServer) -> None:
@@ -503,7 +503,7 @@ def test_the_run_waits_until_kubernetes_has_counted_and_says_what_it_still_ignor
     assert f"does not enforce them until then: {name}/compute" in str(started.result["warnings"])
 
     def count() -> None:
-        """Do what kube-controller-manager does, a moment later."""
+        """Set the quota's status after a delay, as kube-controller-manager would."""
         time.sleep(2)
         server.set_status(get(server, "ResourceQuota", name, "compute"), {"hard": {"pods": "6"}, "used": {"pods": "0"}})
 

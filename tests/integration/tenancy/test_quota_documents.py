@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the checks of a tenants document say, held against what the API server says."""
+"""Compare the validation of tenants documents with the API server's own."""
 
 from __future__ import annotations
 
@@ -157,7 +157,7 @@ def test_what_a_quota_may_count_is_what_the_server_lets_it(
         except ApiError as error:
             refused = str(error)
         found = faults_of(document(namespace, profile={"quotas": {"q": spec}}), SCHEMA)
-        # The server lets quotas for some pods count other objects too, and then never counts one.
+        # The server accepts scoped quotas on objects other than pods, but never counts those objects.
         assert bool(found) == (bool(refused) or ("/" in name and bool(scopes))), (name, scopes, found, refused)
 
 
@@ -204,7 +204,7 @@ def test_a_verdict_on_a_pod_is_the_server_s(
     if not limit_range or any(
         each.get("requests", 0) > each.get("limits", each.get("requests", 0)) for each in amounts
     ):
-        return  # no limits, or a pod that is refused anywhere
+        return  # no limits, or a pod that is invalid in any namespace
     counter[0] += 1
     namespace = one_namespace.make_namespaces([f"verdict-{counter[0]}"])[0]
     wanted = document(namespace, profile={"limit_range": limit_range})

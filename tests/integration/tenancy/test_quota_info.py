@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module quota_info against a real API server."""
+"""The quota_info module against a real API server."""
 
 from __future__ import annotations
 

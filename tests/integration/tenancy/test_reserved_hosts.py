@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tenants who want the host names of others, on a real API server with the policies of the role ingress_traefik."""
+"""Tenants who try to claim other tenants' host names, on a real API server with the ingress_traefik role's policies."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ POLICIES = (NAME, "plainkube-ingress-names")
 RESERVED = [
     {"host": "example.org", "namespaces": ["platform"]},
     {"host": "www.twin.org", "namespaces": ["platform"]},
-    # As somebody may write it.
+    # Users may write a wildcard or mixed case.
     {"host": "*.Shop.example.org", "namespaces": ["shop", "shop-test"]},
 ]
 Object = dict[str, Any]
@@ -34,7 +34,7 @@ def ingress(
     name: str = "web",
     service: str = "web",
 ) -> Object:
-    """Return an Ingress for some host names; without any it is for all."""
+    """Return an Ingress for the given host names, or a catch-all Ingress if there are none."""
     backend = {"service": {"name": service, "port": {"number": 80}}}
     paths = {"http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
     rules = [{**paths, **({"host": host} if host else {})} for host in hosts]
@@ -65,19 +65,19 @@ def route(namespace: str, *hosts: str) -> Object:
 
 
 def answer(server: ApiServer, thing: Object) -> str:
-    """Return what the API says when somebody applies an object; nothing is kept."""
+    """Return the output of a server-side dry-run apply."""
     return server.kubectl("apply", "--dry-run=server", "-f", "-", stdin=json.dumps(thing), check=False)
 
 
 def passes(server: ApiServer, thing: Object) -> bool:
-    """Say whether the API takes an object. What it refuses must be refused for its host names."""
+    """Return whether the API server admits an object. Any denial must be because of a reserved host name."""
     said = answer(server, thing)
     assert "(server dry run)" in said or "reserved for others" in said, said
     return "(server dry run)" in said
 
 
 def policies() -> list[Object]:
-    """Return the role's policies about names, with their bindings."""
+    """Return the role's policies for host and object names, with their bindings."""
     objects = rendered(inputs={"ingress_traefik_reserved_hosts": RESERVED})
     return [thing for key, thing in objects.items() if key.split()[1] in POLICIES]
 
@@ -138,7 +138,7 @@ def test_a_redirect_claims_the_name_with_www_too(guarded: ApiServer) -> None:
         ("platform", "www.example.org"),
         ("thief", "thief.org"),
         ("thief", "*.thief.org"),
-        # It only ends like a reserved one.
+        # These only resemble a reserved name.
         ("thief", "workshop.example.organic"),
         ("thief", "not-example.org"),
     ],
@@ -151,7 +151,7 @@ def test_owners_and_names_of_nobody_pass(guarded: ApiServer, namespace: str, hos
 def test_the_longest_reservation_counts(guarded: ApiServer) -> None:
     assert not passes(guarded, ingress("shop", "www.example.org"))
     assert not passes(guarded, ingress("platform", "shop.example.org"))
-    # It would take what the shop has no Ingress for yet.
+    # The wildcard would capture requests for which the shop has no Ingress yet.
     assert not passes(guarded, ingress("platform", "*.example.org"))
 
 
@@ -188,7 +188,7 @@ def test_nobody_claims_the_names_of_the_cluster_s_own_checks(guarded: ApiServer,
 def test_a_namespace_has_no_names_that_traefik_takes_for_those_of_another(
     guarded: ApiServer, names: dict[str, str]
 ) -> None:
-    """Traefik joins namespace and name by a dash: test-web in shop, and web in shop-test, were one backend for it."""
+    """Traefik joins namespace and name with a dash, so shop/test-web and shop-test/web would be the same backend."""
     assert "could confuse" in answer(guarded, ingress("shop", "shop.example.org", **names))
     assert passes(guarded, ingress("shop-test", "shop.example.org", **names))
     assert passes(guarded, ingress("shop", "shop.example.org", name="tester", service="my-test"))

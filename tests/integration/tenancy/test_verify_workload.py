@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The workload that proves a cluster, as somebody sees it who should not: what it answers, and how long it lives."""
+"""The smoke test workload from an attacker's point of view: what it exposes, and how long it lives."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def ask(port: int, path: str) -> str:
 
 @pytest.fixture(scope="module")
 def port(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
-    """The port of the workload's web server, which runs here as it does in its pods."""
+    """The port of the workload's web server, run locally with the same arguments as in its pods."""
     version = component_versions(api_server.version)["agnhost"]
     folder = tmp_path_factory.mktemp("agnhost")
     program = extract(artifacts({"agnhost": version})["agnhost"], "agnhost", folder)
@@ -72,13 +72,13 @@ def start(server: ApiServer, **more: object) -> Answer:
 
 
 def left(server: ApiServer) -> list[str]:
-    """Return the kinds of what there is of the workload."""
+    """Return the kinds of the workload's remaining objects."""
     return [kind for kind in KINDS if list(server.api().list(RESOURCES[kind].path(NAMESPACE)))]
 
 
 @pytest.fixture(scope="module")
 def controlled(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) -> Iterator[ApiServer]:
-    """The API server with the controllers that end what has had its time."""
+    """The API server with the controllers that clean up expired objects."""
     program = artifacts({"kube-controller-manager": api_server.version})["kube-controller-manager"]
     program.chmod(program.stat().st_mode | 0o111)
     folder = tmp_path_factory.mktemp("controllers")
@@ -104,7 +104,7 @@ def controlled(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) 
 def test_a_workload_goes_by_itself_when_its_run_was_killed(controlled: ApiServer) -> None:
     answer = start(controlled, lifetime=3)
     assert answer.code == 0, answer.message
-    # Nobody comes to remove it.
+    # No cleanup step runs.
     until(lambda: not left(controlled), f"its time is over, and there are still {left(controlled)}")
 
 
@@ -113,7 +113,7 @@ def test_the_next_run_removes_what_a_killed_one_left(controlled: ApiServer) -> N
     assert start(controlled).code == 0
     first = controlled.api().get(path)
     assert first and left(controlled) == [*KINDS]
-    # As an older release made it, with a shell in it.
+    # Simulate a workload from an older release, which exposed a shell and had no expiry Job.
     controlled.kubectl("-n", NAMESPACE, "delete", "job", "expiry", "--cascade=orphan")
     assert start(controlled).code == 0
     second = controlled.api().get(path)

@@ -30,7 +30,7 @@ def until(condition: Callable[[], object], what: str) -> None:
 
 
 def get(port: int, path: str, host: str = "localhost", **headers: str) -> tuple[int, str]:
-    """Return status and text of an answer; 0 where nobody listens."""
+    """Return the response status and body. The status is 0 if the connection fails."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=10)
     try:
         connection.request("GET", path, headers={"Host": host, **headers})
@@ -43,7 +43,7 @@ def get(port: int, path: str, host: str = "localhost", **headers: str) -> tuple[
 
 
 class Traefik:
-    """Traefik with the role's configuration, ports of its own and the account of a kubeconfig."""
+    """Traefik with the role's configuration, dedicated ports and the credentials from a kubeconfig."""
 
     def __init__(
         self,
@@ -54,7 +54,7 @@ class Traefik:
         inputs: dict[str, Any] | None = None,
         http: dict[str, Any] | None = None,
     ) -> None:
-        """Start it. instance and inputs are as in the role, http is more of its file provider's configuration."""
+        """Start Traefik. `instance` and `inputs` are as in the role; `http` is extra file provider configuration."""
         self.ports = {"web": free_port(), "websecure": free_port(), "ping": free_port(), "metrics": free_port()}
         self.objects = rendered({"name": "traefik", "gateway": False, **(instance or {})}, inputs=inputs)
         program = extract(artifacts({"traefik": version})["traefik"], "traefik", folder)
@@ -77,12 +77,12 @@ class Traefik:
             )
 
     def is_well(self) -> bool:
-        """Say whether the edge and the kubelet would send requests to this host."""
+        """Return whether the edge's and the kubelet's health checks would pass."""
         alive = get(self.ports["ping"], "/ping") == (200, "OK")
         ready = {get(self.ports[name], "/ready", ingress.SENTINEL_HOST)[0] for name in ("ping", "web")}
         return alive and ready == {302}
 
     def end(self) -> None:
-        """End it at once."""
+        """Kill the process."""
         self.process.kill()
         self.process.wait()

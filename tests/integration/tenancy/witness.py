@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Services that tell more of what arrives than Teller does: by which protocol, at which pod, with which certificate."""
+"""An echo backend that extends Teller to report the protocol, the pod and the client certificate."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ from plainkube_load.teller import Teller
 
 
 class Witness(Teller):
-    """Speaks HTTP and HTTPS on the same port.
+    """Serves HTTP and HTTPS on the same port.
 
-    A request can also ask for an answer after some seconds (?wait=2), before its body is read, and for values of what
-    arrived: ?status=@x-wanted is the status that its header X-Wanted names, ?header=X-Got:@method tells its method.
-    ?long=7000 asks for a header of this length.
+    Query parameters control the response. ?wait=2 waits two seconds before reading the body. @ inserts a value from the
+    request: ?status=@x-wanted returns the status in its X-Wanted header, and ?header=X-Got:@method echoes its method.
+    ?long=7000 adds a header of that length.
     """
 
     tls: ssl.SSLContext | None = None
-    # Every path that was asked for.
+    # Every requested path.
     paths: list[str] = []  # noqa: RUF012
 
     def setup(self) -> None:
@@ -41,7 +41,7 @@ class Witness(Teller):
             **super().arrived(),
             "protocol": f"{self.request_version}{' over TLS' if secure else ''}",
             "pod": pod,
-            # The second pod of each Service fails when it is asked to.
+            # With ?status=@failing, the second pod of each Service fails.
             "failing": "502" if pod.startswith("127.3.") else "200",
             "server-name": getattr(self.connection, "asked_name", None),
             "certificate": dict(part[0] for part in certificate["subject"])["commonName"] if certificate else None,
@@ -62,7 +62,7 @@ class Witness(Teller):
 
 
 def server_context(certificate: str, key: str, authority: str) -> ssl.SSLContext:
-    """Return what makes a Witness speak HTTPS, from files. It asks for client certificates, and takes none as well."""
+    """Return a server TLS context for a Witness, loaded from files. Client certificates are optional."""
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=authority)
     context.load_cert_chain(certificate, key)
     context.verify_mode = ssl.CERT_OPTIONAL

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who a node is and how it is reached: machine-id, SSH keys, known hosts, and waiting until it answers."""
+"""Node identity and access: machine-id, SSH keys, known hosts, and waiting until a node is up."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def lab_cache() -> Path:
 
 
 def lab_folder(lab: str) -> Path:
-    """What belongs to one lab: known_hosts, and a folder for each node."""
+    """Return a lab's folder, which contains known_hosts and a subfolder for each node."""
     return lab_cache() / "labs" / lab
 
 
@@ -35,7 +35,7 @@ def identity_file(node: Node) -> Path:
 
 
 def login_key() -> Path:
-    """The private key that opens every node of every lab of this user; made once."""
+    """Return the SSH private key for all of this user's lab nodes, generating it on first use."""
     key = lab_cache() / "id_ed25519"
     if not key.exists():
         run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "plainkube-lab", "-f", key])
@@ -45,7 +45,7 @@ def login_key() -> Path:
 def identity_files(
     node: Node, machine_id: str, host_key: bytes, host_key_public: bytes, login: bytes
 ) -> dict[str, tuple[int, bytes]]:
-    """Path -> mode and content of what makes one node different from the others."""
+    """Return the node-specific files as path -> (mode, content)."""
     hosts = f"127.0.0.1 localhost\n127.0.1.1 {node.name}\n::1 localhost ip6-localhost ip6-loopback\n"
     files = {
         "etc/machine-id": (0o444, f"{machine_id}\n".encode()),
@@ -62,13 +62,13 @@ def identity_files(
 
 
 def machine_network(node: Node) -> str:
-    """What systemd-networkd reads in a virtual machine. Its way out is the bridge, as for the containers beside it."""
+    """Return a VM's systemd-networkd configuration. Like the containers, it uses the bridge as its gateway."""
     interface = ipaddress.IPv4Interface(f"{node.address}/24")
     return f"[Match]\nName=eth0\n\n[Network]\nAddress={interface}\nGateway={interface.network[1]}\nIPv6AcceptRA=no\n"
 
 
 def pack_tree(files: dict[str, tuple[int, bytes]]) -> bytes:
-    """A tar archive of these files, owned by root, the same bytes for the same input."""
+    """Return a reproducible tar archive of these files, owned by root."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         for name, (mode, content) in sorted(files.items()):
@@ -79,7 +79,7 @@ def pack_tree(files: dict[str, tuple[int, bytes]]) -> bytes:
 
 
 def prepare_identities(lab: Lab) -> None:
-    """Makes what is missing of the nodes' identities, and the lab's known_hosts and ssh_config."""
+    """Create any missing node identities, and write the lab's known_hosts and ssh_config."""
     login = login_key().with_suffix(".pub").read_bytes()
     lines = []
     for node in lab.nodes:
@@ -105,7 +105,7 @@ def prepare_identities(lab: Lab) -> None:
 
 
 def read_identity(node: Node, name: str) -> str:
-    """One file of a node's identity."""
+    """Return the content of one file in a node's identity archive."""
     with tarfile.open(identity_file(node)) as archive:
         member = archive.extractfile(name)
         assert member is not None
@@ -113,7 +113,7 @@ def read_identity(node: Node, name: str) -> str:
 
 
 def ssh_config(nodes: tuple[Node, ...], key: Path, known_hosts: Path) -> str:
-    """Settings for `ssh -F FILE NODE`, for people and tests; they trust only the lab's own known_hosts."""
+    """Return the configuration for `ssh -F FILE NODE`. It trusts only the lab's own known_hosts."""
     lines = ["# Made by plainkube's lab."]
     for node in nodes:
         lines += [f"Host {node.name}", f"  HostName {node.address}"]
@@ -137,7 +137,7 @@ def ssh_command(node: Node, *command: str) -> list[str]:
 
 
 def answers_ssh(node: Node) -> bool:
-    """Whether something at the node's SSH port says so; costs no login."""
+    """Return whether the node sends an SSH banner, without logging in."""
     try:
         with socket.create_connection((node.address, 22), timeout=2) as connection:
             connection.settimeout(2)
@@ -147,7 +147,7 @@ def answers_ssh(node: Node) -> bool:
 
 
 def system_state(node: Node) -> str:
-    """What systemd says of the whole node: running, degraded, starting, ...; or why it could not be asked."""
+    """Return the node's systemd state (running, degraded, starting, ...), or the error if the query failed."""
     try:
         result = run(ssh_command(node, "systemctl", "is-system-running"), check=False, timeout=20)
     except LabError as error:
@@ -161,9 +161,9 @@ def failed_units(node: Node) -> str:
 
 
 def wait_until_ready(nodes: list[Node], is_alive: Callable[[Node], bool], deadline: float) -> dict[Node, str]:
-    """Waits for all nodes at once.
+    """Wait for all nodes in parallel.
 
-    Returns, for each node that is not ready within `deadline` seconds or that died, what it last said.
+    Returns the last known state of each node that died or was not ready within `deadline` seconds.
     """
 
     def wait(node: Node) -> str:

@@ -19,9 +19,9 @@ from .images import ensure_container_image, ensure_machine_image, remove_images
 from .model import Lab, LabError, Node, parse_inventory
 from .system import locked, run, say, warn
 
-# Seconds until a node must be up; software emulation on a busy machine is slow.
+# Boot timeouts in seconds. Software emulation is slow on a busy machine.
 DEADLINES = {"container": 120, "vm": 600}
-# Debian package -> a file that shows it is there; for the kind of node that needs it.
+# For each kind of node: required Debian package -> an executable that shows it is installed.
 NEEDS = {
     "container": {
         "iptables": "iptables",
@@ -144,7 +144,7 @@ def create(lab: Lab) -> None:
 
 
 def connect_machines(lab: Lab) -> None:
-    """Puts machines into the containers' network, which goes away and comes back with its last container."""
+    """Attach VMs to the containers' bridge, which exists only while at least one container is running."""
     if lab.of_kind("vm"):
         bridge = podman.bridge(lab)
         for node in lab.of_kind("vm"):

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The disks nodes start from: built once by mmdebstrap and kept under a digest of their recipe."""
+"""Node images, built once by mmdebstrap and cached under a digest of their recipe."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .system import locked, private_folder, run, say, step
 
 ROOTFS = Path(__file__).resolve().parent.parent / "rootfs"
 PACKAGES = {
-    # What a plain server has, and what the roles would install: runs then measure plainkube, not a package mirror.
+    # A basic server plus the packages that the roles install, so that timings do not depend on a package mirror.
     "common": [
         "ca-certificates",
         "conntrack",
@@ -44,7 +44,7 @@ PACKAGES = {
     "container": [],
     "vm": ["initramfs-tools", "linux-image-cloud-amd64", "zstd"],
 }
-# Timers would disturb measurements; services are for the roles to start.
+# Timers would disturb measurements, and starting services is up to the roles.
 DISABLED = [
     "apt-daily.timer",
     "apt-daily-upgrade.timer",
@@ -57,9 +57,9 @@ DISABLED = [
 ]
 HOOKS = {
     "common": [
-        # Each node gets its own of these.
+        # Each node gets its own host keys and machine-id.
         'rm -f "$1"/etc/ssh/ssh_host_* && : > "$1"/etc/machine-id',
-        # To keep them out by dpkg's path-exclude would start a Python program for each package.
+        # Using dpkg's path-exclude instead would start a Python program for each package.
         'for folder in doc info locale man; do rm -rf "$1/usr/share/$folder"/*; done',
         "for unit in "
         + " ".join(DISABLED)
@@ -90,7 +90,7 @@ def overlay(kind: str, root: Path = ROOTFS) -> bytes:
 
 
 def recipe(kind: str, suite: str) -> list[str]:
-    """mmdebstrap's arguments, but for the files to add and the target. It chooses the suite's usual mirrors itself."""
+    """Return mmdebstrap's arguments, except the overlay and the target. It uses the suite's default mirrors."""
     packages = sorted({*PACKAGES["common"], *PACKAGES[kind]})
     hooks = [*HOOKS["common"], *HOOKS[kind]]
     return [
@@ -103,7 +103,7 @@ def recipe(kind: str, suite: str) -> list[str]:
 
 
 def digest(kind: str, suite: str) -> str:
-    """Names an image by everything that goes into it, but for the packages' versions."""
+    """Return a digest of all inputs of an image, except package versions."""
     content = "\0".join([*recipe(kind, suite), DISK_SIZE]).encode() + overlay(kind)
     return hashlib.sha256(content).hexdigest()[:12]
 
@@ -113,15 +113,15 @@ def images_folder() -> Path:
 
 
 def bootstrap(kind: str, suite: str, target: Path) -> None:
-    """Makes a root file system: a folder, or a tar archive if the name ends with .tar."""
+    """Build a root file system as a folder, or as a tar archive if the name ends with .tar."""
     if not shutil.which("mmdebstrap"):
         raise LabError("mmdebstrap is missing: apt-get install mmdebstrap")
     with tempfile.NamedTemporaryFile(suffix=".tar") as archive:
         archive.write(overlay(kind))
         archive.flush()
         *options, name = recipe(kind, suite)
-        # Hooks run in the order given: the files first, then what enables their units.
-        # What it mounts goes with its processes, also when they are killed: else the leftovers could not be removed.
+        # Hooks run in order: first add the files, then enable their units. A private mount namespace releases the
+        # mounts even if the build is killed, so that its leftovers can be removed.
         command = ["unshare", "--mount", "mmdebstrap", f"--customize-hook=tar-in {archive.name} /"]
         run([*command, *options, name, target])
 
@@ -185,13 +185,13 @@ def _build_machine_image(suite: str, work: Path) -> None:
 
 
 def _remove_unfinished() -> None:
-    """Removes what a killed run left; called while holding the lock. Whatever might be mounted there is spared."""
+    """Remove the leftovers of a killed build, skipping mounted file systems. The caller must hold the lock."""
     for leftover in images_folder().glob(".*"):
         run(["rm", "-rf", "--one-file-system", leftover])
 
 
 def _remove_older(suite: str, image: str) -> None:
-    """Removes what an earlier recipe made for this suite, but for images that a node still uses."""
+    """Remove this suite's images from earlier recipes, except those that a node still uses."""
     for archive in images_folder().glob(f"{suite}-*.tar"):
         if archive.stem != image.rpartition(":")[2]:
             archive.unlink()
@@ -213,7 +213,7 @@ def _image_names(suite: str) -> list[str]:
 
 
 def remove_images() -> None:
-    """Removes all images, but for those that a node of another lab still uses."""
+    """Remove all images, except those that a node of another lab still uses."""
     for name in _image_names(""):
         if podman("image", "rm", name, check=False).returncode:
             say(f"image {name} stays: another lab uses it")

@@ -20,10 +20,10 @@ def machine_folder(node: Node) -> Path:
 
 
 def qemu_arguments(node: Node, image: Path, folder: Path, machine_id: str) -> list[str]:
-    """Arguments of QEMU for one node; it goes to the background once the machine runs, and stays through reboots."""
+    """Return a node's QEMU command line. QEMU daemonizes once the VM starts, and keeps running across reboots."""
     kernel = [
         "root=/dev/vda rw console=ttyS0 net.ifnames=0",
-        # On a busy machine emulated processors stand still for long: no reason to complain.
+        # Emulated CPUs can stall for a long time on a busy machine, so suppress the warnings.
         "rcupdate.rcu_cpu_stall_suppress=1 nowatchdog",
         # systemd reads these before any service runs.
         f"systemd.hostname={node.name} systemd.machine_id={machine_id}",
@@ -44,17 +44,17 @@ def qemu_arguments(node: Node, image: Path, folder: Path, machine_id: str) -> li
 
 
 def interface(node: Node) -> str:
-    """Name of the machine's interface on this side. QEMU makes it, and it goes away with QEMU."""
+    """Return the name of the VM's tap interface on the host. It exists only while QEMU runs."""
     return f"vm{int(ipaddress.IPv4Address(node.address)):08x}"
 
 
 def connect(node: Node, bridge: str) -> None:
-    """Puts a running machine into the network of the containers; harmless to repeat."""
+    """Attach a running VM to the containers' bridge. Idempotent."""
     run(["ip", "link", "set", interface(node), "master", bridge, "up"])
 
 
 def running_pid(folder: Path) -> int | None:
-    """The process of the machine in this folder, if it runs: its command line must name the folder's pid file."""
+    """Return the PID of this folder's VM if it is running. Its command line must contain the folder's pid file."""
     pid_file = folder / "qemu.pid"
     try:
         pid = int(pid_file.read_text())
@@ -73,7 +73,7 @@ def has_disk(node: Node) -> bool:
 
 
 def make_disk(node: Node, image: Path) -> None:
-    """Gives the machine its own copy-on-write disk, and remembers the image below it: its kernel belongs to it too."""
+    """Create the VM's copy-on-write disk, and link to the base image, which also provides the matching kernel."""
     folder = machine_folder(node)
     (folder / "image").unlink(missing_ok=True)
     (folder / "image").symlink_to(image)
@@ -105,7 +105,7 @@ def journal(node: Node) -> str:
 
 
 def remove(lab: str) -> list[str]:
-    """Ends all machines of a lab; returns their names. Their files go with the lab's folder."""
+    """Stop all VMs of a lab and return their names. Their files are deleted with the lab's folder."""
     names = []
     for pid_file in sorted(lab_folder(lab).glob("*/qemu.pid")):
         pid = running_pid(pid_file.parent)

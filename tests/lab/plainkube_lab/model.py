@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a lab is, read from an Ansible inventory. Pure: no input or output."""
+"""The lab's data model, parsed from an Ansible inventory. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ LABEL = "io.plainkube.lab"
 
 
 def mac_address(address: str) -> str:
-    """A locally administered hardware address, made from an IPv4 address."""
+    """Return a locally administered MAC address derived from an IPv4 address."""
     return ":".join(f"{number:02x}" for number in (2, 0, *ipaddress.IPv4Address(address).packed))
 
 
 class LabError(Exception):
-    """Something the person who called has to know; the message says what to do."""
+    """An error to show to the user. The message says what to do."""
 
 
 @dataclass(frozen=True)
@@ -39,7 +39,7 @@ class Node:
 
     @property
     def container(self) -> str:
-        """Name of the node's container; its volumes start with it."""
+        """Name of the node's container, and the prefix of its volume names."""
         return f"plainkube-{self.lab}-{self.name}"
 
     @property
@@ -70,12 +70,12 @@ class Lab:
 
     @property
     def subnet_ipv6(self) -> str:
-        """The /64 that containers' IPv6 addresses are in, empty where none has one."""
+        """The /64 of the containers' IPv6 addresses, or an empty string if they have none."""
         return next((node.subnet_ipv6 for node in self.of_kind("container") if node.address_ipv6), "")
 
 
 def parse_inventory(data: dict[str, Any]) -> Lab:
-    """Reads the answer of `ansible-inventory --list`. Raises LabError with one line for each fault."""
+    """Parse the output of `ansible-inventory --list`. Raises LabError with one line per error."""
     hosts: dict[str, dict[str, Any]] = data.get("_meta", {}).get("hostvars", {})
     if not hosts:
         raise LabError("the inventory has no host with variables: each host of a lab needs at least ansible_host")
@@ -140,7 +140,7 @@ def _parse_host(lab: str, host: str, variables: dict[str, Any]) -> tuple[Node | 
 
 
 def _conflicts(nodes: list[Node]) -> list[str]:
-    """Addresses that two nodes want, or that are outside the first node's network; and machines without a network."""
+    """Return errors for duplicate addresses, addresses outside the lab's network, and labs with only VMs."""
     if not nodes:
         return []
     faults = []

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Nodes as containers that a kubelet works in: why each option is there stands beside it."""
+"""Nodes as containers that can run a kubelet. Comments explain why each podman option is needed."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .model import LABEL, Lab, Node, mac_address
 from .system import cache_folder, run
 
 MIRROR_MOUNT = "/srv/plainkube-mirror"
-# containerd's overlays do not work on the container's own overlay; the others keep data off its layer.
+# containerd cannot use overlayfs on top of overlayfs. The other volumes keep data out of the container's layer.
 VOLUMES = {"containerd": "/var/lib/containerd", "kubelet": "/var/lib/kubelet", "etcd": "/var/lib/etcd"}
 CONTAINERS_CONF = """\
 # Made by plainkube's lab for its own calls of podman; the machine's own settings are not touched.
@@ -43,21 +43,21 @@ def run_arguments(node: Node, network: str, image: str, identity: Path, mirror: 
     return [
         "run", "--detach", "--name", node.container, "--hostname", node.name,
         "--label", f"{LABEL}={node.lab}", "--label", f"{LABEL}.node={node.name}",
-        # A kubelet mounts, makes cgroups and sets sysctls.
+        # The kubelet mounts file systems, creates cgroups and sets sysctls.
         "--privileged",
-        # podman's own preparation for systemd would give all nodes one shared tree of cgroups.
+        # podman's systemd mode would make all nodes share one cgroup tree.
         "--systemd=false", "--env", "container=podman",
         "--tmpfs", "/run:rw,mode=755", "--tmpfs", "/tmp:rw,mode=1777",
         # runc in the node looks for pods' cgroups below its own root.
         "--cgroupns=private",
-        # The signal that makes systemd shut down in order.
+        # The signal that makes systemd shut down gracefully.
         "--stop-signal", "SIGRTMIN+3", "--stop-timeout", "30",
-        # Bounded, as real hosts are; podman's usual 2048 processes are too few for a host full of pods.
+        # Limit resources as on a real host. podman's default of 2048 processes is too low for a host full of pods.
         "--memory", f"{node.memory}m", "--pids-limit", "16384",
         # A file mounted over /etc/hosts could not be replaced.
         "--no-hosts", "--network", network, "--ip", node.address,
         *(["--ip6", node.address_ipv6] if node.address_ipv6 else []),
-        # A restarted node keeps its hardware address: with a new one, neighbours talk to the old one for half a minute.
+        # Keep the MAC address across restarts. Otherwise, neighbours use a stale ARP entry for half a minute.
         "--mac-address", mac_address(node.address),
         "--volume", f"{identity}:/srv/plainkube-lab/identity.tar:ro",
         "--volume", f"{mirror}:{MIRROR_MOUNT}:ro",
@@ -75,7 +75,7 @@ def containers(lab: str) -> dict[str, dict[str, Any]]:
 def ensure_network(lab: Lab) -> None:
     if podman("network", "exists", lab.network, check=False).returncode == 0:
         return
-    # Nodes then use this machine's name servers instead of one more service.
+    # With --disable-dns, nodes use this machine's DNS servers instead of an extra podman service.
     subnets = ["--subnet", lab.subnet]
     if lab.subnet_ipv6:
         subnets += ["--ipv6", "--subnet", lab.subnet_ipv6]
@@ -83,7 +83,7 @@ def ensure_network(lab: Lab) -> None:
 
 
 def bridge(lab: Lab) -> str:
-    """Name of the bridge that joins the lab's nodes. It is there while a container runs."""
+    """Return the name of the lab's bridge, which exists only while a container is running."""
     name: str = json.loads(podman("network", "inspect", lab.network).stdout)[0]["network_interface"]
     return name
 
@@ -96,7 +96,7 @@ def ensure_volumes(node: Node) -> None:
 
 
 def start(node: Node, lab: Lab, image: str) -> None:
-    """Makes and starts the node's container."""
+    """Create and start the node's container."""
     mirror = cache_folder() / "mirror"
     mirror.mkdir(parents=True, exist_ok=True)
     ensure_volumes(node)
@@ -104,7 +104,7 @@ def start(node: Node, lab: Lab, image: str) -> None:
 
 
 def journal(node: Node) -> str:
-    """The last lines of a node that did not come up."""
+    """Return the last log lines of a node that failed to start."""
     lines = podman("exec", node.container, "journalctl", "--no-pager", "--lines=40", check=False, timeout=30)
     logs = podman("logs", "--tail", "20", node.container, check=False, timeout=30)
     return (logs.stdout + logs.stderr + lines.stdout).strip()
@@ -115,12 +115,12 @@ def is_running(node: Node) -> bool:
 
 
 def remove(lab: str) -> list[str]:
-    """Removes all that carries the lab's label; returns what."""
+    """Remove all containers, volumes and networks with the lab's label, and return their names."""
     label = f"label={LABEL}={lab}"
     names = [entry["Names"][0] for entry in containers(lab).values()]
     if names:
         command = ("rm", "--force", "--ignore", "--time", "0", *names)
-        # Podman gives killed processes ten seconds. A busy machine may need longer: the second call finds them gone.
+        # podman waits ten seconds for killed processes. A busy machine may need longer, so retry once.
         if podman(*command, check=False).returncode:
             podman(*command)
     volumes = podman("volume", "ls", "--quiet", "--filter", label).stdout.split()

@@ -22,7 +22,7 @@ def say(message: str) -> None:
 
 @contextmanager
 def step(message: str) -> Iterator[None]:
-    """Says what begins, and how long it took when it ends well."""
+    """Announce a step, and print its duration if it succeeds."""
     say(f"{message} ...")
     start = time.monotonic()
     yield
@@ -30,18 +30,18 @@ def step(message: str) -> Iterator[None]:
 
 
 def cache_folder() -> Path:
-    """The user's cache of plainkube, outside any checkout."""
+    """Return the user's plainkube cache folder, which is outside any checkout."""
     return Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube"
 
 
 def private_folder(path: Path) -> Path:
-    """Makes the folder, for its owner only."""
+    """Create a folder that only its owner can access."""
     path.mkdir(mode=0o700, parents=True, exist_ok=True)
     return path
 
 
 def write_private(path: Path, content: bytes) -> None:
-    """Replaces a file by one that only its owner may read."""
+    """Atomically write a file that only its owner can read."""
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
     with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
         file.write(content)
@@ -55,7 +55,7 @@ def run(
     check: bool = True,
     timeout: float | None = None,
 ) -> subprocess.CompletedProcess[str]:
-    """Runs a command and returns its output. Raises LabError with its own words if it fails and `check` is set."""
+    """Run a command and return the result. Raises LabError with its output if it fails and `check` is set."""
     words = [str(word) for word in command]
     try:
         result = subprocess.run(
@@ -78,7 +78,7 @@ def run(
 
 @contextmanager
 def locked(path: Path) -> Iterator[None]:
-    """Holds a lock file, so that two labs made at once do not build the same image twice."""
+    """Hold a file lock, for example so that labs created concurrently do not build the same image twice."""
     private_folder(path.parent)
     with open(path, "w") as file:
         try:

@@ -1,17 +1,17 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The backend: an application as it should be.
+"""The backend: a well-behaved application.
 
-It says when it is ready. When it is told to stop it takes nothing new, announces the end of its connections and lets
-everything that is open come to its end.
+It has a readiness endpoint. On SIGTERM it stops accepting connections, adds Connection: close to its responses and
+lets open requests finish.
 
     GET  /echo/<words>               the words
-    POST /echo                       what was sent
-    POST /upload                     the SHA-256 of what was sent, however slowly it came
-    GET  /slow?seconds=90&bytes=900  so many bytes, evenly over the time
+    POST /echo                       the request body
+    POST /upload                     the SHA-256 of the request body, however slowly it arrives
+    GET  /slow?seconds=90&bytes=900  that many bytes, spread evenly over that time
     GET  /events                     server-sent events, one each second
     GET  /websocket                  echoes messages
-    GET  /ready                      200 until it is told to stop, then 503
+    GET  /ready                      200 until shutdown begins, then 503
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ class Backend:
         self._tasks: set[asyncio.Task[None]] = set()
 
     async def serve(self, address: str, port: int, drain_seconds: float) -> None:
-        """Serve until told to stop, and then until nothing is open or the time is over."""
+        """Serve until SIGTERM or SIGINT, then drain open connections for up to drain_seconds."""
         server = await asyncio.start_server(self._accepted, address, port)
         loop = asyncio.get_running_loop()
         for number in (signal.SIGTERM, signal.SIGINT):
@@ -139,7 +139,7 @@ class Backend:
 
 
 def main() -> None:
-    """Serve."""
+    """Run the backend."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--address", default="127.0.0.1")
     parser.add_argument("--port", type=int, default=0, help="default: one that is free, which is then said")

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The clients. None of them sends anything twice: what was lost is counted and stays lost."""
+"""The load generator's clients. They never retry, so every lost request is counted."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ BEAT_SECONDS = 1.0
 
 @dataclass(frozen=True)
 class Settings:
-    """What a run is made of."""
+    """The settings of a run."""
 
     name: str = "app.example.org"
     trust: ssl.SSLContext | None = None
@@ -63,7 +63,7 @@ class Load:
         return time.monotonic() - self.began
 
     async def run(self) -> None:
-        """Run all clients until told to stop; a slow transfer is always waited for."""
+        """Run all clients until stopped. Slow transfers always run to completion."""
         wanted = self.settings
         work: list[Coroutine[Any, Any, None]] = [self._watch_itself()]
         for number in range(wanted.gets + wanted.posts):
@@ -79,7 +79,7 @@ class Load:
         return self.targets[number % len(self.targets)]
 
     async def _pause(self, seconds: float) -> None:
-        """Wait so long, or until told to stop."""
+        """Sleep for `seconds`, or until the run is stopped."""
         with contextlib.suppress(asyncio.TimeoutError):
             await asyncio.wait_for(self.stopping.wait(), seconds)
 
@@ -87,7 +87,7 @@ class Load:
         return self._chance.uniform(self.settings.shortest_pause, self.settings.longest_pause)
 
     async def _watch_itself(self) -> None:
-        """Note for how long this program itself did not come to its turn: no answer is known better than that."""
+        """Record the longest event loop stall, which limits the accuracy of the measured latencies."""
         while not self.stopping.is_set():
             before = time.monotonic()
             await asyncio.sleep(0.05)
@@ -102,7 +102,7 @@ class Load:
         return render(f"{method} {path} HTTP/1.1", all_headers, body)
 
     def _may_ask(self) -> bool:
-        """Return whether another request is within the bounds, and count it."""
+        """Return whether another request may be sent, and count it if so."""
         if self.outcomes.requests >= self.settings.most_requests:
             self.stopping.set()
         if self.stopping.is_set():
@@ -111,7 +111,7 @@ class Load:
         return True
 
     async def _ask(self, connection: Connection, kind: str, words: str) -> bool:
-        """Send one request and check its answer; return whether the connection stays. Raises Lost."""
+        """Send one request and check the response. Return whether the connection stays open. Raises Lost."""
         body = words.encode()
         data = self._request("POST", "/echo", body=body) if kind == "post" else self._request("GET", f"/echo/{words}")
         try:
@@ -129,7 +129,7 @@ class Load:
         return not head.says_close
 
     async def _keep_alive(self, kind: str, target: Target, number: int) -> None:
-        """Send one request after the other over one connection, and open another one only when it is gone."""
+        """Send requests over one keep-alive connection, and reconnect only after it closes or fails."""
         connection: Connection | None = None
         await asyncio.sleep(self._between())
         while self._may_ask():
@@ -156,7 +156,7 @@ class Load:
             connection.close()
 
     async def _fresh(self, target: Target, number: int) -> None:
-        """Send each request over a connection of its own, ten times less often than the others."""
+        """Send each request over a new connection, at a tenth of the other clients' rate."""
         while self._may_ask():
             begin = time.monotonic()
             try:
@@ -171,7 +171,7 @@ class Load:
             await asyncio.sleep(self._between() * 10)
 
     async def _stream(self, kind: str, target: Target, use: Callable[[Connection], Coroutine[Any, Any, None]]) -> None:
-        """Hold a stream open until the end; one that is cut is opened again, so that all cuts are counted."""
+        """Keep a stream open for the whole run. Reopen it if it is interrupted, so that every interruption counts."""
         await asyncio.sleep(self._between() * 10)
         while not self.stopping.is_set():
             connection: Connection | None = None
@@ -188,12 +188,12 @@ class Load:
                     connection.close()
 
     def _lasts(self, connection: Connection) -> bool:
-        """Return whether a stream stays: until the end, or as long as streams are to last."""
+        """Return whether a stream should stay open: the run is not stopping and its lifetime has not expired."""
         lifetime = self.settings.stream_seconds
         return not self.stopping.is_set() and not (lifetime and time.monotonic() - connection.opened > lifetime)
 
     async def _beat(self, connection: Connection) -> None:
-        """Be a websocket: say something each second and hear it again. Raises Lost."""
+        """Open a WebSocket, send a message every second and check the echo. Raises Lost."""
         key = websocket.new_key()
         wanted = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13"}
         await connection.send(self._request("GET", "/websocket", {**wanted, "Sec-WebSocket-Key": key}))
@@ -225,7 +225,7 @@ class Load:
             raise Lost(reason) from error
 
     async def _listen(self, connection: Connection) -> None:
-        """Be a listener to server-sent events: one must come each second. Raises Lost."""
+        """Read server-sent events, which the backend sends every second. Raises Lost."""
         await connection.send(self._request("GET", "/events", {"Accept": "text/event-stream"}))
         head = await self._in_time(connection.head(), "no answer")
         if head.status != 200:
@@ -239,7 +239,7 @@ class Load:
                 raise Lost("cut: closed")
 
     async def _once(self, kind: str, transfer: Callable[[Connection], Coroutine[Any, Any, None]]) -> None:
-        """Make one slow transfer, which is waited for even when the run is to stop."""
+        """Run one slow transfer to completion, even if the run is stopping."""
         target = self.targets[0]
         begin = time.monotonic()
         connection: Connection | None = None

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The command line: a run with its bounds, its phases from standard input, its table and its line of JSON."""
+"""The command line: runs a bounded load, reads phases from standard input, and prints a table and a line of JSON."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ LONGEST_SECONDS = 900
 
 
 def arguments(words: Sequence[str] | None = None) -> argparse.Namespace:
-    """Return what the command line says."""
+    """Parse the command line."""
     usual = Settings()
     parser = argparse.ArgumentParser(
         description=__import__("plainkube_load").__doc__,
@@ -77,7 +77,7 @@ def settings_of(options: argparse.Namespace) -> Settings:
 
 
 async def _follow(load: Load) -> None:
-    """Begin phases as standard input says; its end is the end of the run."""
+    """Start phases as they are read from standard input, and stop the run at EOF."""
     reader = asyncio.StreamReader()
     loop = asyncio.get_running_loop()
     await loop.connect_read_pipe(lambda: asyncio.StreamReaderProtocol(reader), sys.stdin)
@@ -89,7 +89,7 @@ async def _follow(load: Load) -> None:
 
 
 async def run(targets: list[Target], settings: Settings, seconds: float, phase: str, control: bool) -> dict[str, Any]:
-    """Run a load to its end and return its figures."""
+    """Run the load generator to completion and return its results."""
     load = Load(targets, settings, phase)
     loop = asyncio.get_running_loop()
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -113,7 +113,7 @@ async def run(targets: list[Target], settings: Settings, seconds: float, phase: 
 
 
 def main(words: Sequence[str] | None = None) -> int:
-    """Run a load, and say what was lost."""
+    """Run the load generator and report the failures."""
     options = arguments(words)
     try:
         targets = [parse(url) for url in options.targets]

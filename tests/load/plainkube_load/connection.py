@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One connection of a client: opened, looked at, used for one request after the other."""
+"""A client's HTTP connection, which can be reused for sequential requests."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ HEAD_BYTES = 1 << 16
 
 
 class Lost(Exception):
-    """A request had no good end; reason is what is counted, note what is shown once."""
+    """A failed request. Failures are counted by `reason`; `note` adds detail to the printed sample."""
 
     def __init__(self, reason: str, note: str = "") -> None:
         super().__init__(reason)
@@ -34,16 +34,16 @@ class Connection:
 
     @property
     def closed_by_peer(self) -> bool:
-        """Whether the other side has ended it, as far as this machine knows."""
+        """Whether the peer is known to have closed the connection."""
         return self.reader.at_eof() or self.reader.exception() is not None or self.writer.is_closing()
 
     async def send(self, data: bytes) -> None:
-        """Send, as far as there is room."""
+        """Send data, waiting if the write buffer is full."""
         self.writer.write(data)
         await self.writer.drain()
 
     async def answer(self) -> tuple[Head, bytes]:
-        """Return the next answer with its body. Raises Lost."""
+        """Return the head and body of the next response. Raises Lost."""
         head = await self.head()
         try:
             body = await read_all(self.reader, head)
@@ -53,7 +53,7 @@ class Connection:
         return head, body
 
     async def head(self) -> Head:
-        """Return the next answer's head; its body is still to be read. Raises Lost."""
+        """Return the head of the next response without reading its body. Raises Lost."""
         try:
             while (head := await read_head(self.reader)).status == 100:
                 pass
@@ -67,16 +67,16 @@ class Connection:
 
     @property
     def age(self) -> str:
-        """How long it was open, for notes."""
+        """The connection's age and response count, for failure messages."""
         return f"after {self.answers} answers in {time.monotonic() - self.opened:.2f} s"
 
     def close(self) -> None:
-        """Close it; what happens to it then is nobody's business."""
+        """Close the connection without waiting for the result."""
         self.writer.close()
 
 
 async def connect(target: Target, name: str, trust: ssl.SSLContext, seconds: float) -> Connection:
-    """Open a connection; name is what TLS asks for. Raises Lost."""
+    """Open a connection, using `name` as the TLS server name. Raises Lost."""
     tls = target.scheme == "https"
     try:
         opening = asyncio.open_connection(

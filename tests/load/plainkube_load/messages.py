@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""HTTP/1.1 messages on asyncio streams, for client and backend: heads, bodies by length, in chunks or to the end."""
+"""HTTP/1.1 messages on asyncio streams. Bodies may have a Content-Length, be chunked, or end at EOF."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ MOST_BYTES = 1 << 20
 
 
 class Malformed(ValueError):
-    """What came is no HTTP."""
+    """The received data is not valid HTTP."""
 
 
 class BrokenOff(ConnectionError):
-    """The connection ended; begun says whether a part of the message had come."""
+    """The connection closed. `begun` is true if part of the message had arrived."""
 
     def __init__(self, begun: bool) -> None:
         super().__init__("cut" if begun else "closed")
@@ -37,18 +37,18 @@ class Head:
 
     @property
     def status(self) -> int:
-        """The status of an answer."""
+        """The status code of a response."""
         return int(self.words[1])
 
     @property
     def says_close(self) -> bool:
-        """Whether whoever sent this closes the connection after it."""
+        """Whether the sender closes the connection after this message."""
         options = {option.strip().lower() for option in self.headers.get("connection", "").split(",")}
         return "close" in options or ("HTTP/1.0" in self.start and "keep-alive" not in options)
 
 
 def parse_head(raw: bytes) -> Head:
-    """Return the head that ends with an empty line. Raises Malformed."""
+    """Parse a start line and headers, terminated by an empty line. Raises Malformed."""
     start, *lines = raw.decode("latin-1").split("\r\n")
     headers = {}
     for line in lines:
@@ -73,7 +73,7 @@ async def read_head(reader: asyncio.StreamReader) -> Head:
 
 
 async def read_body(reader: asyncio.StreamReader, head: Head) -> AsyncIterator[bytes]:
-    """Yield a message's body as it comes. Raises BrokenOff and Malformed."""
+    """Yield a message's body as it arrives. Raises BrokenOff and Malformed."""
     try:
         if head.headers.get("transfer-encoding", "").lower() == "chunked":
             while size := int((await reader.readuntil(b"\r\n")).split(b";")[0], 16):

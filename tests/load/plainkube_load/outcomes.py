@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What became of requests: counted by phase and kind, with reasons and times. Nothing here waits or sends."""
+"""Request outcomes by phase and kind, with failure reasons and latencies. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ SAMPLES = 40
 
 
 def percentile(ordered: Sequence[float], share: float) -> float:
-    """Return the smallest of some ordered values that is not smaller than so much of them (nearest rank)."""
+    """Return the nearest-rank percentile of sorted values. `share` is between 0 and 1."""
     if not ordered:
         return 0.0
     return ordered[max(0, -int(-len(ordered) * share // 1) - 1)]
@@ -24,11 +24,11 @@ def percentile(ordered: Sequence[float], share: float) -> float:
 class Tally:
     """Outcomes of one kind of client in one phase.
 
-    done      came to a good end
-    failed    of requests: no answer or a wrong one; of streams: ended by the other side
-    stale     the connection was closed, unannounced, before the next request was sent. A client that looks before it
-              sends only opens another one; one that does not look has lost the request
-    announced the end of a connection that the answer before it had announced
+    done      completed successfully
+    failed    requests with a missing or wrong response, and streams closed by the peer
+    stale     connections closed without notice before the next request. A client that checks before it
+              sends just reconnects; any other client loses the request
+    announced connections closed after a response with Connection: close
     """
 
     done: int = 0
@@ -40,11 +40,11 @@ class Tally:
 
     @property
     def strict(self) -> int:
-        """Failures of a client that does not look at a connection before it sends."""
+        """Failures for a client that does not check whether its connection is open before sending."""
         return self.failed + self.stale
 
     def add(self, other: Tally) -> None:
-        """Count what another one counted."""
+        """Add another tally to this one."""
         self.done += other.done
         self.failed += other.failed
         self.stale += other.stale
@@ -75,22 +75,22 @@ class Outcomes:
         self.requests = 0
 
     def begin_phase(self, name: str, moment: float) -> None:
-        """Count what ends from now on under another name."""
+        """Start a new phase. Outcomes from now on are counted under its name."""
         self.phases.append((name, moment, {}))
 
     def of(self, kind: str) -> Tally:
-        """Return where the present phase's outcomes of a kind are counted."""
+        """Return the current phase's tally for a kind of client."""
         return self.phases[-1][2].setdefault(kind, Tally())
 
     def done(self, kind: str, seconds: float | None = None) -> None:
-        """Count a good end, and how long it took if that says something."""
+        """Count a success, and record its duration if given."""
         tally = self.of(kind)
         tally.done += 1
         if seconds is not None:
             tally.milliseconds.append(seconds * 1000)
 
     def failed(self, kind: str, reason: str, moment: float, note: str = "") -> None:
-        """Count a failure; the first ones are remembered one by one."""
+        """Count a failure, and keep the details of the first few."""
         tally = self.of(kind)
         tally.failed += 1
         tally.reasons[reason] += 1
@@ -120,7 +120,7 @@ class Outcomes:
 
 
 def table(figures: dict[str, Any]) -> str:
-    """Return a run's figures for people."""
+    """Format the results as a table."""
     lines = ["phase                  kind            done  failed  strict    p50     p99     max ms  reasons"]
     for phase in figures["phases"]:
         lines += _rows(phase["phase"], phase["kinds"].items())

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What may be loaded: this machine's loopback and the networks of its labs, named by their addresses. Nothing else."""
+"""Allowed load targets: only IP addresses on loopback or in the network of a lab on this machine."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ import urllib.parse
 from collections.abc import Callable
 from dataclasses import dataclass
 
-# All labs of this repository have a /24 of their own in here, on a bridge of this machine.
+# Each lab in this repository has a /24 in this range, on a local bridge.
 LABS = ipaddress.IPv4Network("10.89.0.0/16")
 PORTS = {"http": 80, "https": 443}
 
 
 class Refused(ValueError):
-    """A target that is not to be loaded."""
+    """The target is not allowed."""
 
 
 @dataclass(frozen=True)
@@ -29,12 +29,12 @@ class Target:
 
     @property
     def url(self) -> str:
-        """The target as it was named."""
+        """The target's URL."""
         return f"{self.scheme}://{self.address}:{self.port}"
 
 
 def source_towards(address: str) -> str:
-    """Return the address of this machine that packets to another one carry; nothing is sent."""
+    """Return the local source address for packets to `address`, without sending any."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
         try:
             probe.connect((address, 9))

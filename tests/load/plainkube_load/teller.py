@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Services that tell what arrives: which of them was asked, for what, and with which headers and how long a body.
+"""Echo services that report each request: the service that received it, its method, path, headers and body length.
 
-A request says how it is to be answered: ?status=503&size=4000&header=Set-Cookie:a=b. Its header Answer-Status does so
-for every service that gets it.
+The query string controls the response: ?status=503&size=4000&header=Set-Cookie:a=b. The Answer-Status header sets the
+status for every service that receives it.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from urllib.parse import parse_qs, urlsplit
 
 
 class Teller(BaseHTTPRequestHandler):
-    """Answers for the services of some addresses, or of some ports."""
+    """Handles requests for several services, identified by local address or port."""
 
     protocol_version = "HTTP/1.1"
     services: Mapping[Any, str] = {}
@@ -36,7 +36,7 @@ class Teller(BaseHTTPRequestHandler):
             self.wfile.write(content)
 
     def arrived(self) -> dict[str, Any]:
-        """Return what is told about the request."""
+        """Return the description of the request that is echoed back."""
         length = int(self.headers.get("Content-Length") or 0)
         body = len(self.rfile.read(length)) if length else self._read_chunks()
         address, port = self.connection.getsockname()[:2]
@@ -49,7 +49,7 @@ class Teller(BaseHTTPRequestHandler):
         }
 
     def wishes(self, arrived: Mapping[str, Any]) -> Mapping[str, list[str]]:
-        """Return how the request is to be answered."""
+        """Return the response options from the query string."""
         return parse_qs(urlsplit(self.path).query)
 
     def _read_chunks(self) -> int:
@@ -62,30 +62,30 @@ class Teller(BaseHTTPRequestHandler):
     do_GET = do_POST = do_OPTIONS = do_HEAD = do_PUT = _answer
 
     def log_message(self, format: str, *arguments: Any) -> None:
-        """Say nothing."""
+        """Suppress request logging."""
 
 
 class Server(ThreadingHTTPServer):
-    """A server for many connections at the same time."""
+    """A server for many concurrent connections."""
 
     daemon_threads = True
     request_queue_size = 128
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Say nothing about proxies that end their connections."""
+        """Suppress errors, which occur when proxies close their connections."""
 
 
 def serve(
     handler: type[BaseHTTPRequestHandler], address: str = "127.0.0.1", port: int = 0, **attributes: Any
 ) -> Server:
-    """Start a server in a thread; attributes are those of its handler."""
+    """Start a server in a thread. `attributes` are set on its handler class."""
     server = Server((address, port), type(handler.__name__, (handler,), attributes))
     threading.Thread(target=server.serve_forever, daemon=True).start()
     return server
 
 
 def main() -> None:
-    """Serve services given as NAME=PORT, for ever."""
+    """Serve the services given as NAME=PORT until killed."""
     services = {int(port): name for name, _equals, port in (word.partition("=") for word in sys.argv[1:])}
     for port in services:
         serve(Teller, "0.0.0.0", port, services=services)

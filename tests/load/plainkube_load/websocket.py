@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""As much of RFC 6455 as short text messages need: the handshake's key, frames, and what is said at the end."""
+"""The subset of RFC 6455 needed for short text messages: handshake keys, data frames and close frames."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ _LARGEST = 1 << 16
 
 
 def new_key() -> str:
-    """Return a client's key."""
+    """Return a new Sec-WebSocket-Key."""
     return base64.b64encode(os.urandom(16)).decode()
 
 
 def accept_of(key: str) -> str:
-    """Return what a server answers to a key."""
+    """Return the Sec-WebSocket-Accept value for a key."""
     return base64.b64encode(hashlib.sha1((key + _GUID).encode()).digest()).decode()
 
 
@@ -37,7 +37,7 @@ class Frame:
 
     @property
     def reason(self) -> str:
-        """What a closing frame says."""
+        """The status code of a close frame, as text."""
         return str(struct.unpack("!H", self.payload[:2])[0]) if len(self.payload) >= 2 else "without a reason"
 
 
@@ -75,5 +75,5 @@ async def read(reader: asyncio.StreamReader) -> Frame:
 
 
 def closing(code: int) -> Frame:
-    """Return a closing frame."""
+    """Return a close frame."""
     return Frame(CLOSE, struct.pack("!H", code))

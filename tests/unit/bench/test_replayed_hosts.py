@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Replayed hosts answer the controller as real ones would, each for itself."""
+"""Replayed hosts respond to the controller like real ones, each with its own state."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def ask(folder: Path, name: str, step: str, order: Any) -> Any:
 
 
 def plan(folder: Path, state: Path, name: str) -> ComponentChange:
-    """Return what the controller finds to do for a component on a host."""
+    """Return the change that the controller plans for a component on a host."""
     leaf = Leaf(
         "proxy",
         "/etc/proxy.crt",

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a lab reads from an inventory, and what it asks podman, QEMU and SSH for."""
+"""How a lab parses an inventory, and how it invokes podman, QEMU and SSH."""
 
 from __future__ import annotations
 
@@ -125,7 +125,7 @@ def test_a_machine_survives_a_reboot_and_has_an_interface_of_its_own() -> None:
 
 def test_only_a_process_that_names_its_pid_file_is_taken_for_the_machine(tmp_path: Path) -> None:
     assert machines.running_pid(tmp_path) is None
-    (tmp_path / "qemu.pid").write_text(f"{os.getpid()}\n")  # a process that is not ours to kill
+    (tmp_path / "qemu.pid").write_text(f"{os.getpid()}\n")  # an unrelated process that must not be killed
     assert machines.running_pid(tmp_path) is None
 
 

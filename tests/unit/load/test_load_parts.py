@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The load's pure parts: what may be loaded, how outcomes are counted, messages and frames."""
+"""The pure parts of the load generator: allowed targets, result counting, messages and frames."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from plainkube_load.targets import Refused, Target, parse
 
 
 def reading(data: bytes, work: Any) -> Any:
-    """Do work on a reader to which these bytes came before the end."""
+    """Run work on a reader that has received these bytes followed by EOF."""
 
     async def run() -> Any:
         reader = asyncio.StreamReader()

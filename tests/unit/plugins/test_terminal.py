@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What hosts, pods and tenants say cannot control the terminal of whoever runs a playbook."""
+"""Text from hosts, pods and tenants cannot control the operator's terminal."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ SHOWN = r"Debian\x1b]0;title\x07 \x9b31m\r\u202e, naïve"
 
 
 class Action(AnsweringAction):
-    """Answers as it was told."""
+    """Returns a preset result or raises a preset exception."""
 
     def __init__(self, answer: Any) -> None:
         self.told = answer

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What units share that follow the API: objects by name, as its events say."""
+"""Code shared by the units that watch the API: tracking objects by name from watch events."""
 
 from __future__ import annotations
 

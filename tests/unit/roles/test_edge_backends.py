@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The unit that keeps haproxy's servers as the cluster says: its decisions, without haproxy or an API."""
+"""The logic of the unit that syncs haproxy's servers with the cluster, tested without haproxy or an API server."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ SOURCE = Path(__file__).resolve().parents[3] / "roles" / "edge" / "files" / "edg
 SPEC = importlib.util.spec_from_file_location("edge_backends", SOURCE)
 assert SPEC and SPEC.loader
 edge_backends = importlib.util.module_from_spec(SPEC)
-# A dataclass looks its module up.
+# Dataclasses look up their module in sys.modules.
 sys.modules["edge_backends"] = edge_backends
 SPEC.loader.exec_module(edge_backends)
 Slot, Target = edge_backends.Slot, edge_backends.Target
@@ -62,7 +62,7 @@ def states(targets: dict[Any, Any]) -> dict[str, str]:
             },
             {"192.0.2.1": "ready", "192.0.2.2": "drain"},
         ),
-        # Nobody is ready: more is wrong than with the hosts. The one that a person left out stays out.
+        # If no node is ready, the problem is probably elsewhere. A manually excluded node stays excluded.
         (
             {
                 "a": node("192.0.2.1", INGRESS, "Unknown"),
@@ -71,7 +71,7 @@ def states(targets: dict[Any, Any]) -> dict[str, str]:
             },
             {"192.0.2.1": "ready", "192.0.2.2": "ready", "192.0.2.3": "drain"},
         ),
-        # It is where the inventory says, whatever it says itself.
+        # The address comes from the inventory, regardless of what the node reports.
         ({"a": node("203.0.113.9; disable server web/slot1", INGRESS)}, {"192.0.2.1": "ready"}),
         ({"stranger": node("192.0.2.1", INGRESS)}, {}),
     ],
@@ -114,7 +114,7 @@ DEAD: dict[str, Any] = {"ready": False, "serving": False, "terminating": True}
             },
             {"10.244.0.1": "ready", "10.244.0.2": "drain"},
         ),
-        # The last ones go on until a new one comes.
+        # The last terminating endpoints keep serving until a new one is ready.
         ({"s": piece(endpoint("10.244.0.2", **ENDING))}, {"10.244.0.2": "ready"}),
         # The same endpoint in two slices, while it moves from one to the other.
         (
@@ -122,12 +122,12 @@ DEAD: dict[str, Any] = {"ready": False, "serving": False, "terminating": True}
             {"10.244.0.1": "ready"},
         ),
         ({"s": piece(endpoint("10.244.0.1"), name="metrics")}, {}),
-        # Pods in the network of their host, and addresses as haproxy writes them.
+        # Host-network pods, and addresses normalized to haproxy's format.
         (
             {"s": piece(endpoint("192.0.2.2"), endpoint("fd00:10:244::0:1"))},
             {"192.0.2.2": "ready", "fd00:10:244::1": "ready"},
         ),
-        # Nobody has a pod there.
+        # These cannot be pod addresses.
         (
             {
                 "s": piece(
@@ -198,16 +198,16 @@ READY_A = {A: Target()}
         ([slot(1, A, "ready")], {A: Target("drain")}, ["set server web/slot1 state drain"]),
         ([slot(1, A, "ready")], {A: Target("ready", 5)}, ["set server web/slot1 weight 5"]),
         ([slot(1, A, "drain", sessions=2)], READY_A, ["set server web/slot1 state ready"]),
-        # Gone: while connections are left they may end, then the slot is free.
+        # A removed server is drained until its connections end, and then its slot is freed.
         ([slot(1, A, "ready", sessions=2)], {}, ["set server web/slot1 state drain"]),
         ([slot(1, A, "drain", sessions=2)], {}, []),
         ([slot(1, A, "drain")], {}, ["set server web/slot1 state maint"]),
         ([slot(1, A, "ready")], {}, ["set server web/slot1 state maint"]),
-        # It comes back into the slot that it had.
+        # A returning server gets its previous slot.
         ([slot(1, B), slot(2, A)], READY_A, ["set server web/slot2 state ready"]),
-        # What is about to end gets no slot, and is not taken out of maintenance.
+        # A draining target gets no slot, and is not taken out of maintenance.
         ([slot(1), slot(2, A)], {A: Target("drain")}, []),
-        # A slot that is free and has connections of its former server is the last choice.
+        # A free slot that still has connections to its previous server is used last.
         ([slot(1, B, "maint", sessions=1), slot(2)], READY_A, new(2, A)),
         ([slot(1, B, "ready"), slot(2)], READY_A, ["set server web/slot1 state maint", *new(2, A)]),
         ([slot(1, B, "ready")], READY_A, ["set server web/slot1 state maint", *new(1, A)]),
@@ -283,7 +283,7 @@ def test_backends_share_what_they_watch() -> None:
 
 
 class StubbornHAProxy:
-    """haproxy's socket, as far as reconcile() uses it."""
+    """A fake of the parts of haproxy's socket that reconcile() uses."""
 
     def __init__(self, slots: dict[str, list[Any]]) -> None:
         self.now = slots
@@ -372,7 +372,7 @@ def test_two_commands_in_one_are_never_sent() -> None:
 
 
 class Refusing:
-    """A socket on which haproxy answers what a test wants."""
+    """A fake haproxy socket that returns a preset response."""
 
     def __init__(self, answer: str) -> None:
         self.answer = answer

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the role etcd_restore leans on: no host leaves the run before the next decision has seen what failed."""
+"""The etcd_restore role relies on failed hosts staying in the run, so that the next decision sees the failure."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def test_a_snapshot_that_cannot_be_had_leads_back_too() -> None:
 
 
 def test_no_run_takes_the_snapshot_of_another_one() -> None:
-    """One that was killed has left its file, and where a fetch fails, what is there would be restored."""
+    """A killed run leaves its file behind, and that file would be restored if the next fetch failed."""
     variables = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
     assert "__etcd_restore_next.token" in variables["__etcd_restore_copy"]
     assert "etcd_restore_folder }}/" not in (ROLE / "tasks/obtain.yml").read_text(encoding="utf-8")

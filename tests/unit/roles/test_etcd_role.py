@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the tasks of the role etcd refuse before they change anything."""
+"""What the etcd role rejects before it changes anything."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ ALL = ["alpha", "beta", "gamma"]
         # The third host is lost.
         (ALL, ["alpha", "beta"], ""),
         (["beta"], ["beta"], "There is no other member to rebuild it from: use restore_etcd.yml."),
-        # The others have all data, and a restore would replace it by a backup.
+        # The other members have all the data, and a restore would replace it with a backup.
         (ALL, ["beta"], "This run leaves out alpha, gamma: run it without --limit."),
         # beta would leave the member list and never come back.
         (ALL, ["alpha", "gamma"], "This run leaves out beta: run it without --limit."),
@@ -50,11 +50,11 @@ def test_a_run_that_leaves_hosts_out_ends_before_anything_changes(
 
 
 def test_the_snapshot_before_an_upgrade_leaves_room_for_etcd() -> None:
-    """Both may be on one disk, and a member ends when it cannot write its log."""
+    """They may share a disk, and a member exits when it cannot write its log."""
     tasks = DataLoader().load_from_file(str(ROLE / "tasks/move.yml"))
     (given,) = [task["plainkube.cluster.etcd_snapshot"] for task in tasks if "plainkube.cluster.etcd_snapshot" in task]
     wish = Wish("/var/lib/etcd-snapshots", min_free=human_to_bytes(given.get("min_free", "0")))
     size = 3 * 1024**3
     assert space_fault(wish, size, free=needed_bytes(Wish(wish.dest), size))
-    # Preflight has required 2 GiB.
+    # Preflight requires 2 GiB.
     assert not space_fault(wish, 500 * 1024**2, free=2 * 1024**3)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the role makes of an instance: objects that say what docs/ingress.md says of them."""
+"""The objects that the role renders for an instance match docs/ingress.md."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def test_the_sentinel_is_where_the_checks_ask_for_it() -> None:
         ({"ingress_traefik_accept_seconds": 30}, "15s"),
         ({"ingress_traefik_keep_alive_seconds": 8}, "8s"),
         ({"ingress_traefik_keep_alive_seconds": 0}, None),
-        # Nothing is announced where there is no time to announce it in.
+        # Without a grace period, there is no time to tell clients to close their connections.
         ({"ingress_traefik_accept_seconds": 0}, None),
     ],
 )
@@ -41,7 +41,7 @@ def test_the_pod_has_all_the_time_that_its_connections_may_take() -> None:
     for name in ("web", "websecure"):
         cycle = points[name]["transport"]["lifeCycle"]
         assert cycle == {"requestAcceptGraceTimeout": "15s", "graceTimeOut": "300s"}
-    # The ping must say that the host is to be left for as long as requests are taken.
+    # The ping endpoint must report the shutdown for as long as requests are still accepted.
     assert points["ping"]["transport"]["lifeCycle"]["requestAcceptGraceTimeout"] == "15s"
     pod = objects["DaemonSet traefik"]["spec"]["template"]["spec"]
     assert pod["terminationGracePeriodSeconds"] == 15 + 300 + 15

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The unit of kube-router: no secret in its arguments, and nothing of the network where it is a firewall alone."""
+"""The kube-router unit has no secrets in its arguments, and no routing options in firewall-only mode."""
 
 from __future__ import annotations
 

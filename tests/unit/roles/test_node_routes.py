@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The unit that keeps routes equal to the list of nodes: its decisions, without a host or an API."""
+"""The logic of the unit that syncs routes with the node list, tested without a host or an API server."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ BOTH = node_routes.pod_networks("10.244.0.0/16,fd00:10:244::/48", "24,64")
 
 
 def node(name: str, *networks: str, address: str = "", made: str = "2026-01-01T00:00:00Z") -> dict[str, Any]:
-    """Return a node object with what matters here."""
+    """Return a Node object with only the relevant fields."""
     addresses = [{"type": "Hostname", "address": name}]
     addresses += [{"type": "InternalIP", "address": one} for one in address.split(",") if one]
     return {
@@ -28,7 +28,7 @@ def node(name: str, *networks: str, address: str = "", made: str = "2026-01-01T0
 def routes(
     *nodes: dict[str, Any], networks: list[node_routes.PodNetwork] = IPV4, own: str = "a"
 ) -> tuple[dict[str, str], list[str]]:
-    """Return the routes of the host `own` to these nodes, and what is wrong with them."""
+    """Return the routes from the host `own` to these nodes, and any errors."""
     known = {"a": node("a", "10.244.0.0/24", address="192.0.2.1"), **{node["metadata"]["name"]: node for node in nodes}}
     parts, faults = node_routes.node_parts(known, networks)
     return node_routes.wanted_routes(known, parts, own), faults

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is done once all rules of a host were deleted. molecule/shared/firewall.yml does it to a cluster."""
+"""Recovery after a host's ruleset is flushed. molecule/shared/firewall.yml tests this on a cluster."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ KEPT: dict[str, Any] = {
 
 
 class Host:
-    """Commands of a host, and what they were asked."""
+    """Fakes a host's commands and records the calls."""
 
     def __init__(self, rules: str, active: tuple[str, ...] = ()) -> None:
         self.rules = rules
@@ -82,7 +82,7 @@ def test_nothing_is_done_while_the_canary_is_there(host: Host) -> None:
 
 
 def test_rules_that_are_there_are_left_alone(host: Host, capsys: pytest.CaptureFixture[str]) -> None:
-    """As when an older cluster gets this unit."""
+    """This happens when the unit is first installed on an existing cluster."""
     host.rules = "table ip plainkube_pods {\n}\ntable ip kube-proxy {\n}\ntable ip6 kube-proxy {\n}\n"
     host.active = tuple(packet_rules.UNITS)
     host.rules += "table ip filter {\n\tchain KUBE-ROUTER-INPUT {\n\t}\n}\n"
@@ -94,7 +94,7 @@ def test_rules_that_are_there_are_left_alone(host: Host, capsys: pytest.CaptureF
 
 
 def test_rules_of_one_family_are_not_all_rules(host: Host) -> None:
-    """kube-proxy restores a family as soon as an endpoint of it changes, and the other one much later."""
+    """kube-proxy restores an IP family's rules when one of its endpoints changes, but the other's only much later."""
     host.rules = "table ip kube-proxy {\n}\n"
     packet_rules.look()
     assert "systemctl --no-block restart kube-proxy.service" in host.asked

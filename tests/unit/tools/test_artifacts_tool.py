@@ -42,7 +42,7 @@ def titles(artifacts: list[Any]) -> list[str]:
 def test_a_release_brings_what_goes_with_it() -> None:
     chosen = titles(planning.select(CATALOGUE, ["1.36.4"]))
     assert {"kubelet 1.36.4", "etcd 3.6.14", "agnhost 2.66.1"} <= set(chosen)
-    # A tool for tests on demand costs nobody else a minute.
+    # A tool that only on-demand tests need is not selected by default, to save time.
     assert "kube-bench 0.15.6" not in chosen
     assert titles(planning.select(CATALOGUE, ["1.36.4"], only=["kube-bench"])) == ["kube-bench 0.15.6"]
     assert "kubelet 1.37.3" not in chosen
@@ -367,7 +367,7 @@ def test_a_new_patch_release_is_pinned_and_filled_by_what_its_publisher_says(
     )
     assert command.main(["fill", "--how", "download", *asked, *only]) == 0
     assert (tmp_path / "m/kubelet/1.37.99/linux/amd64/kubelet").read_bytes() == b"kubelet"
-    # All that a release needs and the catalogue does not pin, with one fault for each that cannot be had.
+    # Pin everything the release needs that the catalogue does not pin, with one error per unavailable checksum.
     assert command.main(["pin", *asked, "--kubernetes", "1.37.99"]) == 1
     answer = capsys.readouterr()
     assert "kubelet 1.37" not in answer.err

@@ -119,7 +119,7 @@ def test_the_demo_has_none_of_the_faults_that_the_audit_finds() -> None:
         cluster.add(thing["kind"], thing)
     audit = look(cluster.subjects(), rules_of(shipped_rules(), []), datetime(2026, 12, 1, tzinfo=timezone.utc))
     found = {finding.rule for finding in audit.findings if finding.namespace == "demo"}
-    # What a tenant has is for an administrator to say, and Services have endpoints once pods run.
+    # Quotas and limits are up to the administrator, and Services only have endpoints once pods run.
     assert found == {"namespace-without-quota", "namespace-without-limits", "service-without-endpoints"}
 
 

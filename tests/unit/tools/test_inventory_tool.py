@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""tools/inventory: from names of hosts to an inventory that the contract accepts."""
+"""tools/inventory: from host names to an inventory that the contract accepts."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ sys.modules[SPEC.name] = tool
 SPEC.loader.exec_module(tool)
 
 KNOWN = {name: f"192.0.2.{number}" for number, name in enumerate("abcdefg", start=11)}
-# An address gets a name that another host may have already.
+# The name generated for a bare address may already belong to another host.
 KNOWN["node-1"] = "192.0.2.99"
 
 
@@ -66,7 +66,7 @@ def test_any_number_of_hosts_becomes_a_sound_inventory(count: int, etcd: str, wo
     ("word", "written"),
     [
         ("a", "a: {plainkube_address: 192.0.2.11}"),
-        # Known to ssh at one address, and to the other hosts at another.
+        # SSH reaches the host at one address, and the other hosts reach it at another.
         ("a=198.51.100.1", "a: {plainkube_address: 198.51.100.1}"),
         ("new=198.51.100.1", "new: {ansible_host: 198.51.100.1}"),
         ("198.51.100.1", "node-1: {ansible_host: 198.51.100.1}"),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""tests/run.py: what runs beside the preparation, what is left out without it, and what is printed in which order."""
+"""tests/run.py: which stages run during the preparation, which are skipped if it fails, and the output order."""
 
 from __future__ import annotations
 

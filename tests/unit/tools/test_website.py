@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""tools/website: pages that are written for GitHub, as the generator of the site needs them."""
+"""tools/website: converting pages written for GitHub into input for the site generator."""
 
 from __future__ import annotations
 

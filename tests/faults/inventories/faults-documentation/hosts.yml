@@ -1,5 +1,5 @@
 ---
-# Two nodes and an edge host before them, with backups and a sealed state: something to show for every documented command.
+# Two nodes behind an edge host, with backups and a sealed state, so that every documented command has something to show.
 all:
   vars:
     lab_name: faults-documentation

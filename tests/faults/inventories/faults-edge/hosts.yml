@@ -1,5 +1,5 @@
 ---
-# Three hosts that are everything, and one before them that passes the API on.
+# Three hosts with all roles, and an edge host that load-balances the API.
 all:
   vars:
     lab_name: faults-edge

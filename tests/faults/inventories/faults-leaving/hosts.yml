@@ -1,6 +1,6 @@
 ---
-# A cluster that is about to leave ingress-nginx: the old controller's stand-in is on alpha, Traefik on beta, and the edge
-# before both.
+# A cluster about to migrate from ingress-nginx: nginx simulates the old controller on alpha, Traefik runs on beta, and
+# the edge is in front of both.
 all:
   vars:
     lab_name: faults-leaving

@@ -1,5 +1,5 @@
 ---
-# Three etcd members, whose data is lost in every way.
+# Three etcd members for data loss tests.
 all:
   vars:
     lab_name: faults-members

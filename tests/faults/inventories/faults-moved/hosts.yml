@@ -1,5 +1,5 @@
 ---
-# A new host, with another name and address, that is to hold what a lost cluster of three held.
+# A new host with a different name and address, onto which a lost three-member cluster is restored.
 all:
   vars:
     lab_name: faults-moved

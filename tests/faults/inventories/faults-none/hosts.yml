@@ -1,5 +1,5 @@
 ---
-# Two hosts whose pods have no network until somebody brings one.
+# Two hosts that have no pod network until the user installs one.
 all:
   vars:
     lab_name: faults-none

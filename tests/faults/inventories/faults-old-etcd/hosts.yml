@@ -1,5 +1,5 @@
 ---
-# Three members of an etcd with a v2 store that somebody else installed, and a host with what writes to it.
+# Three etcd members with a v2 store, installed by another tool, and a host that writes to them.
 all:
   vars:
     lab_name: faults-old-etcd

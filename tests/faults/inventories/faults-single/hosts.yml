@@ -1,5 +1,5 @@
 ---
-# One host that is everything, for runs that are killed and for hosts that are wrong.
+# One host with all roles, for tests of killed runs and misconfigured hosts.
 all:
   vars:
     lab_name: faults-single

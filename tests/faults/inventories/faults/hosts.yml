@@ -1,5 +1,5 @@
 ---
-# Three hosts that are everything and one that is a worker alone: what the tests of tests/faults take apart.
+# The default lab of tests/faults: three hosts with all roles and one dedicated worker.
 all:
   vars:
     lab_name: faults

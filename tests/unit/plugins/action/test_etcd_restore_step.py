@@ -39,7 +39,7 @@ def test_a_member_that_the_inventory_lacks_would_go_on_with_the_old_data() -> No
 
 @pytest.mark.parametrize("former", ["", " 0a1b2c3d"])
 def test_a_file_that_was_replaced_is_not_taken_for_the_former_one(tmp_path: Path, former: str) -> None:
-    """Somebody has noticed that it is the wrong one, ended the run, and copied the right one to the same place."""
+    """The operator noticed the wrong snapshot, stopped the run, and copied the right one to the same path."""
     snapshot, data = tmp_path / "etcd.db", tmp_path / "data"
     snapshot.write_text("wrong")
     digest, source = hashlib.sha256(b"wrong").hexdigest(), f"hosts {snapshot}{former}"
@@ -59,6 +59,6 @@ def test_a_file_that_was_replaced_is_not_taken_for_the_former_one(tmp_path: Path
     snapshot.write_text("right")
     assert wanted().startswith(f"hosts {snapshot} ")
     assert wanted() != source
-    # Without the file, the restored copy is still there to go on with.
+    # If the file is gone, the run can still continue with the restored copy.
     snapshot.unlink()
     assert wanted() == source

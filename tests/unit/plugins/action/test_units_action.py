@@ -21,7 +21,7 @@ ACT = "act"
 
 
 class Host:
-    """A host whose module answers as told, and which notes what it was asked."""
+    """A fake host that returns a preset module result and records the calls."""
 
     def __init__(self, found: dict[str, Any], answer: dict[str, Any] | None = None) -> None:
         self.unit = {"changed": False, "waits": False, "interrupts": False, **found}

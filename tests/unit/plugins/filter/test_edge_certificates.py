@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Certificates for the edge: one file for haproxy of each pair, and none that nobody uses any more."""
+"""Edge certificates: one haproxy file per certificate and key pair, and unused files are removed."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What etcd_migrate makes of its parameters; what it does is tested with real servers."""
+"""How etcd_migrate interprets its parameters. The migration itself is tested against real servers."""
 
 from __future__ import annotations
 

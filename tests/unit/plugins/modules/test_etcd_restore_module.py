@@ -12,14 +12,14 @@ from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore
 
 
 def call(**given: Any) -> dict[str, Any]:
-    """Return the answer of a call of the module."""
+    """Call the module and return its result."""
     params = {name: option.get("default") for name, option in etcd_restore.ARGUMENTS.items()}
     module: Any = SimpleNamespace(params={**params, **given}, check_mode=False)
     return etcd_restore.Restore(module).run()
 
 
 def test_a_damaged_member_is_set_aside_with_all_that_is_left_of_it(tmp_path: Path) -> None:
-    """With its old log, a member takes itself for the one that the others have removed, and never joins them."""
+    """With its old write-ahead log, a member would keep the identity that the others removed, and never join."""
     data = tmp_path / "etcd"
     (data / "member/wal").mkdir(parents=True)
     (data / "member/wal/0.wal").write_text("log")

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Modules that explain read what they can of a host, and say why the rest could not be read."""
+"""The explain modules read what they can from a host, and report why the rest could not be read."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ VIEW: dict[str, Any] = {
 
 @pytest.fixture
 def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Return a folder of programs, which are all that a host has."""
+    """Return a folder that is the only entry in the host's PATH."""
     monkeypatch.setattr(commands, "PATH", f"{tmp_path}")
     return tmp_path
 
@@ -55,7 +55,7 @@ def test_rules_and_routes_are_read(programs: Path, monkeypatch: pytest.MonkeyPat
     facts = service_path_info.look({**OPTIONS, "view": VIEW, "unreadable": []})
     assert facts.tables["ip"].there
     assert facts.routes["10.244.0.4"] == {"dst": "10.244.0.0/24", "gateway": "192.0.2.12", "dev": "eth0"}
-    # Whether a router is between the hosts is told by the route to the node itself.
+    # The route to the node itself shows whether there is a router between the hosts.
     assert "192.0.2.12" in facts.routes
     assert facts.unreadable == []
 

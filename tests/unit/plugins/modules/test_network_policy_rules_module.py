@@ -23,7 +23,7 @@ COMMIT
 
 
 def outcome(monkeypatch: Any, capsys: Any, saved: str, sets: list[str], fails: bool = False, **args: Any) -> Any:
-    """Return the module's answer and the commands that it ran, with their input."""
+    """Return the module's result and the commands that it ran, with their input."""
     ran: list[tuple[str, str]] = []
 
     def run(argv: list[str], text: str | None = None) -> str:

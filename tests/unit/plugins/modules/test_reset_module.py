@@ -25,7 +25,7 @@ STUCK = Facts(
 
 
 class Host:
-    """A host whose looks are these, the last one for ever, and which notes what is done to it."""
+    """A fake host that returns these facts in order, repeating the last, and records the actions taken."""
 
     def __init__(self, *looks: Facts) -> None:
         self.looks = list(looks)
@@ -71,7 +71,7 @@ def test_check_mode_lists_and_does_nothing(monkeypatch: Any, capsys: Any) -> Non
 
 
 def test_each_stage_is_planned_from_what_is_left(monkeypatch: Any, capsys: Any) -> None:
-    # What the pods' end took away by itself is not removed a second time.
+    # Anything that disappeared when the pods stopped is not removed again.
     stopped = Facts(header_files=INSTALLED.header_files, units=[UnitFact("etcd.service")])
     host = Host(INSTALLED, INSTALLED, *[stopped] * 6, Facts())
     answer = outcome(host, monkeypatch, capsys)

@@ -26,14 +26,14 @@ SECOND = 1_000_000
 
 
 class Systemd:
-    """Units of a host, and every word that was said to its systemd."""
+    """A fake systemd that holds a host's units and records every command."""
 
     def __init__(self) -> None:
         self.now = 1000 * SECOND
         self.units: dict[str, Unit] = {}
         self.files: dict[str, int] = {}
         self.said: list[str] = []
-        self.fate = "active"  # of units that are told to start
+        self.fate = "active"  # the state that units reach when started
         self.invocations = 0
 
     def add(self, name: str, active: str = "active", sub: str = "running", **change: Any) -> None:
@@ -143,7 +143,7 @@ def test_first_start(systemd: Systemd, capfd: pytest.CaptureFixture[str]) -> Non
     systemd.add("b.timer", **down)
     answer = run(capfd, {"name": "a", "ready": ["open"], "before_restart": ["closed"]}, {"name": "b.timer"})
     assert answer["changed"] is True
-    # Both are told before any is waited for, and a first start asks no gate that is for restarts.
+    # Both units are started before waiting for either, and a first start skips the restart checks.
     assert systemd.said == [
         "daemon-reload",
         "enable a.service b.timer",
@@ -164,7 +164,7 @@ def test_a_start_has_a_gate_of_its_own(systemd: Systemd, capfd: pytest.CaptureFi
     assert "start a.service" not in systemd.said
     assert run(capfd, {"name": "a", "before_start": ["open"]})["changed"] is True
     systemd.said.clear()
-    # What runs is not asked again.
+    # The check is skipped for a unit that is already running.
     assert run(capfd, {"name": "a", "before_start": ["closed"]})["changed"] is False
 
 
@@ -204,11 +204,11 @@ def test_an_interruption_left_for_later(systemd: Systemd, capfd: pytest.CaptureF
         answer = run(capfd, item, check=check)
         assert (answer["changed"], answer["deferred"], answer["units"][0]["deferred"]) == (False, True, True)
     assert systemd.said == ["check open", "check open"]
-    # A start interrupts nobody, and who does not fulfil all checks does not wait.
+    # A start is never deferred, and a restart is deferred only if all its defer checks pass.
     answer = run(capfd, {"name": "b", "defer": ["open"]}, {**item, "defer": ["open", "closed"]})
     assert [unit["action"] for unit in answer["units"]] == ["start", "restart"]
     assert answer["deferred"] is False
-    # Nothing is asked when nothing is to be interrupted.
+    # No checks run if nothing would be interrupted.
     systemd.said.clear()
     assert run(capfd, item)["deferred"] is False
     assert systemd.said == []
@@ -222,7 +222,7 @@ def test_closed_gate_leaves_the_process_alone(systemd: Systemd, capfd: pytest.Ca
     assert "closed: expected that what was wanted\n  seen: what was seen" in answer["msg"]
     assert "why a restart: /etc/a changed" in answer["msg"]
     assert not [word for word in systemd.said if "a.service" in word]
-    # A reload interrupts too, by what the process makes of it.
+    # A reload can be disruptive too, depending on how the process handles it.
     answer = run(capfd, {"name": "a", "inputs": ["/etc/a"], "reload": True, "before_restart": ["closed"]})
     assert answer["failed"] and "a.service needs a reload, but was left alone" in answer["msg"]
 
@@ -231,7 +231,7 @@ def test_closed_gate_leaves_the_process_alone(systemd: Systemd, capfd: pytest.Ca
     ("sub", "active", "said"),
     [
         ("failed", "failed", ["reset-failed a.service", "start a.service"]),
-        # Started at once instead of at the end of its pause between two tries.
+        # Start immediately instead of waiting for the restart delay.
         ("auto-restart", "activating", ["reset-failed a.service", "restart a.service"]),
     ],
 )

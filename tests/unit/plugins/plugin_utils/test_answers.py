@@ -12,7 +12,7 @@ NAMES = {"type": "list", "elements": "str"}
 
 
 def wanted(given: Any, option: dict[str, Any], typed: Any = None) -> Any:
-    """Return what an input gets, or the word same."""
+    """Return the new value of an input, or "same" if it is unchanged."""
     answers = {} if typed is None else {"input": typed}
     return changes({"input": given}, answers, {"input": option}.get).get("input", "same")
 
@@ -29,15 +29,15 @@ def wanted(given: Any, option: dict[str, Any], typed: Any = None) -> Any:
         ("a\nb\n", NAMES, ["a", "b"]),
         ('["a", "b"]', NAMES, ["a", "b"]),
         ("cpu: 2", {"type": "dict"}, {"cpu": 2}),
-        # Nothing was answered.
+        # No answer was given.
         ("", {}, None),
         (" ", {"type": "int"}, None),
         (None, {"type": "bool"}, None),
-        # The contract names these.
+        # Contract validation reports these.
         ("maybe", {"type": "bool"}, "same"),
         ("3 or 4", {"type": "int"}, "same"),
         (["3"], {"type": "int"}, "same"),
-        # Only Ansible knows what comes of a template.
+        # Templates are left for Ansible to evaluate.
         ("{{ groups.etcd }}", NAMES, "same"),
         ("3", {"type": "str"}, "same"),
     ],

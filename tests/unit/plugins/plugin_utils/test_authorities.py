@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state folder: made once, completed after a kill, and never replaced."""
+"""The state folder is created once, completed after a killed run, and never replaced."""
 
 from __future__ import annotations
 
@@ -165,7 +165,7 @@ def test_an_authority_killed_before_its_key_got_its_name_is_made_anew(state: Pat
 
 
 class Killed(BaseException):
-    """What no handler may catch."""
+    """Simulates a kill, which no exception handler may catch."""
 
 
 @pytest.mark.parametrize("survived", range(11))
@@ -191,7 +191,7 @@ def test_a_run_killed_before_any_write_is_completed_by_the_next(
     kept = contents(state)
     make(state)
     assert set(contents(state)) == set(made)
-    # What was complete before the kill is what others may have seen: it stays.
+    # Files completed before the kill may already be in use, so they must not change.
     whole = [name for name in kept if not name.startswith("pki/") or name.replace(".key", ".crt") in kept]
     assert {name: contents(state).get(name) for name in whole if a.PENDING_SUFFIX not in name} == {
         name: kept[name] for name in whole if a.PENDING_SUFFIX not in name
@@ -269,7 +269,7 @@ def test_an_authority_near_its_end_warns(state: Path) -> None:
 
 
 def test_a_root_that_signed_another_authority_keeps_its_key_and_leaves_and_signs_no_more(tmp_path: Path) -> None:
-    """As version 0.3.0 made it: whoever has the signer that it signed cannot use it any more."""
+    """Start with a CA as version 0.3.0 created it. The intermediate CA that it signed must become unusable."""
     folder = state_folder.StateFolder(str(tmp_path / "state"))
     maker = a.StateMaker(folder, NOW, False)
     maker.make_folder()

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster that exists never gets new authorities or secrets: what is lost is taken back, or the run stops."""
+"""An existing cluster never gets new CAs or secrets: lost files are recovered, or the run stops."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ YEARS = timedelta(days=3650)
 
 
 def make(path: Path, cluster: str = "lab") -> Path:
-    """Make a state folder as the role authorities does."""
+    """Create a state folder as the authorities role does."""
     maker = authorities.StateMaker(StateFolder(str(path)), NOW, False)
     maker.make_folder()
     maker.name_cluster(cluster)
@@ -54,9 +54,9 @@ TEMPLATE = Path(__file__).parents[4] / "roles/control_plane/templates/etc/kubern
 
 
 def host(name: str, state: Path, *paths: str, encryption: tuple[str, str] = ("", "")) -> Host:
-    """Return what a host says that roles gave these files from a state folder; without paths a control-plane host.
+    """Return the facts of a host that has these files from a state folder; by default, a control-plane host.
 
-    encryption: what somebody has replaced in the API server's encryption configuration.
+    encryption: a replacement (old, new) to apply to the API server's encryption configuration.
     """
     key = (state / "secrets/encryption-key").read_text()
     template = re.sub("{{.*}}", lambda _found: key, TEMPLATE.read_text())
@@ -96,7 +96,7 @@ FILES = (
 
 
 def test_every_file_of_the_folder_is_thought_of(original: Path) -> None:
-    # The public half is made from its key.
+    # The public key is derived from the private key.
     found = {str(path.relative_to(original)) for path in original.rglob("*") if path.is_file()}
     assert found == {*FILES, "secrets/service-account.pub"}
 
@@ -116,7 +116,7 @@ def test_any_lost_file_is_taken_back_or_the_run_is_refused(state: Path, original
     elif name.endswith(".crt") and "signer" not in name:
         assert found.certificates == {name: (original / name).read_text()}
     else:
-        # What can be made again without harm: the signer too, as its other half is there.
+        # These can safely be regenerated, including the signer, because its other file still exists.
         assert found == Comparison()
 
 
@@ -145,7 +145,7 @@ def test_another_secret_than_the_hosts_is_refused(state: Path, original: Path, t
 
 
 def test_a_host_with_several_encryption_keys_keeps_them_all(state: Path, original: Path) -> None:
-    """Somebody is changing the key by hand. Our file has one key, and without the others their Secrets are lost."""
+    """During a manual key rotation, our single-key file would make Secrets encrypted with other keys unreadable."""
     own = host("n1", original)
     for keys in ([*own.encryption_keys, "old"], ["new", *own.encryption_keys]):
         changing = replace(own, encryption_keys=keys)
@@ -229,7 +229,7 @@ def test_what_a_host_says_may_be_rubbish() -> None:
 
 
 def test_shared_secrets_are_taken_from_control_plane_hosts_alone(state: Path) -> None:
-    """Whoever has a worker may have put a key there that the cluster would then use."""
+    """An attacker who controls a worker could plant a key that the cluster would then use."""
     (state / "secrets/encryption-key").unlink()
     planted = {"identity": {"authorities": {}, "kubelet": "", "service_account": "", "encryption_keys": ["planted"]}}
     planted["identity"]["authorities"] = {"cluster": (state / "pki/cluster.crt").read_text()}

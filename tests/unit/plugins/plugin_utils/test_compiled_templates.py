@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Templates are compiled once for a run, and give the same results as without that."""
+"""Templates are compiled once per run, and caching does not change the results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from jinja2 import Environment
 
 @pytest.fixture
 def new_worker(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[], list[Any]]:
-    """Return a function that starts a worker which has compiled nothing, and returns what it compiles from now on."""
+    """Return a function that simulates a fresh worker and returns a list that records what it compiles."""
     compile_anew = Environment.compile
 
     def start() -> list[Any]:

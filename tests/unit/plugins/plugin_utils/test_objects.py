@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sets of API objects: what is wrong with them, their order, whose they are, and what a difference shows."""
+"""Sets of API objects: validation, ordering, ownership and diffs."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def managed(manager: str, operation: str = "Apply", label: str = objects.PART_OF
     ("labels", "managers", "part", "former"),
     [
         ({objects.PART_OF: "tests"}, [managed("plainkube")], True, False),
-        # A copy, and one that is another set's.
+        # A copied object, and one that belongs to another set.
         ({objects.PART_OF: "tests"}, [managed("kubectl-create", "Update")], False, False),
         ({objects.PART_OF: "tests"}, [managed("plainkube", label="other"), managed("kubectl")], False, False),
         ({objects.PART_OF: "others"}, [managed("plainkube")], False, False),

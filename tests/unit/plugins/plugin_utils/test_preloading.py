@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.records import o
 
 
 def test_workers_do_not_read_records_and_catalogue_again(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Ansible imports this action in its main process, and all workers are copies of that."""
+    """Ansible imports this action in its main process, and all workers are forked from it."""
     for cached in (records, of_all_roles, shipped_catalogue):
         cached.cache_clear()
     importlib.reload(validate_contract)
@@ -50,7 +50,7 @@ assert Templar(variables={{}}).template(trust_as_template("{{{{ [1, 2] | select(
 
 
 def test_workers_do_not_search_for_filters_and_tests_again() -> None:
-    """In a process of its own, because Ansible's search for collections replaces Python's."""
+    """Runs in a separate process, because Ansible's collection loader takes over Python's imports."""
     program = SEARCHES.format(collections=str(Path(__file__).parents[4] / "collections"))
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False)
     assert (done.stdout, done.returncode) == ("", 0), done.stderr

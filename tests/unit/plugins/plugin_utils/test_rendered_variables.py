@@ -22,7 +22,7 @@ def worker(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def variables(collection: str) -> dict[str, Any]:
-    """Return variables of which one is different whenever it is rendered."""
+    """Return variables, one of which changes every time it is rendered."""
     return {
         "ansible_collection_name": collection,
         "host": "a",

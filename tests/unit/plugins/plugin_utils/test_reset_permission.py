@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The hosts say which cluster they belong to, and etcd says who its members are."""
+"""Hosts report which cluster they belong to, and etcd reports its members."""
 
 from __future__ import annotations
 
@@ -37,9 +37,9 @@ OWN = authority("lab")
 def host(
     name: str, pem: str = OWN, data: str = "/var/lib/etcd", silent: str = "", runs: str = "", **healthy: bool
 ) -> Doomed:
-    """Return a host with what it says; healthy: the members of etcd by name, one with _ behind it has no vote.
+    """Return a host and its facts. healthy: the health of each etcd member; a trailing _ marks a learner.
 
-    runs: the name of its own member.
+    runs: the name of the host's own member.
     """
     members = [
         {
@@ -90,7 +90,7 @@ def test_what_nobody_can_tell_is_refused_until_the_host_is_named(state: StateFol
 
 
 def test_a_wrong_address_does_not_remove_another_host(state: StateFolder) -> None:
-    """etcd's quorum is judged without n1, but what would go is n2."""
+    """The quorum check would assume that n1 is removed, but the host being reset is really n2."""
     wrong = host("n1", runs="n2", n1=False, n2=True, n3=True)
     (fault,) = identity_faults(state, "lab", [wrong])
     assert fault.startswith("n1: ansible_host leads to n2, another host of this cluster: correct the inventory. ")
@@ -106,7 +106,7 @@ def test_a_wrong_address_does_not_remove_another_host(state: StateFolder) -> Non
 
 
 def test_a_state_folder_is_not_removed_with_what_else_is_in_it(state: StateFolder, tmp_path: Path) -> None:
-    """Somebody has set plainkube_state_dir to the folder of the inventory."""
+    """The user has set plainkube_state_dir to the inventory folder."""
     for name in ("admin.conf", "sealed-state", "sealed-state.plainkube-new"):
         (state.path / name).touch()
     # A restore was killed.
@@ -142,15 +142,15 @@ def test_without_a_state_folder_the_name_is_not_enough(tmp_path: Path) -> None:
             [host(name, n1=True, n2=True, n3=True, n4=True, n5=True) for name in ETCD],
             "Without n1, n2, n3, only 2 of etcd's 5",
         ),
-        # Taken off the list before, and a learner: neither has a vote.
+        # An already removed member, and a learner: neither has a vote.
         ([host("n1", n2=True, n3=False)], ""),
         ([host("n1", n1_=True, n2=True)], ""),
-        # Cut off from the others it sees nobody; who sees more is right.
+        # A partitioned member sees no healthy members. The member that sees more is trusted.
         (
             [host("n1", n1=False, n2=False, n3=False), host("n2", n1=True, n2=True, n3=True)],
             "Without n1, n2, only 1 of",
         ),
-        # One that was reset before costs nothing any more.
+        # A host that was already reset no longer affects the quorum.
         ([host("n1", "", data="", silent="no certificate")], ""),
         ([host("w1", "", data="")], ""),
         ([host("n1", silent="timed out")], "so it is unknown whether n2, n3 would keep a quorum without n1"),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster without a version in its inventory, after the collection has got a newer default."""
+"""A cluster with no version in its inventory, after a collection update changes the default."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.running_versions import Choice, choose
 
-# The newest release of this collection: the former patch releases are still there, older ones are not.
+# The newest release of this collection: the previous patch releases are still there, older ones are not.
 CATALOGUE: dict[str, Any] = {
     "artifacts": [{"names": ["kube-apiserver"], "versions": ["1.38.0", "1.37.9", "1.37.10", "1.37.3"]}],
     "compatibility": {
@@ -52,7 +52,7 @@ def test_without_newer_versions_nothing_is_said() -> None:
     assert chosen(host(newest)) == Choice({**newest, "runc": "1.5.0"})
     # A patch release that the user has added is newer than the default.
     assert chosen(host(newest, kubernetes="1.37.10")).newer == ""
-    # So is a version that the inventory sets.
+    # No newer version is suggested if the inventory pins one.
     assert chosen(host(RUNS, kubernetes="1.37.9"), etcd="3.6.14", containerd="2.3.7").newer == ""
 
 
@@ -65,13 +65,13 @@ def test_a_version_in_the_inventory_takes_precedence_over_the_running_one() -> N
     [
         # A new worker and a new control-plane host.
         [host(RUNS), host(NEW, WORKER), host(NEW)],
-        # A worker that was down during the last upgrade, and one whose host claims more than it should.
+        # A worker that was down during the last upgrade, and one that reports a version that is too new.
         [host(RUNS), host(RUNS, WORKER, kubernetes="1.37.0"), host(RUNS, WORKER, kubernetes="1.38.0")],
         # An interrupted upgrade continues.
         [host(RUNS, kubernetes="1.37.0"), host(RUNS), host(RUNS, kubernetes="1.37.0")],
         # The whole control plane was lost.
         [host(NEW, etcd="3.6.14"), host(RUNS, WORKER, etcd="")],
-        # Somebody has replaced a link on one host.
+        # A symlink was replaced manually on one host.
         [host(RUNS), host(RUNS, kubernetes="unknown")],
     ],
 )
@@ -90,7 +90,7 @@ def test_an_unknown_version_is_never_guessed() -> None:
     assert "leaves out a, b. Run it without --limit, or set plainkube_kubernetes_version." in fault
     (fault,) = chosen(host(RUNS, etcd="unknown")).faults
     assert "which version of etcd the cluster runs" in fault and "/usr/local/bin" in fault
-    # A host of the cluster that has been installed before can tell, and an edge host needs none of them.
+    # Any installed host can report the version, and an edge host does not need it.
     assert chosen(host(RUNS, WORKER), left_out=("a",)).versions["kubernetes"] == "1.37.3"
     assert chosen(host(NEW, EDGE), left_out=("a",)).faults == ()
 

@@ -27,7 +27,7 @@ CHANGED = {**KEYS, "pki/signer.key": "new\n"}
 
 
 class Controller:
-    """A controller whose folder is its own, and the hosts of the cluster, which keep copies."""
+    """A controller with its own state folder, and the cluster hosts that keep copies."""
 
     def __init__(self, base: Path, hosts: int = 2, word: str = WORD, former: str = "") -> None:
         self.hosts = [base / f"host{number}" for number in range(hosts)]
@@ -58,7 +58,7 @@ def test_a_controller_that_lost_everything_gets_it_back(tmp_path: Path) -> None:
     name = Controller(tmp_path).write(KEYS).seal()
     new = Controller(tmp_path)
     assert new.open() == KEYS
-    # Nothing has changed, so that no host gets another copy.
+    # Nothing has changed, so no host gets a new copy.
     assert new.seal() == name
     assert {path.stat().st_mode & 0o077 for path in [new.path, *new.path.rglob("*")]} == {0}
 
@@ -125,7 +125,7 @@ def test_of_two_runs_at_once_one_stops_and_the_next_run_goes_on(tmp_path: Path) 
 
 
 def test_a_run_that_was_refused_does_not_replace_the_state_of_the_one_that_went_on(tmp_path: Path) -> None:
-    """The hosts have the keys of the first one, and the next run of the other has to use them."""
+    """The hosts have the first controller's keys, so the other controller must use them in its next run."""
     one, other = Controller(tmp_path).write(KEYS), Controller(tmp_path)
     one.seal()
     other.open()
@@ -138,7 +138,7 @@ def test_a_run_that_was_refused_does_not_replace_the_state_of_the_one_that_went_
 
 
 def test_a_host_of_a_former_cluster_does_not_bring_back_its_keys(tmp_path: Path) -> None:
-    """It was down when the cluster was reset and created again under its name, and its copy has the highest number."""
+    """The host was down while the cluster was reset and recreated, and its copy has the highest serial number."""
     one = Controller(tmp_path).write(KEYS)
     one.seal(0)
     text = seal(State("lab", 57, {**KEYS, "pki/etcd.key": "former\n"}), WORD)

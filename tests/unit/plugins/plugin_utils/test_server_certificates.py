@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A wrong certificate is refused in words; a right one with its chain is not."""
+"""An invalid certificate is rejected with a clear message. A valid one with its chain is accepted."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The signer of kubelets' certificates is replaced in time, and no kubelet is shut out by that."""
+"""The CA that signs kubelet certificates is rotated in time, without locking out any kubelet."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def make(
     check: bool = False,
     in_use: Sequence[Certificate] = (),
 ) -> authorities.StateMaker:
-    """Run what the action does for authority and signer."""
+    """Create or renew the CA and the signer as the action does."""
     maker = authorities.StateMaker(StateFolder(str(path)), now, check)
     maker.make_folder()
     maker.make_parts()
@@ -44,7 +44,7 @@ def changes(maker: authorities.StateMaker) -> dict[str, tuple[str, ...]]:
 
 
 def trusted(path: Path) -> list[str]:
-    """Return the fingerprints of those whose clients API servers let in, but the cluster's own authority."""
+    """Return the fingerprints of the client CAs that API servers trust, except for the cluster CA."""
     return [x509.fingerprint(found) for found in x509.load_certificates((path / TRUSTED_CLIENTS).read_bytes())][1:]
 
 
@@ -82,7 +82,7 @@ def test_a_new_one_takes_its_place_in_time_and_kubelets_of_the_former_are_let_in
     assert trusted(state) == both
     assert changes(make(state, renewal, [kubelet])) == {}
 
-    # Who does not answer may have a certificate of it, and so may a host that the inventory does not name.
+    # Unreachable hosts and hosts missing from the inventory may still have a certificate from the old signer.
     later = renewal + timedelta(days=60)
     assert changes(make(state, later, [kubelet_of(second, later)])) == {}
     later = renewal + timedelta(days=92)
@@ -92,13 +92,13 @@ def test_a_new_one_takes_its_place_in_time_and_kubelets_of_the_former_are_let_in
 
     assert set(changes(make(state, later, [kubelet_of(second, later)]))) == {"trusted-clients.crt"}
     assert trusted(state) == both[:1]
-    # It stays out, and its files stay.
+    # The old signer stays untrusted, but its files are kept.
     assert changes(make(state, later, [], complete=False)) == {}
     assert len(list((state / "pki/former").iterdir())) == 2
 
 
 def test_nobody_with_a_stolen_key_can_keep_a_former_signer_trusted(tmp_path: Path) -> None:
-    """Whoever also has a node can present a new certificate of the former signer there in every run."""
+    """An attacker who also controls a node could present a fresh certificate from the old signer in every run."""
     state = tmp_path / "state"
     maker = authorities.StateMaker(StateFolder(str(state)), NOW, False)
     maker.make_folder()
@@ -121,7 +121,7 @@ def test_nobody_with_a_stolen_key_can_keep_a_former_signer_trusted(tmp_path: Pat
     assert run(100, stolen)
     assert run(101, new())
     assert run(191, new(), complete=False)
-    # Hosts that do not answer do not delay it either.
+    # Unreachable hosts do not delay its removal either.
     assert not run(192, new(), complete=False)
     assert not run(400, new())
 
@@ -172,7 +172,7 @@ def test_check_mode_tells_all_and_writes_nothing(state: Path) -> None:
 
 
 class Killed(BaseException):
-    """What no handler may catch."""
+    """Simulates a kill, which no exception handler may catch."""
 
 
 @pytest.mark.parametrize("survived", range(6))

@@ -28,7 +28,7 @@ def question(**option: Any) -> dict[str, Any]:
 def test_a_question_fits_its_input(option: dict[str, Any], kind: str, choices: str | None) -> None:
     asked = question(**option)
     assert (asked["type"], asked.get("choices")) == (kind, choices)
-    # One would take the place of the inventory's value.
+    # A default would override the inventory's value.
     assert asked["default"] == ""
 
 

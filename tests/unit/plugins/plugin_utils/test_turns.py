@@ -11,18 +11,18 @@ from pathlib import Path
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.turns import TurnError, growing_turn, turn
 
-# As ansible's workers.
+# Fork, as Ansible does for its workers.
 CONTEXT = multiprocessing.get_context("fork")
 
 
 def take(folder: Path, host: str, fate: str, roll: str = "task") -> None:
-    """Be a worker: note when the turn began and ended, and meet its fate inside."""
+    """Simulate a worker: log the start and end of its turn, and succeed, fail or die according to fate."""
     try:
         with turn(str(folder), "etcd", roll, host), open(folder / "log", "a") as log:
-            # Alone inside if nobody else's file stands here.
+            # This fails if another worker is in its turn at the same time.
             os.close(os.open(folder / "inside", os.O_CREAT | os.O_EXCL))
             print("in", host, file=log, flush=True)
-            # Long enough for the others to come in, if they can.
+            # Long enough for other workers to enter if the lock is broken.
             time.sleep(0.02)
             if fate == "killed":
                 (folder / "inside").unlink()
@@ -77,7 +77,7 @@ def test_locks_do_not_know_each_other(tmp_path: Path) -> None:
 
 
 def grow(folder: Path, host: str, fate: str) -> None:
-    """Be a worker in a growing turn: note when it began and ended."""
+    """Simulate a worker that uses growing_turn, and log the start and end of its turn."""
     try:
         with growing_turn(str(folder), "nodes", "task", host, 3):
             with open(folder / "log", "a") as log:
@@ -111,7 +111,7 @@ def test_one_host_goes_first_and_more_follow(tmp_path: Path) -> None:
     for line in run_growing(tmp_path, {f"n{number}": "ready" for number in range(8)}):
         inside += 1 if line.startswith("in") else -1
         together.append(inside)
-    # The first is alone, and so is the second: only one has succeeded then.
+    # The first host runs alone. So does the second, because only one host has succeeded by then.
     assert together[:3] == [1, 0, 1]
     assert max(together) in (2, 3)
     assert together[-1] == 0

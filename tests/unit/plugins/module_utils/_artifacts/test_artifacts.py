@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a host has, compared with what it shall have."""
+"""Comparing a host's installed artifacts with the desired ones."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Installing on a host's disk: whole or not at all."""
+"""Artifacts are installed on a host atomically."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def sha256(path: Path) -> str:
 
 
 class Host:
-    """A root and a folder for links, with one archive of two members and a folder."""
+    """An install root and a symlink folder, with an archive that provides two files and a folder."""
 
     def __init__(self, base: Path) -> None:
         self.root = str(base / "root")
@@ -207,7 +207,7 @@ def test_what_a_mirror_folder_says_of_its_files_is_not_read(host: Host) -> None:
 def test_a_file_that_changes_after_its_checksum_was_taken_is_not_installed(
     host: Host, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A folder on a network file system may show other bytes the second time."""
+    """A network file system may return different bytes on the second read."""
 
     def hash_and_change(path: str) -> str:
         found = sha256(Path(path))

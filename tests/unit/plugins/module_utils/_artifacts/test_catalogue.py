@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The shipped catalogue is complete, and each fault of a name, a version or the file has its message."""
+"""The shipped catalogue is complete, and every invalid name, version or catalogue file gets an error message."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ EVERYTHING = [
 ]
 
 
-# Their publishers serve no checksums. No cluster installs the last two: tests need them.
+# Upstream publishes no checksums for these. The last two are only used by tests.
 BUILT_ONLY = {"flannel", "rest-server", "versitygw"}
 
 
-# No Go module of it can be had.
+# Not available as a Go module.
 FROM_ITS_PUBLISHER_ALONE = {"nginx-ingress"}
-# No programs.
+# These are not executables.
 SAME_EVERYWHERE = {"gateway-api", "nginx-ingress"}
 
 
@@ -49,7 +49,7 @@ def test_every_entry_says_from_where_and_how_its_bytes_are_proven(name: str, ver
     if artifact.kind == "image":
         assert artifact.reference.endswith(version)
     elif name in BUILT_ONLY:
-        # Proven by Go's own checksum database when it is built.
+        # Verified against the Go checksum database at build time.
         assert not artifact.url
     else:
         assert artifact.url.startswith("https://")
@@ -59,7 +59,7 @@ def test_every_entry_says_from_where_and_how_its_bytes_are_proven(name: str, ver
         assert executables == set(artifact.build["packages"])
 
 
-# What nobody who could be asked has a published checksum of. A new version comes with its checksums.
+# No published checksum was available for these. New versions must come with checksums.
 UNPINNED = {("kube-router", "2.10.0", "amd64"), ("kube-router", "2.10.0", "arm64"), ("etcd", "3.5.35", "arm64")}
 
 
@@ -91,7 +91,7 @@ def test_a_users_checksums_count_and_add_patch_releases() -> None:
     assert resolve(catalogue, "kubelet", "1.37.3", "arm64").sha256 == "b" * 64
     assert resolve(catalogue, "kubelet", "1.37.3", "amd64") == resolve(CATALOGUE, "kubelet", "1.37.3", "amd64")
     assert [row["coredns"] for row in catalogue["compatibility"].values()] == [["1.14.7", "1.14.8"]] * 3
-    # One version of CoreDNS is the image's and the program's.
+    # The CoreDNS image and binary share one version.
     assert resolve(catalogue, "coredns", "1.14.8", "amd64").reference.endswith(":v1.14.8")
     assert with_checksums(CATALOGUE, {}) is CATALOGUE
     assert load() == CATALOGUE
@@ -135,7 +135,7 @@ def test_every_image_is_named_by_its_digest_where_nodes_pull_it() -> None:
             reference = resolve(CATALOGUE, image, entry["versions"][0], "amd64").reference
             pulled = name(image, entry["versions"][0], ["registry", "registry"])
             assert re.fullmatch(re.escape(reference) + "@sha256:[0-9a-f]{64}", pulled)
-            # An archive is imported under its tag, and made here it has another digest.
+            # An archive is imported by tag, and a locally built one has a different digest.
             assert name(image, entry["versions"][0], ["registry", "archive"]) == reference
     assert name("pause", "3.10.99", ["registry"]) == "registry.k8s.io/pause:3.10.99"
     with pytest.raises(AnsibleFilterError, match="'etcd' is not an image"):

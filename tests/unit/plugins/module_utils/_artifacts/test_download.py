@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Downloads from a loopback server that does what real ones do on bad days."""
+"""Downloads from a loopback server that simulates the failures of real servers."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def test_a_proxy_is_asked_for_what_only_it_reaches(web: Any, tmp_path: Path) -> 
     ("url", "said"),
     [
         ("http://publisher.invalid/file", "the server answered 404 Not Found"),
-        # A tunnel, which this server does not know.
+        # HTTPS needs a CONNECT tunnel, which this server does not support.
         ("https://publisher.invalid/file", "501"),
     ],
 )

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which URLs go through the proxy, by the rules that containerd's language has for NO_PROXY."""
+"""Which URLs go through the proxy, following Go's NO_PROXY rules as containerd does."""
 
 from __future__ import annotations
 

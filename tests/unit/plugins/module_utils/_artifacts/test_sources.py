@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From where an artifact comes, and which checksum counts."""
+"""Where an artifact comes from, and which checksum applies."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The matrix answers with versions that go together, and says what does not."""
+"""The compatibility matrix returns compatible versions and reports incompatible ones."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each annotation of ingress-nginx has a case, and the audit names it where clients or applications see a difference.
+"""Each ingress-nginx annotation has a test case. The audit reports those that differ for clients or applications.
 
 tests/integration/tenancy/test_annotations.py tries the same cases with running controllers.
 """
@@ -24,5 +24,5 @@ def test_the_audit_names_what_is_different(case: Case) -> None:
     audit, _rows = looked_at(found(*case.things()))
     parts = [part for finding in audit.findings for part in finding.parts]
     assert any(part.startswith(f"{case.annotation} (") for part in parts) == case.announced
-    # A case is a request, or says why there is none.
+    # A case either has a request that shows the effect, or explains why it has none.
     assert bool(case.shows) != bool(case.unseen)

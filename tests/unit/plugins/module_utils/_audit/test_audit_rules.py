@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each shipped rule finds one object and leaves a near miss alone, with no more read than it asks for."""
+"""Each shipped rule flags one object and ignores a near miss, using only the data it declares."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ from audit_examples import NOW, ROOT, Example, examples, whole
 
 RULES = rules_of(shipped_rules(), [])
 EXAMPLES = examples()
-# Subjects that no object of an example stands for.
+# Finding subjects that do not correspond to an object in the example.
 MADE_UP = {"helm-history": ("HelmRelease", "shop"), "storage-class-default": ("Cluster", "cluster")}
 
 
 def found_in(rule: Rule, example: Example) -> list[str] | None:
-    """Return what a rule finds in the example's first object when only what it asks for is read."""
+    """Return a rule's findings for the example's first object, reading only the kinds that the rule needs."""
     read = kinds_to_read(kinds_meant(rule.kinds), rule.facts)
     cluster = Cluster()
     for kind in READ_ORDER:
@@ -88,7 +88,7 @@ def test_the_published_schema_accepts_the_shipped_rules_and_knows_the_same_words
     assert set(schema["$defs"]["rule"]["required"]) == {key for key, (_kind, needed) in RULE_KEYS.items() if needed}
 
 
-# What looked right at first sight and was not: objects as in audit-examples.yml, and the parts that are found.
+# Cases that are easy to get wrong: objects as in audit-examples.yml, and the parts expected in the finding.
 SECOND_LOOKS = {
     "a budget that an autoscaler's lowest number cannot meet": (
         "pdb-blocks",

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The audit's machinery: merging rules, exemptions, baseline, summary, what is kept of a cluster, reports."""
+"""The audit engine: rule merging, exemptions, baseline, summary, collected cluster data and reports."""
 
 from __future__ import annotations
 
@@ -246,7 +246,7 @@ def test_an_audit_of_nothing_is_no_success() -> None:
     audits.require_something({"Pod": 1}, True)
 
 
-# --- What is kept of a cluster ----------------------------------------------------------------------------------------
+# --- Collected cluster data -------------------------------------------------------------------------------------------
 
 
 def test_a_pod_is_found_by_its_owner() -> None:
@@ -310,7 +310,7 @@ def test_selectors(selector: Any, selected: bool) -> None:
     ("count", "since", "last", "found"),
     [
         (3, "2026-06-15T00:00:00Z", "2026-06-15T11:00:00Z", True),  # younger than the window: all three are in it
-        (3, "2026-06-05T12:00:00Z", "2026-06-15T11:00:00Z", False),  # one of three, by its share
+        (3, "2026-06-05T12:00:00Z", "2026-06-15T11:00:00Z", False),  # prorated, one of the three is in the window
         (30, "2026-06-05T12:00:00Z", "2026-06-15T11:00:00Z", True),  # three of thirty
         (30, "2026-06-05T12:00:00Z", "2026-06-14T11:00:00Z", False),  # the last was before the window
         (30, "2026-06-05T12:00:00Z", None, False),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who answers is compared for all Ingresses of ingress-nginx' own documentation and tests, and for large clusters."""
+"""Routing is compared for all Ingresses in ingress-nginx's own documentation and tests, and for large clusters."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def test_documented_ingresses_whose_requests_others_answer() -> None:
         for path in thing["spec"].get("rules", [{}])[0].get("http", {}).get("paths", [])
         if path["pathType"] == "Exact"
     }
-    # Besides exact paths that lose to prefixes, only the Ingresses for all hosts: one takes over what another had.
+    # Routing only changes for exact paths that lose to prefixes, and between Ingresses that match all hosts.
     everywhere = {
         thing["metadata"]["name"] for thing, _gets in DOCUMENTED if not thing["spec"].get("rules", [{}])[0].get("host")
     }
@@ -47,7 +47,7 @@ def test_documented_ingresses_whose_requests_others_answer() -> None:
 
 
 def calls(count: int) -> int:
-    """Return how many functions are called to audit so many Ingresses."""
+    """Return the number of function calls needed to audit this many Ingresses."""
     things, called = found(*generated(count)), 0
 
     def note(_frame: Any, event: str, _argument: Any) -> None:
@@ -64,5 +64,5 @@ def calls(count: int) -> int:
 
 
 def test_twice_as_many_ingresses_take_twice_as_much_work() -> None:
-    """With this, 5,000 Ingresses take seconds; make bench-ingress-audit measures them."""
+    """Linear scaling means that 5,000 Ingresses take seconds; make bench-ingress-audit measures it."""
     assert calls(200) < 2.2 * calls(100)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each ingress-nginx of a cluster is recognised, and its settings count for all Ingresses that it serves."""
+"""Every ingress-nginx instance is detected, and its settings apply to all Ingresses that it serves."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ def test_what_traefik_is_configured_for_is_no_finding() -> None:
         ("limit-req-status-code", "503", "444"),
         ("retry-non-idempotent", "false", "true"),
         ("service-upstream", "false", "true"),
-        # Here the defaults differ from Traefik's, also if the ConfigMap has them.
+        # These defaults differ from Traefik's, even when the ConfigMap sets them explicitly.
         ("generate-request-id", "false", "true"),
         ("allow-backend-server-header", "true", "false"),
     ],

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Corrections of Ingresses: the diff applies, the commands do the same, and with them the findings are gone."""
+"""Ingress corrections: the diff applies, the commands are equivalent, and they resolve the findings."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def rows(*things: Object, **options: Any) -> dict[str, Object]:
 
 
 def applied(command: str) -> Object:
-    """Return what a command hands to the API."""
+    """Return the object or patch that a command sends to the API."""
     if command.startswith("kubectl apply"):
         first, _newline, text = command.partition("\n")
         assert first == "kubectl apply -f - <<'EOF'"
@@ -59,7 +59,7 @@ def test_the_diff_makes_the_corrected_manifest(tmp_path: Path) -> None:
     )
     row = rows(thing)["shop"]
     del thing["metadata"]["annotations"][LAST_APPLIED]
-    # Written as anybody would, with keys in the order of manifests.
+    # Like a handwritten manifest, with keys in the conventional order.
     metadata = {**thing["metadata"], "annotations": dict(sorted(thing["metadata"]["annotations"].items()))}
     given = {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": metadata, "spec": thing["spec"]}
     manifest = tmp_path / "team" / "shop.yaml"
@@ -94,7 +94,7 @@ def test_no_ingress_is_added_to_a_host_that_asks_for_client_certificates() -> No
 
 
 def test_texts_of_the_cluster_do_nothing_to_who_pastes_a_command() -> None:
-    """An escape ends what a terminal takes for pasted, DEL and ^U take back what is before them, ! is history."""
+    """An escape sequence ends bracketed paste, DEL and ^U erase earlier input, and ! triggers history expansion."""
     hostile = "\x1b[201~\x15\x7f\n'; reboot #!x\nEOF\n"
     listed = [
         ingress("login", path="/login", path_type="Exact", annotations={"example.org/note": hostile}),
@@ -169,7 +169,7 @@ def test_each_namespace_has_a_page_of_its_own(tmp_path: Path) -> None:
     assert "<script>alert" not in shop and "&lt;script&gt;alert" in shop
     assert f'<span class="more">+    {CREDENTIALS}: &#39;false&#39;</span>' in shop
     assert "satisfy (" in bank
-    # Each team reads what changes because of the controller that serves its Ingresses.
+    # Each team sees the changes caused by the controller that serves its Ingresses.
     for_all = ("whitelist-source-range (", "Strict-Transport-Security")
     assert [[words in page for words in for_all] for page in (shop, bank, moved)] == [
         [True] * 2,

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who answers which request with ingress-nginx and with Traefik, and what keeps those that would go elsewhere.
+"""How ingress-nginx and Traefik route each request, and how to preserve the routes that would change.
 
-Traefik's side is held against a running Traefik by tests/integration/tenancy/test_moved_ingresses.py.
+tests/integration/tenancy/test_moved_ingresses.py checks the Traefik model against a running Traefik.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ def answers(sites: list[Site], path: str, host: str = HOST) -> tuple[str, list[s
         ([site("aaa", "/aaa")], "/bbb", "", []),
         ([site("all", "/found/everywhere", host=""), site("shop", "/")], "/found/everywhere", "shop", ["all"]),
         ([site("wide", "/longer", host="*.example.org"), site("shop", "/")], "/longer", "shop", ["wide"]),
-        # docs/user-guide/ingress-path-matching.md: one expression makes expressions of all paths of a host.
+        # docs/user-guide/ingress-path-matching.md: one regex path turns all paths of a host into regexes.
         ([site("exact", "=/foo"), site("other", "/x", use_regex=True)], "/FOO/bar", "exact", []),
         ([site("foo", "/foo/bar"), site("three", "/foo/bar/(.+)", rewrite="/$1")], "/foo/bar/1", "three", ["three"]),
         ([site("old", "/", created="2025"), site("new", "/", created="2026")], "/", "old", ["old", "new"]),
@@ -117,7 +117,7 @@ def test_expressions_that_are_not_tried(pattern: str) -> None:
     "pattern", ["/a*a*a*a*b", "/a*a*a*a*a*b", "/" + "a?" * 30 + "a" * 30, "/" + "(a|aa)" * 30 + "b"]
 )
 def test_a_tenant_s_path_does_not_stop_the_audit(pattern: str) -> None:
-    """Each takes seconds to hours on a path that nearly fits."""
+    """Each pattern takes seconds to hours on a path that almost matches."""
     with pytest.raises(TooCostlyError):
         compiled(pattern, "/" + "a" * 200)
 

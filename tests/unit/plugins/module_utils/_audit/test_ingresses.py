@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each check of Ingresses finds its case and leaves what looks alike alone; the list of annotations is sound."""
+"""Each Ingress check flags its case and ignores near misses, and the annotation list is consistent."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def test_every_annotation_of_ingress_nginx_is_judged() -> None:
     lines = (ROOT / "tests" / "audit" / "ingress-nginx-annotations.txt").read_text(encoding="utf-8").splitlines()
     documented = {line for line in lines if not line.startswith("#")}
     assert len(documented) == 138
-    # Older releases knew these, and Ingresses still have them.
+    # Older releases supported these, and existing Ingresses still use them.
     of_old = {name for name in ANNOTATIONS["nginx"] if name.startswith("global-rate-limit") or "opentracing" in name}
     assert set(ANNOTATIONS["nginx"]) - of_old == documented
 
@@ -80,7 +80,7 @@ def test_an_ingress_in_order_is_ready() -> None:
     )
 
 
-# --- Who serves it ----------------------------------------------------------------------------------------------------
+# --- Ingress classes --------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -104,7 +104,7 @@ def test_the_controller_follows_from_the_class(spec: str | None, old: str | None
 def test_a_class_that_does_not_exist() -> None:
     (part,) = parts_of("class-unknown", found(ingress(ingress_class="ngnix")))
     assert part == "ngnix (existing classes: cloud, f5, internal, nginx, traefik)"
-    # ingress-nginx took this one without any IngressClass.
+    # ingress-nginx served this one without any IngressClass.
     old = ingress(ingress_class=None, annotations={CLASS_ANNOTATION: "nginx"})
     assert "class-unknown" not in rules_found(found(old, classes={}))
 
@@ -133,7 +133,7 @@ def test_the_old_annotation_and_one_that_contradicts() -> None:
     ]
 
 
-# --- What it leads to -------------------------------------------------------------------------------------------------
+# --- Referenced objects -----------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -215,7 +215,7 @@ def test_a_canary_and_another_controller_may_have_the_same_place() -> None:
     assert rules_found(found(ingress(), canary, ingress("new", ingress_class="traefik"))) == set()
 
 
-# --- What Traefik makes of it -----------------------------------------------------------------------------------------
+# --- Traefik's behaviour ----------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -248,13 +248,13 @@ def test_annotations_by_what_becomes_of_them(name: str, value: str, rule: str) -
         ("load-balance", "round_robin"),
         ("cors-max-age", "1"),
         ("affinity", "cookie"),
-        # They ask for nothing.
+        # These values disable the feature.
         ("proxy-body-size", "0"),
         ("enable-modsecurity", "false"),
         ("enable-owasp-core-rules", "false"),
         ("satisfy", "all"),
         ("denylist-source-range", ""),
-        # It does nothing, and nobody misses it.
+        # Ignored, with no noticeable effect.
         ("proxy-busy-buffers-size", "16k"),
         ("proxy-buffer-size", "16k"),
     ],
@@ -352,7 +352,7 @@ def test_what_is_left_out_is_no_second_finding(options: Object) -> None:
     assert parts_of("answered-by-another", cluster) == []
 
 
-# --- What changes because of others, or of what stands in front -------------------------------------------------------
+# --- Changes caused by other Ingresses or by a proxy in front ---------------------------------------------------------
 
 
 def on_one_host(**second: Any) -> Found:
@@ -388,7 +388,7 @@ def test_a_deny_list_beside_a_list_without_its_addresses_is_not_missed() -> None
     assert rules_found(found(ingress(nginx=listed))) == {"protection-lost"}
 
 
-# Each of these was seen with a running Traefik.
+# Each of these was observed with a running Traefik.
 REDIRECT = {"permanent-redirect": "https://new.example.net"}
 
 
@@ -407,7 +407,7 @@ REDIRECT = {"permanent-redirect": "https://new.example.net"}
             ["shop.example.org, all other paths: today redirected to https://new.example.net, then not"],
         ),
         ({"nginx": REDIRECT}, [], []),
-        # Another Ingress has the other paths, or is the first of the host.
+        # Another Ingress serves the remaining paths, or comes first for this host.
         ({"nginx": REDIRECT, "path": "/old"}, [{}], []),
         ({"nginx": REDIRECT, "path": "/old"}, [{"path": "/new"}], []),
         ({"nginx": REDIRECT, "path": "/old", "host": ""}, [], []),
@@ -490,7 +490,7 @@ def test_the_move_to_f5_s_controller() -> None:
     assert parts == ['proxy-read-timeout (nginx.org/proxy-read-timeout: "90s")']
 
 
-# --- The whole --------------------------------------------------------------------------------------------------------
+# --- The complete audit -----------------------------------------------------------------------------------------------
 
 
 def test_rows_verdicts_and_namespaces() -> None:
@@ -504,7 +504,7 @@ def test_rows_verdicts_and_namespaces() -> None:
     given = ingresses.circumstances(cluster, ANNOTATIONS, NOW, in_front="nothing")
     audit, rows = ingresses.look(given, RULES, ["te*"])
     verdicts = {row["name"]: row["verdict"] for row in rows}
-    # The one elsewhere is not looked at, and has the same place as one that is.
+    # The Ingress in the other namespace is not audited, but has the same host and path as one that is.
     assert verdicts == {"change": "change", "check": "check", "ready": "change"}
     summary = ingresses.summary_of(rows, cluster.instances)
     assert (summary["ingresses"], summary["ready"], summary["check"], summary["change"]) == (3, 0, 1, 2)

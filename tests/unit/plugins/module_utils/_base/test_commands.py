@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A command's output, and its own words when it fails."""
+"""A command's output, and its error message when it fails."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 
 
 class TestError(PlainkubeError):
-    """Whatever the caller's own error is."""
+    """Represents the caller's own exception class."""
 
     __test__ = False
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Values that are always there."""
+"""Values that must not be None."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.present im
 
 
 def test_only_none_is_missing() -> None:
-    # Root's user id is one of the values that are asked for.
+    # 0 is a valid value, for example root's user ID.
     assert present(0) == 0
     with pytest.raises(RuntimeError, match="please report it"):
         present(None)

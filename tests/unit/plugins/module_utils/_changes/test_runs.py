@@ -24,7 +24,7 @@ def test_the_latest_run_goes_on_and_the_one_before_stops(tmp_path: Path) -> None
     with pytest.raises(FollowedError, match="alice, by job 7 of AWX, has started another run"):
         step(first)
     step(second)
-    # It begins on another host, which the second has not reached yet.
+    # The first run can still begin on a host that the second run has not reached yet.
     assert presented(str(first), "n2", {})["begins"]
 
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a component's change tells systemd. The rest of it is tested on real hosts."""
+"""The systemctl calls of a component change. The rest is tested on real hosts."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Change = Callable[..., list[str]]
 
 @pytest.fixture
 def change(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Change:
-    """A change that writes one file and starts the unit backup.timer. It returns what systemctl was told."""
+    """A change that writes one file and starts backup.timer. It returns the systemctl calls."""
     said: list[str] = []
     units = {"backup.timer": Unit(load="loaded", unit_file="enabled")}
     monkeypatch.setattr(units_io, "show", lambda names: {name: units[name] for name in names})
@@ -55,7 +55,7 @@ def change(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Change:
     ("file", "told"),
     [
         ("units/backup@.service", ["daemon-reload", "start"]),
-        # systemd says itself when it has to read the files of this unit again.
+        # systemd itself reports when this unit needs a daemon-reload.
         ("units/backup.timer", ["start"]),
         ("backup.conf", ["start"]),
     ],

@@ -9,7 +9,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes import 
 
 
 class Place:
-    """A host's files below a folder, and what is kept of them."""
+    """A host's files under a folder, and their rollback copies."""
 
     def __init__(self, folder: Path) -> None:
         self.kept = str(folder / "undo")
@@ -62,7 +62,7 @@ def test_what_is_kept_is_for_root_alone(place: Place) -> None:
 def test_the_last_state_that_worked_survives_a_run_that_was_cut_off(place: Place) -> None:
     undo.save("proxy", place.paths, place.kept)
     place.change()
-    # The next run finds what the first one has left, and fails as well.
+    # The next run finds the first run's unfinished change, and also fails.
     assert undo.unfinished(place.kept) == ["proxy"]
     undo.save("proxy", [*place.paths, str(place.config.with_name("third"))], place.kept)
     place.config.with_name("third").touch()

@@ -200,7 +200,7 @@ def test_http_any(serve: Serve) -> None:
 def test_a_server_that_serves_nobody_needs_no_other_in_its_place(
     serve: Serve, pki: Path, closed_port: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """All certificates of a cluster may have expired: then each server must be restarted without another one."""
+    """If all of a cluster's certificates have expired, each server must restart without a healthy peer."""
     monkeypatch.setattr(checks, "LONGEST_PAUSE", 0.01)
     others = {"type": "http_any", "urls": [serve(500)]}
     refused = f"http://127.0.0.1:{closed_port}"
@@ -211,7 +211,7 @@ def test_a_server_that_serves_nobody_needs_no_other_in_its_place(
     strange = attempt({**others, **tls(pki, ca=str(pki / "other-ca.crt")), "own": serve(tls=True)})
     assert strange.ok
     assert "its certificate is not accepted" in strange.seen
-    # It may just be slow, or be ready again at the next look.
+    # The server may just be slow, or ready again by the next check.
     assert not attempt({**others, "own": serve()}).ok
     with socket.create_server(("127.0.0.1", 0)) as silent:
         assert not attempt({**others, "own": f"http://127.0.0.1:{silent.getsockname()[1]}", "timeout": 0.2}).ok
@@ -271,7 +271,7 @@ def test_what_does_not_apply_is_neither_passed_nor_failed() -> None:
 
 
 def rules_of_proxy(monkeypatch: pytest.MonkeyPatch, folder: Path, program: str) -> Result:
-    """Do the check of kube-proxy's rules with this as nft."""
+    """Run the kube-proxy rules check with this script as nft."""
     nft = folder / "nft"
     nft.write_text(f"#!/bin/sh\n{program}\n")
     nft.chmod(0o755)

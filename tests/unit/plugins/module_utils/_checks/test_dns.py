@@ -17,7 +17,7 @@ QUESTION = b"\x03api\x07example\x00"
 
 
 def answer(identifier: int, records: list[tuple[int, bytes]], code: int = 0) -> bytes:
-    """A DNS answer whose records' names point at the question's."""
+    """Return a DNS response whose record names are pointers to the name in the question."""
     header = identifier.to_bytes(2, "big") + bytes([0x81, 0x80 | code, 0, 1, 0, len(records), 0, 0, 0, 0])
     packed = (
         b"\xc0\x0c" + kind.to_bytes(2, "big") + b"\0\1\0\0\0\x1e" + len(data).to_bytes(2, "big") + data
@@ -68,7 +68,7 @@ def test_damaged_answers_are_refused_at_any_length() -> None:
 
 @pytest.fixture
 def dns_server() -> Iterator[int]:
-    """Knows api.example as 10.96.0.1 and nothing else; for fails.example it fails."""
+    """A DNS server that resolves only api.example, to 10.96.0.1, and returns an error for fails.example."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as channel:
         channel.bind(("127.0.0.1", 0))
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the checks of etcd make of a member list; tests/integration/etcd/test_gates.py asks real members."""
+"""How the etcd checks evaluate a member list. tests/integration/etcd/test_gates.py uses real members."""
 
 from __future__ import annotations
 
@@ -40,9 +40,9 @@ THREE = [f"http://c{number}" for number in (1, 2, 3)]
     [
         (cluster(3), "", ""),
         (cluster(3, down=1), "only 1 of the other 2", "m3 (3) is not healthy"),
-        # The inventory has three of five members: all three are healthy, and none of them may go.
+        # The inventory has three of five members: all three are healthy, and none of them may be stopped.
         (cluster(5, down=2), "only 2 of the other 4", "m4 (4), m5 (5) is down and not in the inventory"),
-        # etcd could do without one more, but a member that never comes back is taken off its list first.
+        # etcd could tolerate another failure, but a permanently lost member must be removed first.
         (cluster(4, down=1), "only 2 of the other 3", "m4 (4) is down and not in the inventory"),
         (cluster(6, down=1), "m6 (6) is down and not in the inventory", "m6 (6) is down and not in the inventory"),
         (cluster(5), "", ""),
@@ -81,7 +81,7 @@ def test_a_definition_names_its_endpoints_as_people_write_them() -> None:
 
 
 class Surveys:
-    """Stands in for asking real members, and notes how they were asked."""
+    """Replaces the survey of real members and records its arguments."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, view: View | None) -> None:
         self.view = view
@@ -175,21 +175,21 @@ def test_a_member_that_does_not_answer_does_not_lead(monkeypatch: pytest.MonkeyP
     assert result == Result(False, "http://c1: connection refused", "http://c1 is the leader")
 
 
-# --- Figures ----------------------------------------------------------------------------------------------------------
+# --- Metrics ----------------------------------------------------------------------------------------------------------
 
 
 def metrics(fast: int, slow: int, started: int = 1000) -> bytes:
-    """Return the metrics of a member whose disk ended this many writes within 1 ms and within 32 ms."""
+    """Return the metrics of a member whose disk completed this many writes within 1 ms and within 32 ms."""
     counts = {"0.001": fast, "0.032": fast + slow, "+Inf": fast + slow}
     lines = [f'{name}_bucket{{le="{bound}"}} {count}' for name in DISK_LIMITS for bound, count in counts.items()]
     lines += [f"{LEADER_CHANGES} 1", f"{SIZE} 1e6", f"{USED} 1e6", f"{QUOTA} 1e9", f"{STARTED} {started}"]
-    # What etcd repeats from requests need not be text.
+    # Request data that etcd echoes may not be valid UTF-8.
     return b"# \xff\n" + "\n".join(lines).encode()
 
 
 @pytest.fixture
 def pages(monkeypatch: pytest.MonkeyPatch) -> dict[int, bytes]:
-    """Return the pages that http://c1/metrics shows, by the second in which it is asked. Pauses take no time."""
+    """Return the responses of http://c1/metrics, keyed by the second of the request. Sleeps take no time."""
     shown: dict[int, bytes] = {}
     now = [0.0]
 
@@ -222,7 +222,7 @@ A_YEAR = 10**8
 def test_a_disk_that_is_slow_now_is_a_warning(pages: dict[int, bytes], first: bytes, last: bytes, words: str) -> None:
     pages.update({0: first, 5: last})
     result = attempt_etcd_figures({**FIGURES, "seconds": 5})
-    # It must not stop a run.
+    # This check must never fail a run.
     assert (result.ok, result.expected) == (True, "http://c1 returns the member's metrics")
     assert result.seen.startswith("99th percentiles: ") and "1 leader change;" in result.seen
     assert len(result.warnings) == (2 if words else 0)

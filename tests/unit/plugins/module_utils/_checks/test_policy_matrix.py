@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The matrix of policies: each denied way has an allowed twin, and a fault names the pair."""
+"""The policy matrix: each denied connection has an allowed counterpart, and an error names both ends."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def test_without_policies_every_way_is_open() -> None:
         (False, True, "", "the connection from a to b succeeded, but it is allowed by c"),
         (False, False, "REFUSED\n", ""),
         (False, False, "TIMEOUT", ""),
-        # A name that is not found is no denial.
+        # A failed DNS lookup does not count as a denial.
         (False, False, "DNS: no such host", "the connection from a to b could not be tested (DNS: no such host)"),
     ],
 )

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The workload that proves a cluster: which objects, when an old proof still holds, what hosts must see of it."""
+"""The smoke test workload: its objects, when an earlier result is still valid, and the checks that hosts run."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def test_a_young_proof_of_the_same_cluster_holds() -> None:
     note = workload.proof(digest, 2, NOW)
     assert workload.still_proven(note, digest, 24, NOW + timedelta(hours=23))
     assert not workload.still_proven(note, digest, 24, NOW + timedelta(hours=24))
-    # A clock that was set back proves nothing.
+    # The result is not valid if the clock was set back.
     assert not workload.still_proven(note, digest, 24, NOW - timedelta(minutes=1))
     assert not workload.still_proven(note, "other", 24, NOW)
     assert not workload.still_proven(None, digest, 24, NOW)
@@ -276,7 +276,7 @@ def test_checks_grow_with_the_nodes_and_each_node_is_asked_by_several() -> None:
         } < set(definitions)
         asked.update(others)
     assert set(asked.values()) == {8} and set(asked) == set(names)
-    # All pairs were 34,943.
+    # Testing all pairs took 34,943 checks.
     assert total < 83 * 65
 
 

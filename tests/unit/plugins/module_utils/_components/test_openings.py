@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which ports a host must open follows from what it is and what the cluster's networks and edges are."""
+"""The firewall ports a host must open depend on its roles and on the cluster's networks and edge hosts."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def test_a_host_opens_what_its_roles_need_and_no_more() -> None:
         ("flannel", "vxlan", {"udp 8472"}),
         ("flannel", "wireguard", {"udp 51820"}),
         ("kube_router", "", {"any 10.244.0.0/16", "tcp 179"}),
-        # Somebody else's network needs what somebody else says.
+        # A third-party network has its own port requirements.
         ("none", "", set()),
     ],
 )
@@ -176,7 +176,7 @@ def test_a_component_is_known_everywhere_by_its_record_alone(tmp_path: Path, mon
     try:
         assert records.own_units() == ["probe.service"]
         assert records.ports() == {"probe": {"metrics": 9998}}
-        # The contract, preflight, explain_host, describe_cluster, the page of firewalls, and reset.
+        # The contract, preflight, explain_host, describe_cluster, the firewall documentation, and reset.
         assert openings.taken_ports() == {9999: "probe", 9998: "probe"}
         assert {row["port"] for row in openings.listeners(CLUSTER, "c")} == {9998, 9999}
         expected = openings.expected_on(CLUSTER, "c")

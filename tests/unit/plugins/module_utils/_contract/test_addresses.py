@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Addresses and networks of both families, alone and together."""
+"""IPv4, IPv6 and dual-stack addresses and networks."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_the_pod_network_has_room_for_one_node_more(workers: list[str], count: i
 
 
 def test_networks_overlap_exactly_when_they_share_an_address() -> None:
-    """Law: a fault about overlap is there if and only if one network holds the other's first address."""
+    """Property: an overlap is reported if and only if one network contains the other's first address."""
     chance = random.Random(3)
 
     def network() -> ipaddress.IPv4Network:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One wrong thing in an inventory gives one fault that names it; a sound inventory gives none."""
+"""Each mistake in an inventory produces one error that identifies it. A valid inventory produces none."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ def test_a_sound_inventory_has_no_fault() -> None:
         ("plainkube_api_port", 20244, "kube-router"),
         ("plainkube_certificate_days", 366, "365"),
         ("plainkube_kubelet_certificate_minutes", 5, "10"),
-        # places
+        # URLs and paths
         ("plainkube_artifact_source", "ftp://mirror.example.org", "http(s)://"),
         ("plainkube_artifact_source", "https://", "http(s)://"),
         ("plainkube_artifact_source", "file://relative", "file:///"),
@@ -143,7 +143,7 @@ def test_a_sound_inventory_has_no_fault() -> None:
         ("plainkube_node_taints", [{"key": "gpu", "effect": "PreferNoSchedule", "vaule": "x"}], "Rename it to value"),
         ("plainkube_node_taints", ["gpu=yes:NoSchedule"], "a mapping"),
         ("plainkube_node_taints", [{"key": "gpu", "effect": "PreferNoSchedule"}] * 2, "twice"),
-        # names and who answers for them
+        # DNS
         ("plainkube_dns_cache_address", "192.0.2.10", "169.254.0.0/16"),
         ("plainkube_dns_cache_address", "169.254.169.254", "169.254.169.0/24"),
         ("plainkube_dns_cache_address", "dns", "169.254.20.10 is usual"),
@@ -174,7 +174,7 @@ def test_a_sound_inventory_has_no_fault() -> None:
         ("plainkube_network_policy", "yes", "true or false"),
         ("plainkube_pod_mtu", 1000, "from 1280 to 65535"),
         ("plainkube_pod_mtu", -1, "from 1280"),
-        # routes by BGP
+        # BGP
         ("plainkube_bgp_as_number", 64511, "from 64512 to 65534 or from 4200000000"),
         ("plainkube_bgp_as_number", 65535, "private"),
         ("plainkube_bgp_peers", [{"address": "router.example.org", "as_number": 64600}], "IPv4 address"),
@@ -192,7 +192,7 @@ def test_one_wrong_value_gives_one_fault(variable: str, value: Any, words: str) 
     (fault,) = faults_of({variable: value})
     assert fault.host == "inventory"
     assert words in str(fault)
-    # Overlap and lack of room are faults of two variables; they name the other one in words.
+    # Overlap and size errors involve two variables; the message mentions the second one.
     assert variable in str(fault)
 
 
@@ -224,7 +224,7 @@ API_SERVICE = {"name": "api", "kind": "api"}
 
 
 def edge_faults(**own: Any) -> list[Fault]:
-    """Return the faults of the sound inventory with a host of the edge that has these values."""
+    """Return the errors for the valid inventory plus an edge host with these values."""
     values = {**{name: {**SOUND, **host} for name, host in HOSTS.items()}, "f": {**EDGE["f"], **own}}
     groups = {**GROUPS, "ingress": ["d"], "edge": ["f"]}
     return contract.contract_faults(SPECIFICATION, Inventory(groups, values, {}), version_words)
@@ -332,6 +332,6 @@ def test_faults_of_ingress_instances_are_faults_of_the_contract() -> None:
         "plainkube_ingress_instances[1].class",
     ]
     assert faults_of({"plainkube_ingress_instances": [{"name": "traefik"}]}, groups=ingress) == []
-    # Names of nothing are said once, with the names that are read.
+    # An unknown key is reported once, along with the valid keys.
     [fault] = faults_of({"plainkube_ingress_instances": [{"name": "traefik", "port": 80}]}, groups=ingress)
     assert fault.variable == "plainkube_ingress_instances[0].port"

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Services of the edge: one wrong thing gives one fault that names it, and what is left out is filled in."""
+"""Edge services: each mistake produces one error that identifies it, and omitted values get defaults."""
 
 from __future__ import annotations
 
@@ -139,7 +139,7 @@ def test_what_is_left_out_is_filled_in(service: dict[str, Any], wanted: list[Any
 def test_ingress_hosts_are_asked_the_path_that_their_controller_answers(controller: str, path: str) -> None:
     web, own, api = edge.services([HTTP, {**HTTP, "check_path": "/well"}, API], TOPOLOGY, 6443, controller)
     assert (web["check_path"], own["check_path"], api["check_path"]) == (path, "/well", "/readyz")
-    # The other controller has no such path, and serves hosts too while they change over.
+    # During a switch of controllers, some hosts still run the other one, which returns 404 for this path.
     assert (web["check_status"], own["check_status"], api["check_status"]) == ("200,404", "200", "200")
 
 
@@ -243,7 +243,7 @@ def test_what_the_cluster_lacks_is_said(more: dict[str, Any], there: dict[str, A
     [
         ({}, [], "traefik", ""),
         ({"proxy_protocol": True}, ["192.0.2.0/24"], "traefik", ""),
-        # The edge may have several addresses, and Traefik answers those that it does not trust as well.
+        # The edge may have several addresses, and Traefik also serves untrusted ones.
         ({"proxy_protocol": True}, ["198.51.100.1"], "traefik", ""),
         ({"proxy_protocol": True}, [], "traefik", "ingress instance web does not accept the PROXY protocol"),
         ({}, ["192.0.2.0/24"], "traefik", "trusts the PROXY protocol from the edge"),
@@ -269,7 +269,7 @@ def test_edge_and_ingress_agree_about_the_proxy_protocol(
     [
         ({}, ["192.0.2.9"], "trusts X-Forwarded headers from the edge"),
         ({}, ["198.51.100.1"], ""),
-        # haproxy removes what clients say of themselves.
+        # haproxy strips the forwarding headers that clients send.
         ({"kind": "http"}, ["192.0.2.9"], ""),
         ({"backend_port": 25}, ["192.0.2.9"], ""),
     ],
@@ -288,5 +288,5 @@ def test_clients_cannot_forge_headers_through_a_service_that_does_not_read_them(
         ]
 
     assert [found in problem for problem in faults(given)] == [True] * bool(found)
-    # With the PROXY protocol the connection comes from the client, whom nobody trusts.
+    # With the PROXY protocol, the source address is the client's, which is not trusted.
     assert faults({**given, "proxy_protocol": True}, proxy_protocol=["192.0.2.9"]) == []

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Instances of the ingress controller: what follows from them, what old ones leave, and each fault has its message."""
+"""Ingress controller instances: derived settings, leftovers of old instances, and error messages."""
 
 from __future__ import annotations
 

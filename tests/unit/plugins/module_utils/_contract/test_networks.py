@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What follows from the choice of a pod network."""
+"""Settings derived from the choice of pod network."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Kubernetes keeps more of a large host than of a small one, and leaves the small one something."""
+"""Kubernetes reserves more resources on a large host, and leaves room for pods on a small one."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.node_r
 @pytest.mark.parametrize(
     ("host", "pods", "nodes", "reserved"),
     [
-        (1963, 110, 0, 607),  # 2 GiB less what the kernel took: 32 pods
+        (1963, 110, 0, 607),  # 2 GiB minus the kernel's share: 32 pods
         (7940, 110, 0, 1465),
         (64000, 110, 0, 1465),
         (64000, 250, 0, 3005),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Registry mirrors become files that containerd reads in the wanted order."""
+"""Registry mirrors become files that containerd reads in the configured order."""
 
 from __future__ import annotations
 

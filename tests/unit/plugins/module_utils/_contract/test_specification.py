@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Names that nothing reads, and values of the wrong type."""
+"""Unknown variables, and values of the wrong type."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which hosts a cluster has for what, and the labels of its nodes."""
+"""The roles of a cluster's hosts, and the labels of its nodes."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is decided about backups: the configuration, what restic is told, what metrics and messages say."""
+"""Backup logic: configuration, restic arguments, metrics and messages."""
 
 from __future__ import annotations
 
@@ -123,7 +123,7 @@ def test_secrets_are_masked_wherever_they_stand() -> None:
     assert without_secrets(text, ["sesame", "sesame-and-more", "x"]) == "rest:https://me:***@host/x said: *** and ***"
 
 
-# What restic is told
+# restic arguments
 
 
 def test_a_snapshot_is_stored_under_the_cluster_s_name() -> None:
@@ -157,7 +157,7 @@ def test_sftp_knows_its_key_and_its_server(repository: str, where: list[str]) ->
     assert sftp_arguments("/srv/b", "/k", "/hosts") == []
 
 
-# As restic 0.14 says it; later versions have exit codes of their own.
+# Messages from restic 0.14. Later versions have dedicated exit codes.
 @pytest.mark.parametrize(
     ("words", "rc", "kind", "says"),
     [
@@ -200,7 +200,7 @@ def test_restic_s_words_become_ours(words: str, rc: int, kind: type[BackupError]
     assert "rest:https://me:***@host/b" in str(fault)
 
 
-# The repository's place
+# Repository location
 
 
 @pytest.mark.parametrize(
@@ -212,7 +212,7 @@ def test_restic_s_words_become_ours(words: str, rc: int, kind: type[BackupError]
         (Place("/srv/b", "one"), Place("/srv/other"), ""),
         (Place("/srv/b", "one"), Place("/srv/b"), "it no longer exists"),
         (Place("/srv/b", "one"), Place("/srv/b", "two"), "its ID is two, but this host has used repository one"),
-        # Of the time before IDs were noted.
+        # Records from before repository IDs were stored.
         (Place("/srv/b"), Place("/srv/b"), "it no longer exists"),
         (Place("/srv/b"), Place("/srv/b", "one"), ""),
     ],
@@ -296,7 +296,7 @@ def test_a_note_that_is_none_is_as_good_as_no_note(values: Any) -> None:
     assert record_from(values) == Record()
 
 
-# The role carries every file that the program imports, and the configuration is where the program looks for it
+# The role installs every file that the program imports, and the configuration is where the program looks for it
 
 
 def test_the_program_looks_where_the_role_writes() -> None:

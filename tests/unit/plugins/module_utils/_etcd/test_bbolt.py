@@ -79,10 +79,10 @@ def database(
     roots: dict[bytes, int] | None = None,
     first: int = 2,
 ) -> bytes:
-    """Return a database whose bucket key has these leaf pages, with a snapshot's digest behind it.
+    """Return a database whose `key` bucket has these leaf pages, followed by a snapshot digest.
 
-    children: how many a branch has at most. roots: buckets that begin at one of the pages. first: number of the first
-    page behind the meta pages; what stands before it is for the caller to put there.
+    children: the maximum per branch. roots: buckets rooted at one of the pages. first: the number of the first page
+    after the meta pages; the caller must fill any gap before it.
     """
     pages: list[bytes] = []
 
@@ -112,7 +112,7 @@ def database(
 
 
 def sparse(path: Path, leaves: list[list[Pair]], begin: int) -> Path:
-    """Write a database without a digest whose pages stand behind a hole that ends at a place of the file."""
+    """Write a sparse database without a digest, with a hole between the meta pages and the offset `begin`."""
     content = database(leaves, first=begin // PAGE)[:-DIGEST_BYTES]
     with path.open("wb") as stream:
         stream.write(content[: 2 * PAGE])
@@ -185,7 +185,7 @@ HISTORIES = {
     "compacted at a tombstone that was kept": ([[put(3, b"/b"), delete(5, b"/a")]], compacted(5), [b"/b"], 5),
     "compacted beyond the last entry": ([[put(3, b"/b")]], compacted(9), [b"/b"], 9),
     "compaction under way": (
-        # Of /a the first two are gone already, of /b nothing yet; up to revision 6 all is to be compacted.
+        # Compaction up to revision 6 is in progress: the first two versions of /a are gone, but none of /b yet.
         [[put(4, b"/a", created=2, version=3), put(5, b"/b"), put(6, b"/b", created=5, version=2), delete(7, b"/a")]],
         {b"meta": [(b"scheduledCompactRev", revision(6))]},
         [b"/b"],
@@ -256,7 +256,7 @@ def test_a_page_of_two_buckets(tmp_path: Path) -> None:
 def test_three_levels_and_keys_beyond_a_branch(tmp_path: Path) -> None:
     leaves = [[put(10 * leaf + 2, b"/%d" % leaf)] for leaf in range(27)]
     assert verify_snapshot(written(tmp_path, database(leaves, children=3))).key_count == 27
-    # Above the first key of the next branch, which only the branch of branches tells.
+    # This key is greater than the next branch's first key, which is only visible from the parent branch.
     leaves[2].append(put(10 * 3 + 2, b"/x"))
     with pytest.raises(DamagedDatabase, match="page 4 of bucket key: its keys overlap"):
         verify_snapshot(written(tmp_path, database(leaves, children=3)))
@@ -272,7 +272,7 @@ def test_what_was_written_last_is_found_without_reading_the_rest(
         leaves = [[entry for leaf in leaves for entry in leaf]]
     content = bytearray(database(leaves, children=children, inline_keys=inline_keys))
     if not inline_keys:
-        # Whoever read the first leaf would see that it is damaged.
+        # Corrupt the first leaf, so that reading it would fail.
         content[2 * PAGE + 8] = 0x20
     with open_database(written(tmp_path, bytes(content)), complete=False) as opened:
         assert opened.revision == 265
@@ -350,7 +350,7 @@ def test_one_sound_meta_page_is_enough_to_read_and_not_for_a_proof(tmp_path: Pat
             verify_snapshot(path)
 
 
-# --- Small parts ------------------------------------------------------------------------------------------------------
+# --- Helpers ----------------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("number", [0, 1, 127, 128, 300, 1 << 32, (1 << 63) - 1, (1 << 64) - 1])

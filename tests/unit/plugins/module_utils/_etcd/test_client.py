@@ -183,7 +183,7 @@ def test_what_etcdctl_prints_is_read_and_its_failure_is_told(tmp_path: Path) -> 
         etcdctl.json("odd")
 
 
-# --- Answers ----------------------------------------------------------------------------------------------------------
+# --- Responses --------------------------------------------------------------------------------------------------------
 
 
 def test_bytes_and_numbers_of_the_gateway() -> None:

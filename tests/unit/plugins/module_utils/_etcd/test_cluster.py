@@ -36,7 +36,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster im
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.facts import cluster_facts
 from etcd_views import changed, cluster, seen
 
-# --- Answers of servers -----------------------------------------------------------------------------------------------
+# --- Server responses -------------------------------------------------------------------------------------------------
 
 
 def test_a_status_of_the_newest_version_is_read() -> None:
@@ -77,7 +77,7 @@ def test_a_status_of_the_newest_version_is_read() -> None:
 def test_an_old_status_leaves_out_what_it_does_not_know() -> None:
     status = parse_status({"header": {"member_id": "1"}, "version": "3.3.25", "raftIndex": "12", "leader": "1"})
     assert (status.applied_index, status.db_size_in_use, status.alarms, status.revision) == (12, None, None, 0)
-    # From 3.4 on, a member says both: without an error it has no alarm.
+    # Since 3.4, the status includes the applied index and errors. No errors means no alarms.
     status = parse_status({"version": "3.4.23", "raftIndex": "12", "raftAppliedIndex": "11"})
     assert (status.applied_index, status.alarms) == (11, ())
 
@@ -108,7 +108,7 @@ def test_alarms_are_read_in_every_form() -> None:
 
 def test_never_compacted_is_the_same_in_every_version() -> None:
     assert parse_hash({"hash": 5, "compact_revision": "-1"}, 9) == parse_hash({"hash": 5}, 9) == Hash(5, 9, 0)
-    # A member that says which revision it has hashed is believed.
+    # If a member reports which revision it hashed, use that revision.
     assert parse_hash({"hash": 5, "hash_revision": "8", "compact_revision": "3"}, 9) == Hash(5, 8, 3)
 
 
@@ -142,7 +142,7 @@ def test_data_agree_only_if_hashes_of_one_revision_and_one_compaction_are_equal(
     members = tuple(replace(one, hash=value) for one, value in zip(cluster(3).members, hashes))
     view = View(members)
     assert data_agree(view) is agree
-    # Whoever belongs to another cluster, or has an impossible revision, differs whatever the hashes say.
+    # A member with a different cluster ID or an impossible revision is inconsistent, regardless of the hashes.
     assert data_agree(replace(view, revision_faults=("x",))) is False
     assert data_agree(changed(view, 1, cluster_id=8)) is False
 
@@ -155,11 +155,11 @@ def test_a_position_is_what_one_status_says() -> None:
 
 def test_a_revision_may_be_ahead_by_no_more_than_the_log() -> None:
     assert revision_faults([Position("a", 50, 100, 100), Position("b", 50, 100, 100)]) == []
-    # Behind by some entries, of which not all raise the revision.
+    # Behind by a few entries, not all of which increase the revision.
     assert revision_faults([Position("a", 50, 100, 100), Position("b", 45, 90, 90)]) == []
     # Ahead in the log with the same revision: leases, or a compaction.
     assert revision_faults([Position("a", 50, 100, 100), Position("b", 50, 90, 90)]) == []
-    # What a write between two reads of one member makes look odd.
+    # An apparent mismatch, caused by a write between two reads of the same member.
     assert revision_faults([Position("a", 51, 100, 101), Position("b", 50, 100, 100)]) == []
     (fault,) = revision_faults([Position("a", 70, 110, 111), Position("b", 50, 100, 101)])
     assert fault.startswith("a is 20 revisions ahead of b but only 11 raft entries: ")
@@ -172,7 +172,7 @@ def test_the_lag_is_counted_from_the_leader() -> None:
     view = changed(changed(cluster(3), 1, raft_index=120, applied_index=110), 3, applied_index=90)
     assert [lag(view, one) for one in view.members] == [10, 20, 30]
     assert lag(view, Seen("x")) is None
-    # Without a leader the most advanced one counts.
+    # Without a leader, lag is measured against the most advanced member.
     lost = View(tuple(replace(one, status=replace(one.status, leader_id=0)) for one in view.members if one.status))
     assert (lost.leader, [lag(lost, one) for one in lost.members]) == (None, [0, 10, 20])
 
@@ -211,7 +211,7 @@ def test_a_snapshot_is_taken_of_a_healthy_follower_that_has_caught_up() -> None:
 
 
 def test_a_snapshot_is_not_taken_of_members_that_are_behind() -> None:
-    # The leader has written entries that nobody has applied yet.
+    # The leader has written entries that no member has applied yet.
     behind = changed(cluster(2, learners=1), 1, raft_index=100 + LAG_AT_MOST)
     assert best_snapshot_member(behind).name == "m2"
     behind = changed(behind, 1, raft_index=101 + LAG_AT_MOST)
@@ -233,11 +233,11 @@ def test_without_quorum_a_snapshot_needs_to_be_wanted() -> None:
         best_snapshot_member(cluster(3, down=3), without_quorum=True)
 
 
-# --- One view of many answers -----------------------------------------------------------------------------------------
+# --- Combining responses into one view --------------------------------------------------------------------------------
 
 
 def answered(number: int, endpoint: str, **status: Any) -> Seen:
-    """Return what was found at an endpoint: no member is known yet, but a list."""
+    """Return an endpoint's response, which has a member list but is not yet matched to a member."""
     whole = seen(number, **status)
     members = tuple(one.member for one in cluster(3).members if one.member)
     return replace(whole, endpoint=endpoint, member=None, known=members)
@@ -247,7 +247,7 @@ def test_members_are_found_by_id_at_any_endpoint_and_by_url_when_they_say_nothin
     found = {
         "https://127.0.0.1:1": answered(1, "https://127.0.0.1:1"),
         "http://c3": Seen("http://c3", health_reason="connection refused"),
-        # The same member once more, where its list says that it is.
+        # The same member again, at the URL from the member list.
         "http://c1": answered(1, "http://c1"),
     }
     unreadable = [Unreadable("status", "http://c3", "x"), Unreadable("hash", "http://c1", "y")]
@@ -265,7 +265,7 @@ def test_members_are_found_by_id_at_any_endpoint_and_by_url_when_they_say_nothin
 def test_a_member_is_found_at_an_address_that_ends_with_a_slash() -> None:
     asked = answered(1, "http://c1")
     slashed = tuple(replace(one, client_urls=(f"http://c{one.id}/",)) for one in asked.known or ())
-    # One that never started has told nobody where it serves clients.
+    # A member that never started has not published a client URL.
     known = (*slashed, Member(9, "", ("http://p9",)))
     found = {"http://c1": replace(asked, known=known), "http://c2": Seen("http://c2", health_reason="timed out")}
     view = assemble(found, ["http://c1"], [], {})
@@ -283,7 +283,7 @@ def test_a_member_is_found_at_an_address_that_ends_with_a_slash() -> None:
         ({"id": 3}, "m3"),
         ({"peer_urls": ["http://new", "http://p2"]}, "m2"),
         ({"name": "m9", "id": 9, "peer_urls": ["http://p9"]}, None),
-        # Nothing is asked for. A member that never started has no name, and one that is unknown has no ID.
+        # An empty query must not match an unstarted member (no name) or an unknown one (no ID).
         ({}, None),
     ],
 )
@@ -322,16 +322,16 @@ def test_members_that_know_other_members_are_told() -> None:
     (fault,) = list_faults(odd)
     assert fault.startswith("m3 (3) has a different member list than m1 (1): ") and "zombie" in fault
     assert fault.endswith(": m1 (1), m2 (2), m3 (3), zombie (8) instead of m1 (1), m2 (2), m3 (3)")
-    # It may not have heard of it yet.
+    # The member may not have applied the change yet.
     assert list_faults(changed(odd, 3, applied_index=90)) == []
-    # Without a leader, the most advanced member is right, and those that lag behind it may not know yet.
+    # Without a leader, the most advanced member is authoritative, and lagging members may be out of date.
     lost = odd
     for number in (1, 2, 3):
         lost = changed(lost, number, leader_id=0, applied_index=99 + (number == 3))
     assert list_faults(lost) == []
 
 
-# --- Telling ----------------------------------------------------------------------------------------------------------
+# --- Reporting --------------------------------------------------------------------------------------------------------
 
 
 def test_a_cluster_that_is_well_has_no_problems() -> None:
@@ -364,7 +364,7 @@ def test_what_is_wrong_is_said_in_sentences(view: View, words: str) -> None:
     "view",
     [
         changed(cluster(3), 2, version="3.7.2"),
-        # One that has just started does not know its version yet.
+        # A member that has just started does not know its version yet.
         changed(cluster(3), 2, version=""),
         changed(cluster(3), 1, raft_index=100 + LAG_AT_MOST),
         *(changed(cluster(1), 1, version=version) for version in ("3.4.23", "3.5.4", "3.6.0")),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is in the data folder of an etcd member, and whether a restore of it is open."""
+"""The contents of an etcd member's data folder, and whether it has an unfinished restore."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def test_an_api_server_that_a_restore_stopped_is_seen(tmp_path: Path, monkeypatc
     monkeypatch.setattr(data_io, "UNIT_FOLDER", tmp_path)
     data = str(tmp_path / "etcd")
     (tmp_path / "kube-apiserver.service").touch()
-    # Somebody else has disabled it.
+    # It was disabled by something other than a restore.
     assert not data_io.stopped_by_restore(data)
     Path(layout(data, False, "").claim).touch()
     assert data_io.stopped_by_restore(data)
@@ -52,7 +52,7 @@ def test_data_that_a_changed_folder_leaves_behind_is_found(tmp_path: Path, monke
 
     unit = f"ExecStart=/usr/local/bin/etcd --data-dir={old}"
     assert seen("", new) == seen(unit, old) == seen(unit, new) == (False, "")
-    # A start that failed leaves a database, but no log.
+    # A failed start leaves a database but no write-ahead log.
     (old / "member/snap").mkdir(parents=True)
     (old / "member/snap/db").touch()
     assert seen(unit, old) == seen(unit, new) == (False, "")
@@ -60,13 +60,13 @@ def test_data_that_a_changed_folder_leaves_behind_is_found(tmp_path: Path, monke
     assert seen(unit, old) == (True, "")
     assert seen(unit, new) == (False, str(old))
     (new / "member/wal").mkdir(parents=True)
-    # Which of the two is current is for people to say.
+    # The operator has to decide which of the two is current.
     assert seen(unit, new) == (True, str(old))
     assert seen(f"{unit} --wal-dir={tmp_path / 'log'}", old) == (False, "")
 
 
 def test_the_data_of_another_member_is_not_replaced(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The inventory has the address of gamma for beta, and gamma is one of the two that still work."""
+    """The inventory gives beta the address of gamma, which is one of the two remaining healthy members."""
     unit = f"ExecStart=/usr/local/bin/etcd --name=gamma --data-dir={tmp_path}"
     monkeypatch.setattr(data_io, "our_text", lambda _path: unit)
     parameters = {name: option.get("default") for name, option in etcd_restore_info.ARGUMENTS.items()}
@@ -81,7 +81,7 @@ def test_the_data_of_another_member_is_not_replaced(tmp_path: Path, monkeypatch:
 def test_data_is_not_replaced_below_the_mount_point_of_its_disk(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The disk was not mounted at boot. As soon as it is, the old data would be live again, without any write since."""
+    """The disk was not mounted at boot. Mounting it would bring back the old data and hide all writes made since."""
     data = tmp_path / "disk/etcd"
     data.mkdir(parents=True)
     monkeypatch.setattr(data_io, "FSTAB", str(tmp_path / "fstab"))
@@ -99,7 +99,7 @@ def test_data_is_not_replaced_below_the_mount_point_of_its_disk(
 
 
 def test_data_with_a_log_elsewhere_is_not_replaced(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Restored data has a log of its own, which no member with this option reads."""
+    """Restored data has its own write-ahead log, which a member with --wal-dir would not read."""
     unit = f"ExecStart=/usr/local/bin/etcd --data-dir={tmp_path}"
     for option, words in {"": "", " --wal-dir=/ssd/wal": f"move the log to {tmp_path}/member/wal"}.items():
         monkeypatch.setattr(data_io, "our_text", lambda _path, option=option: unit + option)

@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is said about a member's figures; tests/integration/etcd/test_figures.py asks running members.
+"""Reports on a member's metrics. tests/integration/etcd/test_figures.py uses running members.
 
-The recorded pages are those of etcd 3.4 after some hundred writes: in memory, and with 30 ms added to each fdatasync.
+The metrics were recorded from etcd 3.4 after a few hundred writes: in memory, and with 30 ms added to each fdatasync.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ def test_a_few_writes_prove_nothing(slow: Figures) -> None:
 
 
 def test_a_disk_that_became_slow_today_shows_in_what_was_added(fast: Figures) -> None:
-    """A year of fast writes, and then 15 slow ones while somebody looks."""
+    """A year of fast writes, followed by 15 slow ones during the measurement."""
     year = {name: Histogram(((0.001, 1e8), (0.032, 1e8), (INFINITE, 1e8))) for name in fast.disk}
     now = {name: Histogram(((0.001, 1e8), (0.032, 1e8 + 15), (INFINITE, 1e8 + 15))) for name in fast.disk}
     first, last = replace(fast, disk=year), replace(fast, disk=now)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A member without data founds a cluster only if there can be no other."""
+"""A member without data bootstraps a new cluster only if no cluster can exist yet."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ def member(name: str, started: bool = True, **more: Any) -> Member:
 
 
 WORKED = tuple(member(name) for name in PEERS)
-# Members of a cluster that never had a quorum know each other's names and no more.
+# In a cluster that never had a quorum, members know only each other's names.
 FOUNDING = tuple(member(name, started=False) for name in PEERS)
-# A cluster that has added beta and waits for it.
+# A cluster that has added beta and is waiting for it to join.
 WAITING = (member("alpha"), Member(9, "", (PEERS["beta"],), learner=True), member("gamma"))
 
 
@@ -49,10 +49,10 @@ def evidence(**what: Any) -> Evidence:
     ("what", "start"),
     [
         ({}, Start("new", ALL)),
-        # A run was killed when the first member had started.
+        # A run was killed after the first member had started.
         ({"with_data": ["alpha"], "lists": {"alpha": FOUNDING}}, Start("new", ALL)),
         ({"with_data": ["alpha", "gamma"], "lists": {"alpha": WAITING, "gamma": WAITING}}, Start("existing", ALL)),
-        # Whoever waits for it answers, so nobody else has to.
+        # One response from a member that expects it to join is enough.
         ({"unseen": ["alpha", "gamma"], "lists": {"gamma": WAITING}, "started": True}, Start("existing", ALL)),
     ],
 )
@@ -95,7 +95,7 @@ def test_a_member_that_may_have_had_data_does_not_start(what: dict[str, Any], wo
 
 
 def test_a_member_is_known_by_its_address_first() -> None:
-    # The old entry of this name is of a host with another address.
+    # The old entry with this name belongs to a host with a different address.
     moved = (member("beta", peer_urls=("https://old:2380",)), *WAITING)
     assert decide(evidence(lists={"alpha": moved})).state == "existing"
     with pytest.raises(MustNotStart, match="has lost its data"):
@@ -119,7 +119,7 @@ def test_what_etcd_tells_its_peers_is_read() -> None:
         (f"ETCD_INITIAL_CLUSTER={ALL}\nETCD_INITIAL_CLUSTER_STATE=existing\n", False),
         ("ETCD_INITIAL_CLUSTER=beta=https://beta:2380\nETCD_INITIAL_CLUSTER_STATE=new\n", False),
         ("# ETCD_INITIAL_CLUSTER_STATE=existing\n\n", False),
-        # Half a file must not look like that of a new member.
+        # A partial file must not be mistaken for that of a new member.
         ("ETCD_INITIAL_CLUSTER_STATE=existing\n", True),
     ],
 )

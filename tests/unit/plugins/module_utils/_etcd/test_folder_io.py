@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Backups in a folder of their host, which etcd itself may need the space of."""
+"""Backups in a local folder, which may share disk space with etcd."""
 
 from __future__ import annotations
 

@@ -103,13 +103,13 @@ DIFFERENT = View((*THREE.members[:2], replace(THREE.members[2], hash=Hash(1, 50,
     [
         (("m3", "http://p3"), View((*THREE.members[:2], seen(3, healthy=False))), "replace", ["m1", "m2", "-"]),
         (("m3", "http://p3"), View((*THREE.members[:2], seen(3, answers=False))), "replace", ["m1", "m2", "-"]),
-        # Healthy, but one of them has other data, and the operator says which.
+        # All members are healthy, but one has different data, and the operator specifies which.
         (("m3", "http://p3"), DIFFERENT, "replace", ["m1", "m2", "-"]),
         (("m3", "http://p3"), THREE, "", ["m1", "m2", "m3"]),
         # A new host, and one that came back with another address.
         (("m4", "http://p4"), THREE, "replace", ["m1", "m2", "m3", "-"]),
         (("m3", "http://new"), View((*THREE.members[:2], seen(3, healthy=False))), "replace", ["m1", "m2", "-"]),
-        # A run was cut off before the learner started, and after.
+        # A run was interrupted, before or after the learner started.
         (
             ("m4", "http://p4"),
             View((*THREE.members, seen(4, learner=True, started=False))),
@@ -135,7 +135,7 @@ def test_a_member_is_not_replaced_while_another_is_down() -> None:
     odd = replace(down, members=(*down.members[:2], replace(down.members[2], healthy=False)))
     with pytest.raises(EtcdError, match="m3 http://p3 cannot be replaced now: m2 is down too: start etcd there first"):
         plan_member(odd, Wanted("replaced", "m3", ("http://p3",)))
-    # Nobody else's address is taken.
+    # Another member's address is rejected.
     with pytest.raises(EtcdError, match=r"http://p2 is member m2 \(2\), not m3"):
         plan_member(THREE, Wanted("replaced", "m3", ("http://p2",)))
 
@@ -156,7 +156,7 @@ def test_a_promotion_waits_for_a_learner_that_is_still_there() -> None:
     assert "no longer a member" in promotion_refusal(THREE, wanted)
     silent = View((*THREE.members, replace(WITH_LEARNER.members[3], status=None)))
     assert "does not answer" in promotion_refusal(silent, wanted)
-    # Somebody else has promoted it.
+    # It has already been promoted.
     assert promotion_refusal(View((*THREE.members, seen(4))), wanted) == ""
     assert find_member(THREE, wanted) is None
 
@@ -177,7 +177,7 @@ def test_the_list_afterwards_and_how_a_new_member_starts() -> None:
     )
     nothing = Wanted("present", "m1", ("http://p1",))
     assert members_after(MEMBERS, plan_member(THREE, nothing), nothing) == MEMBERS
-    # Another member that never started has no name that it could be reached by.
+    # Another member that never started is omitted, because it has no name.
     assert initial_cluster((*MEMBERS[:2], Member(9, "", ("http://p9",))), wanted) == "m1=http://p1,m2=http://p2"
 
 
@@ -201,7 +201,7 @@ def test_the_leader_is_last_and_what_is_not_worth_it_is_left_alone() -> None:
     reasons = [one.left_alone for one in found]
     for reason, words in zip(reasons, ["500 of 800 bytes", "10% of its file", "learner", "does not report", "", ""]):
         assert words in reason and bool(words) is bool(reason)
-    # The limits themselves are enough.
+    # The thresholds are inclusive.
     assert [one.left_alone for one in candidates(View((seen(1, db_size_in_use=500),)), 0.5, 1000)] == [""]
 
 
@@ -216,7 +216,7 @@ def test_the_leader_is_last_and_what_is_not_worth_it_is_left_alone() -> None:
         (View((seen(1), seen(2), seen(3, healthy=False))), "not all members are healthy (m3 (3): down)"),
         (View((seen(1, raft_index=100 + LAG_AT_MOST), seen(2))), ""),
         (View((seen(1, raft_index=101 + LAG_AT_MOST), seen(2))), "m1 (1), m2 (2) lags behind"),
-        # It was removed from the cluster, and runs on.
+        # A member that was removed from the cluster but is still running.
         (View((seen(1),), strangers=(seen(2),)), "more than one cluster"),
         (View((seen(2), seen(3))), "no leader"),
         (View((seen(1), seen(2, cluster_id=8))), "more than one cluster"),

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The files of a migration and of a member; everything that talks to a server is tested with real ones."""
+"""Migration files and member files. Code that talks to a server is tested against real servers."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def text(field: int, value: bytes | str) -> bytes:
 
 
 def written(raft_index: int, path: str) -> bytes:
-    """Return a record of a log: somebody puts a key."""
+    """Return a write-ahead log record for a PUT of a key."""
     request = text(2, "PUT") + text(3, f"/1{path}")
     entry = b"\x08\x00\x10\x01\x18" + encode_varint(raft_index) + text(4, request)
     record = b"\x08\x02\x10\x00" + text(3, entry)

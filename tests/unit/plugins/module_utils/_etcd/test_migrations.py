@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Judging a v2 store, keeping track of it while it changes, and the steps of a migration."""
+"""Assessing a v2 store, tracking its changes, and the steps of a migration."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def event(action: str, key: str, index: int, value: str | None = None, **more: A
 
 
 def looked(*leaves: Leaf, index: int = 10, profile: str = "plain") -> Mirror:
-    """Return a mirror after its first look."""
+    """Return a mirror after its initial scan."""
     mirror = Mirror(profile)
     mirror.begin(index)
     for leaf in leaves:
@@ -332,7 +332,7 @@ class TestMirror:
 
     @pytest.mark.parametrize("seed", range(20))
     def test_any_order_of_reading_and_writing_ends_in_the_store(self, seed: int) -> None:
-        """A store changes at random while it is read folder by folder; what is copied meanwhile is at random too."""
+        """The store changes randomly while it is read folder by folder, and data is copied at random moments."""
         chance = random.Random(seed)
         store: dict[str, tuple[str, int]] = {}
         index = 0
@@ -390,7 +390,7 @@ class TestComparison:
     def test_a_copy_read_back_is_the_copy(self) -> None:
         marks = {b"/a": (digest("1"), 0), "/ä".encode(): (digest("2"), 77)}
         assert base_of(marks, "kubernetes") == {"/a": digest("1"), "/ä": digest("2")}
-        # A lease that was granted earlier is to be granted anew.
+        # A previously granted lease must be granted again.
         assert base_of(marks, "plain")["/ä"] != digest("2")
 
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whoever is stopped, restarted, removed or replaced leaves a cluster that can still commit."""
+"""The cluster can still commit after any member is stopped, restarted, removed or replaced."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ def test_a_member_may_go_exactly_if_those_left_can_commit(total: int, down: int)
         others = sum(other.healthy for other in view.members if other is not one)
         assert safe_to_stop(view, one) is (others > total / 2)
         assert safe_to_stop(view, one) is (stop_refusal(view, one) == "")
-        # One or two members cannot keep a quorum while one restarts; then nobody else may be down.
+        # A cluster of one or two always loses quorum during a restart, so all other members just have to be up.
         assert (restart_refusal(view, one) == "") is (others > total / 2 if total > 2 else others == total - 1)
-        # The quorum of those that stay is smaller.
+        # After a removal, quorum is based on the remaining members.
         assert (remove_refusal(view, one) == "") is (total > 1 and others > (total - 1) / 2)
-        # A new member is let in only where all that stay are healthy.
+        # A replacement is allowed only if all remaining members are healthy.
         assert (replace_refusal(view, one) == "") is (total > 1 and others == total - 1)
 
 
@@ -73,7 +73,7 @@ def test_a_member_is_not_taken_down_while_the_others_are_behind(refusal: object)
         view = changed(changed(view, 2, applied_index=5000), 3, applied_index=5000 - lag)
         assert refusal(view, view.members[0]).startswith(words)
         assert bool(refusal(view, view.members[0])) is bool(words)
-        # Whoever is behind may itself go, and of five, two may be behind.
+        # The lagging member itself may be stopped. In a cluster of five, one lagging member does not block others.
         assert refusal(view, view.members[2]) == ""
     five = changed(changed(cluster(5), 1, raft_index=5000, applied_index=5000), 2, applied_index=5000)
     five = changed(changed(five, 3, applied_index=5000), 4, applied_index=5000)
@@ -85,7 +85,7 @@ def test_a_member_is_not_taken_down_while_data_differ() -> None:
         view = cluster(total)
         odd = replace(view, members=(*view.members[:-1], replace(view.members[-1], hash=Hash(1, 50, 10))))
         assert restart_refusal(odd, odd.members[0]) == "the members hold different data: repair that first"
-        # What could not be compared is no reason.
+        # Missing hashes do not block a restart.
         unknown = replace(view, members=tuple(replace(one, hash=None) for one in view.members))
         assert restart_refusal(unknown, unknown.members[0]) == ""
 
@@ -127,11 +127,11 @@ def test_a_learner_is_promoted_when_it_has_caught_up() -> None:
         assert words in refusal and bool(words) is bool(refusal)
     silent = replace(view.learners[0], status=None)
     assert "does not answer" in promote_refusal(view, silent)
-    # With its vote the quorum may grow: of five members with two down, three are enough; so they are of four with one.
+    # Promotion raises the quorum, but the new vote makes up for it: three of four, or four of six.
     for total, down in ((3, 1), (5, 2)):
         weak = cluster(total, down=down, learners=1)
         assert promote_refusal(weak, weak.learners[0]) == ""
-    # Of two, one is healthy, which only a member that has not noticed yet says: three need two, and one more has them.
+    # Members may still report healthy just after quorum is lost. Two plus the learner are a quorum of five, not seven.
     four = cluster(4, down=2, learners=1)
     assert promote_refusal(four, four.learners[0]) == ""
     six = cluster(6, down=4, learners=1)
@@ -149,9 +149,9 @@ def test_hosts_that_are_gone_for_good_are_named_with_the_command_that_ends_their
         "remove m4, m5 from etcd's member list, on this host: set -a; . /etc/etcd/etcdctl.env; etcdctl member remove "
         "4; etcdctl member remove 5"
     )
-    # etcdctl takes IDs as it prints them.
+    # etcdctl expects IDs in hexadecimal, as it prints them.
     assert removal_advice([seen(0x91BC3C398FB3C146)]).endswith("; etcdctl member remove 91bc3c398fb3c146")
-    # Down, but of the inventory; not of the inventory, but well; and one that is only about to start.
+    # Down but in the inventory; not in the inventory but healthy; and not started yet.
     assert left_behind(view, [*inventory, "http://c4", "http://c5"]) == []
     assert left_behind(cluster(5), inventory) == []
     assert left_behind(View((*cluster(3).members, seen(4, started=False))), inventory) == []

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How restic's failures end, with a program in its place."""
+"""Handling of restic failures, using a fake restic."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored imp
 
 
 def test_a_backup_that_lacks_a_file_does_not_stay(tmp_path: Path) -> None:
-    """restic stores what it could read. Its tags call it proven, and it would be the newest one."""
+    """restic stores whatever it could read. That backup would be tagged as verified, and would be the newest."""
     said = json.dumps({"message_type": "summary", "snapshot_id": "3f1e4578"})
     program = tmp_path / "restic"
     program.write_text(

@@ -344,11 +344,11 @@ def test_what_is_in_the_way_of_a_copy(journal: Journal, words: str) -> None:
         plan.must_stage(journal, "t1", REQUEST.fingerprint(DIGEST), COPY)
 
 
-# The swap and the way back: a model of the host, which a run may leave at any moment
+# Swap and rollback, on a model of the host where a run can be killed at any point
 
 
 class Killed(Exception):
-    """The run ends here."""
+    """Simulates a killed run."""
 
 
 MOVES = {
@@ -360,7 +360,7 @@ MOVES = {
 
 
 class Model:
-    """A host as the module changes it: folders with what is in them, and the journal. Each change may be the last."""
+    """A model of a host's folders and journal as the module changes them. The run can be killed at any change."""
 
     def __init__(self, had_data: bool) -> None:
         self.folders: dict[str, str] = {"staged": "new", **({"live": "old"} if had_data else {})}
@@ -412,7 +412,7 @@ class Model:
         self.note(self.journal.at(ROLLED_BACK))
 
     def cut_off(self, verb: str, after: int) -> None:
-        """Do something that ends after this many changes."""
+        """Run an operation and kill it after this many changes."""
         self.left = after
         with suppress(Killed):
             getattr(self, verb)()
@@ -432,7 +432,7 @@ def test_a_swap_that_was_cut_off_is_finished_by_the_next(had_data: bool, after: 
 
 @pytest.mark.parametrize(("had_data", "after", "then"), list(product([True, False], range(6), range(8))))
 def test_a_swap_that_was_cut_off_is_undone(had_data: bool, after: int, then: int) -> None:
-    """Also when the way back is cut off."""
+    """Even if the rollback is interrupted too."""
     host = Model(had_data)
     host.cut_off("swap", after)
     host.cut_off("roll_back", then)
@@ -445,7 +445,7 @@ def test_a_swap_that_was_cut_off_is_undone(had_data: bool, after: int, then: int
 
 @pytest.mark.parametrize("there", [There(*row) for row in product([True, False], repeat=4)], ids=str)
 def test_folders_that_tell_nothing_certain_are_left_alone(there: There) -> None:
-    """Whatever is there: a rename never overwrites anything, and never takes something that is not there."""
+    """Whichever folders exist, a rename never overwrites its target and never has a missing source."""
     for phase, had_data in product((STAGED, SWAPPING, SWAPPED, FINISHED, ROLLING_BACK), [True, False]):
         for verb in ("swap", "roll_back"):
             host = Model(True)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state machine of a restore on a model of three hosts: cut off at every boundary, and continued in every way."""
+"""The restore state machine on a model of three hosts, interrupted at every step and resumed in every way."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_st
 )
 
 NAMES = ("alpha", "beta", "gamma")
-NOTHING, HALF, ALL = range(3)  # how much of a step a host takes before its run is cut off
+NOTHING, HALF, ALL = range(3)  # how much of a step a host completes before the run is interrupted
 MOST_STEPS = 40
-# The number of a step, and how far each host came with it.
+# The number of a step, and how much of it each host completed.
 Cut = tuple[int, Mapping[str, int]]
 
 
@@ -52,12 +52,12 @@ OLD = Data("old", frozenset({"before"}))
 
 
 class StepFailed(Exception):
-    """The module's refusal on one host."""
+    """The module failed on one host."""
 
 
 @dataclass
 class Machine:
-    """A host of etcd and of the control plane, as the modules change it."""
+    """A model of a host that runs etcd and the control plane."""
 
     live: Data | None = OLD
     aside: dict[str, Data] = field(default_factory=dict)
@@ -69,7 +69,7 @@ class Machine:
     running: bool = True
     writing: bool = True
     claim: str = ""
-    # What the restored data held when it came.
+    # The writes that the restored data contained when it was put in place.
     put_in: frozenset[str] = frozenset()
 
     @property
@@ -152,7 +152,7 @@ class World:
         return {name: one.says() for name, one in self.machines.items()}
 
     def clients_write(self, what: str) -> None:
-        """Let API servers write, if any runs and finds members with a quorum."""
+        """Simulate a write if an API server is running and etcd has a quorum."""
         serving = [one for one in self.machines.values() if one.running and one.live]
         for origin in {one.live.origin for one in serving if one.live}:
             same = [one for one in serving if one.live and one.live.origin == origin]
@@ -169,7 +169,7 @@ class World:
         return Data(run.source)
 
     def take(self, step: Step, parts: Mapping[str, int], broken: tuple[str, str] = ("", "")) -> dict[str, str]:
-        """Take a step on its hosts and return what failed. broken: a step and the host that it always fails on."""
+        """Run a step on its hosts and return the failures. broken: a step and the host on which it always fails."""
         faults = {}
         snapshot = self.snapshot(step.run) if step.command == machine.STAGE else OLD
         for name in step.hosts:
@@ -187,7 +187,7 @@ class World:
     def run(
         self, run: Run, cut: tuple[int, Mapping[str, int]] | None = None, broken: tuple[str, str] = ("", "")
     ) -> Step:
-        """Return the end of a run, or the step in which it was cut off."""
+        """Return the final step of a run, or the step at which it was interrupted."""
         for number in range(MOST_STEPS):
             step = next_step(run, self.look())
             if step.command in ENDS:
@@ -204,7 +204,7 @@ class World:
             one.running, one.writing = one.live is not None, True
 
     def require_well(self) -> str:
-        """See that all runs with the same data and nothing is open or lost; return where the data is from."""
+        """Assert that all hosts run with the same data and nothing is unfinished or lost. Return the data's origin."""
         for one in self.machines.values():
             assert one.running and one.writing and one.live and one.phase not in OPEN
         self.require_nothing_lost()
@@ -220,7 +220,7 @@ RESTORE, OTHER, UNDO = Run("t1", "snapshot"), Run("t2", "another snapshot"), Run
 
 
 def titles(run: Run, world: World) -> list[str]:
-    """Return the steps of a run that nothing disturbs."""
+    """Return the step titles of an uninterrupted run."""
     found = []
     while True:
         step = next_step(run, world.look())
@@ -252,28 +252,28 @@ def test_there_is_nothing_to_undo() -> None:
     assert (step.command, step.reason) == (REFUSED, "There is no restore to undo on these hosts.")
 
 
-# A run that is cut off
+# Interrupted runs
 
 
 def cuts() -> list[Cut]:
-    """Return every moment of a restore."""
+    """Return every point at which a restore can be interrupted."""
     parts = [dict(zip(NAMES, part, strict=True)) for part in product((NOTHING, HALF, ALL), repeat=3)]
     return [(number, part) for number in range(len(machine.ORDER) + 1) for part in parts]
 
 
 def nothing(_world: World) -> None:
-    """Nobody does anything until the next run."""
+    """Do nothing between the two runs."""
 
 
 def site(world: World) -> None:
-    """site.yml runs. It refuses while a restore is open."""
+    """Simulate site.yml, which refuses to run while a restore is unfinished."""
     if not any(one.phase in OPEN for one in world.machines.values()):
         world.start()
         world.clients_write("since")
 
 
 def somebody(world: World) -> None:
-    """Somebody starts all services by hand, whatever is open."""
+    """Simulate an operator who starts all services by hand, even if a restore is unfinished."""
     world.start()
     world.clients_write("since")
 
@@ -301,7 +301,7 @@ def test_a_run_that_is_cut_off_anywhere(first: Run, meanwhile: object, then: Run
         meanwhile(world)
         end = world.run(then)
         if end.command == REFUSED:
-            # It was cut off before anything was changed.
+            # The run was interrupted before anything was changed.
             assert then.undo and end.reason.startswith("There is no restore to undo"), end
         else:
             assert end.command == DONE, end
@@ -309,7 +309,7 @@ def test_a_run_that_is_cut_off_anywhere(first: Run, meanwhile: object, then: Run
 
 
 def test_what_was_written_to_an_unfinished_restore_stays_when_it_is_run_again() -> None:
-    """The members were started, the run died, and site.yml of a former release let the clients back."""
+    """The members started, the run died, and an older release's site.yml let clients write again."""
     world = World()
     started = [command.title for command in machine.ORDER].index(machine.START_MEMBERS.title) + 1
     world.run(RESTORE, (started, dict.fromkeys(NAMES, ALL)))
@@ -337,13 +337,13 @@ def test_a_step_that_fails_on_one_host_leads_all_back(run: Run, command: machine
     assert end.command == (REFUSED if command == machine.STAGE else FAILED)
     assert f"{on}: broken" in end.reason
     if command in (machine.START_WRITERS, machine.FINISH):
-        # The restored data was found good: it stays, and the next run ends what is left.
+        # The restored data passed its check, so it stays, and the next run finishes the remaining steps.
         assert "The restored data is live and stays" in end.reason
         before = "snapshot" if not run.undo else "old"
         assert world.run(run if run.undo else Run("t3", "snapshot")).command == DONE
     else:
         assert ("Nothing was stopped" if command == machine.STAGE else "the old data is live again") in end.reason
-    # What failed is mended.
+    # The cause of the failure has been fixed.
     site(world)
     assert world.require_well() == before
 
@@ -359,7 +359,7 @@ def test_a_way_back_that_fails_ends_and_is_gone_on_with() -> None:
     assert world.require_well() == "old"
 
 
-# Hosts that are not there, and other runs
+# Unreachable hosts and concurrent runs
 
 
 def test_silence_is_refused_before_anything_is_changed() -> None:
@@ -382,14 +382,14 @@ def test_the_others_go_back_when_one_falls_silent() -> None:
     assert step.command == FAILED
     assert "gamma: no route to host" in step.reason
     assert [one.live for one in world.machines.values()] == [OLD, OLD, Data("snapshot")]
-    # Only that one is led back when it is there again.
+    # Once gamma is reachable again, only gamma is rolled back.
     assert machine.STOP_WRITERS.title not in titles(UNDO, world)
     assert world.require_well() == "old"
 
 
 @pytest.mark.parametrize("second", [Run("t9", "snapshot"), OTHER, UNDO], ids=["same", "another", "undo"])
 def test_two_runs_at_once(second: Run) -> None:
-    """Whenever the second comes, and however their steps mix: one of them ends as wanted, the other changes nothing."""
+    """However the steps of two runs interleave, one run succeeds and the other changes nothing."""
     for begin, pace in product(range(10), (1, 2, 3)):
         world = World()
         runs, ends = {"a": RESTORE, "b": second}, {}
@@ -427,7 +427,7 @@ def states() -> list[Machine]:
 
 @pytest.mark.parametrize("then", [Run("t3", "snapshot"), OTHER, UNDO], ids=["again", "another", "undo"])
 def test_every_state_has_an_end(then: Run) -> None:
-    """Also those that no run leaves: somebody lost disks, or moved folders."""
+    """This includes states that no run produces, such as lost disks or manually moved folders."""
     for choice in combinations_with_replacement(range(len(states())), 3):
         for writing in (True, False):
             world = World()

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is refused before a restore asks any host."""
+"""Restore requests that are rejected before any host is contacted."""
 
 from __future__ import annotations
 
@@ -19,6 +19,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_wi
     ],
 )
 def test_a_snapshot_that_the_restore_would_remove_is_refused(source: str, snapshot: str, is_lost: bool) -> None:
-    """The folder goes after every run, also after one that was refused, and this may be the only backup."""
+    """The folder is removed after every run, even a rejected one, and this may be the only backup."""
     wish = Wish("lab", "lab", ("alpha",), source=source, snapshot=snapshot, folder="/var/lib/etcd-restore")
     assert [fault.startswith(f"etcd_restore_snapshot: {snapshot} is in") for fault in wish.faults()] == [True] * is_lost

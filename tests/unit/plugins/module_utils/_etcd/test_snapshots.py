@@ -60,7 +60,7 @@ def manifest(**changes: Any) -> dict[str, Any]:
     return {**made, "revision": SOURCE.revision, **changes}
 
 
-# --- What is wanted ---------------------------------------------------------------------------------------------------
+# --- The request ------------------------------------------------------------------------------------------------------
 
 
 def test_a_plain_wish_is_fine() -> None:
@@ -130,7 +130,7 @@ def test_space() -> None:
     assert "needs 1100 bytes, but only 1099 are free" in space_fault(WISH, 1000, 1099)
 
 
-# --- Whether one is due -----------------------------------------------------------------------------------------------
+# --- Whether a snapshot is due ----------------------------------------------------------------------------------------
 
 
 def due(wish: Wish, *existing: Existing, now: datetime = NOW, source: Source = SOURCE) -> bool:
@@ -168,7 +168,7 @@ def test_old_snapshots_and_what_killed_runs_left_are_removed() -> None:
     existing = [
         Existing(f"/backups/{name(day)}", 1032, manifest(taken_at=f"2026-01-0{day}T00:00:00Z")) for day in (1, 2, 3, 4)
     ]
-    # One that lost its end, and one from a clock that was ahead.
+    # A truncated snapshot, and one with a timestamp in the future.
     existing += [
         Existing(f"/backups/{name(5)}", 1000, manifest(taken_at="2026-01-05T00:00:00Z")),
         Existing(f"/backups/{name(6)}", 1032, manifest(taken_at="2027-01-01T00:00:00Z")),
@@ -185,7 +185,7 @@ def test_old_snapshots_and_what_killed_runs_left_are_removed() -> None:
     gone = [f"{name(day)}{end}" for day in (1, 2, 5) for end in ("", ".json")]
     assert sorted(removed(3)) == sorted([*gone, *unfinished])
     assert removed(3).index(f"{name(1)}.json") < removed(3).index(name(1))
-    # Whatever the clocks said, the one that was just verified stays.
+    # The snapshot that was just verified is kept, regardless of timestamps.
     assert {found for found in names if found not in removed(1)} == {name(4), f"{name(4)}.json"}
 
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Stored backups of several clusters under one name: whose they are, which one is restored, which ones are removed."""
+"""Backups of several clusters with the same name: ownership, which one is restored, and which are removed."""
 
 from __future__ import annotations
 
@@ -41,14 +41,14 @@ NEW = Cluster("abc", 1_000, uid="22222222-aaaa-4444-8888-000000000000")
 
 
 class Repository:
-    """What is stored under one name, by the decisions of the program and without restic."""
+    """The backups stored under one name, using the backup program's logic but not restic."""
 
     def __init__(self) -> None:
         self.stored: list[Stored] = []
         self.count = 0
 
     def back_up(self, cluster: Cluster, moment: datetime, keep: dict[str, int] | None = None) -> Stored:
-        """Store a snapshot and apply the rules of retention."""
+        """Store a snapshot and apply the retention policy."""
         line = own_lineage(self.stored, cluster)
         name = line.name if line else new_lineage(cluster, moment)
         self.count += 1
@@ -61,7 +61,7 @@ class Repository:
         return item
 
     def run(self, cluster: Cluster, start: datetime, hours: int) -> Cluster:
-        """Back a cluster up every hour, in which it writes 3600 times, and return it as it is then."""
+        """Back up a cluster hourly, with 3600 writes per hour, and return its final state."""
         for hour in range(hours):
             cluster = replace(cluster, revision=cluster.revision + 3600)
             self.back_up(cluster, start + hour * HOUR, KEEP)
@@ -97,7 +97,7 @@ def test_a_month_of_a_new_cluster_leaves_the_lost_one_s_backups_alone() -> None:
 
 
 def test_a_new_cluster_that_has_overtaken_the_lost_one_is_still_another() -> None:
-    """A young cluster is lost, and the next one writes more than it ever did."""
+    """A new cluster is lost early, and its replacement reaches a higher revision."""
     repository = Repository()
     young = replace(OLD, revision=10)
     repository.run(young, NOW - 60 * DAY, 5)
@@ -116,7 +116,7 @@ def test_what_was_restored_goes_on_where_the_lost_cluster_ended() -> None:
     restored = replace(OLD, id="def", revision=last.revision + 1_000_000_000)
     newest = repository.back_up(restored, NOW, KEEP)
     assert chosen(repository.stored, "newest", restored) == newest
-    # The last one from before the restore is what a person may want back.
+    # The operator may still need the last backup from before the restore.
     assert [item for item in repository.stored if item.revision == last.revision]
 
 
@@ -126,7 +126,7 @@ def test_before_its_first_backup_a_new_cluster_is_asked_whose_backup_is_meant() 
     with pytest.raises(BackupError, match="no snapshot of the running cluster") as caught:
         chosen(repository.stored, "newest", NEW)
     assert last.short_id in str(caught.value)
-    # On hosts where nothing runs there is only one that can be meant.
+    # With no cluster running, there is only one candidate.
     assert chosen(repository.stored, "newest") == last
     assert chosen(repository.stored, "newest", replace(NEW, id="def"), cluster_id="0x0ABC") == last
 
@@ -168,7 +168,7 @@ def test_two_clusters_with_one_name_never_see_each_other() -> None:
         assert [item.revision for item in line.snapshots] == [cluster.revision - step for step in (18, 9, 0)]
 
 
-# A member that is cut off
+# A partitioned member
 
 
 def test_what_a_member_that_is_cut_off_has_is_not_the_newest() -> None:
@@ -185,14 +185,14 @@ def test_what_a_member_that_is_cut_off_has_is_not_the_newest() -> None:
 
 
 def test_a_backup_of_a_member_that_is_cut_off_does_not_delay_the_next() -> None:
-    """It has a bit more than what was stored before, and the others have written much more since."""
+    """The member is slightly ahead of the last backup, but the others have written much more since."""
     repository = Repository()
     whole = repository.back_up(replace(OLD, revision=100), NOW - HOUR)
     alone = replace(OLD, revision=101, quorum=False)
     cut_off = repository.back_up(alone, NOW - HOUR / 6)
     (line,) = lineages(repository.stored)
     assert of_quorum(line, OLD) == replace(line, snapshots=(whole,))
-    # Another member that is cut off has nothing newer either.
+    # Another partitioned member has nothing newer either.
     assert of_quorum(line, alone) == line
     assert of_quorum(replace(line, snapshots=(cut_off,)), OLD) is None
 
@@ -212,13 +212,13 @@ def test_a_cluster_that_was_taken_back_by_hand_begins_another_lineage() -> None:
     repository.back_up(replace(OLD, revision=200), NOW - 3 * HOUR)
     back = replace(OLD, revision=150)
     first = repository.back_up(back, NOW - 2 * HOUR, {"last": 1})
-    # Also when it has come further than it was before.
+    # The new lineage continues even after the revision passes its previous maximum.
     second = repository.back_up(replace(OLD, revision=300), NOW - HOUR)
     assert first.lineage == second.lineage
     assert [item.revision for item in repository.stored] == [200, 150, 300]
 
 
-# Which snapshot
+# Choosing a snapshot
 
 
 @pytest.mark.parametrize(
@@ -316,7 +316,7 @@ def test_ten_states_of_a_host_s_files_are_kept() -> None:
     assert files_to_forget(states[:10]) == []
 
 
-# What is read
+# Parsing
 
 
 def test_the_uid_is_read_as_the_api_server_stores_it() -> None:

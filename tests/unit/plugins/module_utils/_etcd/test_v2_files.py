@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reading .snap files and write-ahead logs, from bytes laid out here as etcd lays them out."""
+"""Reading .snap files and write-ahead logs, using test data built in etcd's format."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def request(method: str, path: str, value: str = "") -> bytes:
 
 
 def framed(record: bytes) -> bytes:
-    """Return a record as it stands in a log: its length first, zeros up to a multiple of eight behind it."""
+    """Return a record framed for the log: prefixed with its length and zero-padded to a multiple of eight bytes."""
     padding = -len(record) % 8
     length = len(record) | ((0x80 | padding) << 56 if padding else 0)
     return struct.pack("<Q", length) + record + bytes(padding)
@@ -38,7 +38,7 @@ def entry(raft_index: int, data: bytes, kind: int = 0) -> bytes:
 
 
 def log(*entries: bytes) -> bytes:
-    """Return a log that is still written: metadata in front, room that was set aside behind."""
+    """Return a log that is still being written: metadata, entries, then preallocated space."""
     return framed(number(1, 1) + number(2, 1) + text(3, b"metadata")) + b"".join(entries) + bytes(4096)
 
 
@@ -139,7 +139,7 @@ class TestLog:
             request("QGET", "/1/a"),
             request("SYNC", ""),
             request("PUT", "/0/members/1/attributes"),
-            # A put into v3: its message stands in field 3.
+            # A v3 put: its message is in field 3.
             number(1, 7) + text(3, text(1, b"key") + text(2, b"value")),
         ],
     )

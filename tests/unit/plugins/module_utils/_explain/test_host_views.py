@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is on a host is explained, what is missing is missed, and what is not known is never left out."""
+"""A host report explains what is present, flags what is missing, and never omits unknown items."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def listener(port: int, process: str, address: str = "0.0.0.0", protocol: str = 
     return {"protocol": protocol, "address": address, "port": port, "process": process, "pid": 1}
 
 
-# What ip -j printed on a node, shortened.
+# Shortened output of ip -j on a node.
 LINKS = [
     {"ifname": "lo", "mtu": 65536, "addr_info": [{"local": "127.0.0.1", "prefixlen": 8}]},
     {
@@ -165,7 +165,7 @@ def test_what_is_wrong_is_said(changes: dict[str, Any], says: str) -> None:
     [
         ({"listeners": [*WELL.listeners, listener(111, "rpcbind")]}, "tcp 0.0.0.0:111: rpcbind"),
         ({"listeners": [*WELL.listeners, listener(68, "", "::", "udp")]}, "udp [::]:68: an unknown process"),
-        # Somebody else's program on a port of ours is not ours.
+        # A foreign program is reported as such even if it listens on one of our ports.
         ({"listeners": [*WELL.listeners, listener(10250, "nginx", "192.0.2.11")]}, "tcp 192.0.2.11:10250: nginx"),
         ({"links": [*LINKS, {"ifname": "docker0", "addr_info": []}]}, "interface docker0"),
         (

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""kube-proxy's rules, as it wrote them on a real host, followed for each kind of Service and sender."""
+"""Tracing kube-proxy rules recorded on a real host, for each type of Service and traffic source."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ HOST = "192.0.2.11"
 @pytest.mark.parametrize(
     ("packet", "endpoints", "masqueraded"),
     [
-        # To a cluster IP, only pods keep their address.
+        # For traffic to a cluster IP, only pods keep their source address.
         (Packet("pod", WEB, "tcp", 80), [HERE, THERE], False),
         (Packet("host", WEB, "tcp", 80), [HERE, THERE], True),
-        # Internal traffic policy Local: the endpoints of this host alone.
+        # Internal traffic policy Local: only endpoints on this host.
         (Packet("pod", WEB_INTERNAL, "tcp", 80), [HERE], False),
-        # Node ports: with policy Cluster everybody's packets get this host's address, with Local nobody's from outside.
+        # Node ports: policy Cluster masquerades all traffic; Local preserves external source addresses.
         (Packet("outside", HOST, "tcp", 30080), [HERE, THERE], True),
         (Packet("outside", HOST, "tcp", 32322), [HERE], False),
         (Packet("host", HOST, "tcp", 32322), [HERE, THERE], True),
@@ -55,7 +55,7 @@ def test_a_packet_reaches(packet: Packet, endpoints: list[tuple[str, int]], masq
         # A port that the Service does not have, and an address that no Service has.
         (Packet("pod", WEB, "tcp", 81), "rejected"),
         (Packet("pod", "10.96.99.99", "tcp", 80), "dropped"),
-        # A node port on an address that is not for node ports, and a port that is nobody's.
+        # A node port on an address that does not serve node ports, and a port that no Service uses.
         (Packet("outside", "127.0.0.1", "tcp", 30080), ""),
         (Packet("outside", HOST, "tcp", 22), ""),
     ],
@@ -80,7 +80,7 @@ def test_source_ranges_of_a_load_balancer_are_told() -> None:
 
 
 def without_random_maps(listing: dict[str, Any]) -> dict[str, Any]:
-    """Return rules as kube-proxy wrote them before 1.36: a chain for each endpoint, which knows its own packets."""
+    """Return rules as kube-proxy wrote them before 1.36: one chain per endpoint, which detects hairpin traffic."""
     old = copy.deepcopy(listing)
     chain = "service-O7KUWILH-shop/web-local/tcp/http"
     endpoint = "endpoint-AAAAAAAA-shop/web-local/tcp/http__10.244.1.4/8080"

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a host and the API do not agree about a Service: the rules are those of a real host, the API is bent."""
+"""Mismatches between a host and the API for a Service, using a real host's rules and modified API objects."""
 
 from __future__ import annotations
 
@@ -217,7 +217,7 @@ def test_the_explanation_follows_the_packet_and_fits_a_terminal() -> None:
         assert words in text
     assert "Problems" not in text
     assert max(len(line) for line in text.splitlines()) <= plain_text.WIDTH
-    # YAML would show a text with such lines as one long word.
+    # With trailing whitespace, YAML would print the text as one long quoted string.
     assert not any(line != line.rstrip() for line in text.splitlines())
 
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A Service as the API tells it, and what is said about one that is not there."""
+"""A Service as the API reports it, and the message for one that does not exist."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Prometheus knows every certificate on a host, and when it expires."""
+"""Prometheus metrics report the expiry of every certificate on a host."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def test_each_certificate_has_the_ends_of_its_lifetime(tmp_path: Path) -> None:
         "not_before_timestamp_seconds": str(int(certificate.not_valid_before_utc.timestamp())),
         "not_after_timestamp_seconds": str(int(certificate.not_valid_after_utc.timestamp())),
     }
-    # A damaged file hides no other, and fails the unit.
+    # A corrupt file fails the unit, but the other certificates are still reported.
     damaged.write_text("nonsense")
     assert f"{damaged}: openssl cannot read a certificate" in (main(arguments, str(root)) or "")
     assert (metrics / FILE).read_text() == text

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules for a leaf: which difference is called what, and when its time is over."""
+"""Rules for leaf certificates: how differences are reported, and when renewal is due."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Texts as kernels and distributions write them become the data that preflight judges."""
+"""Parsing kernel and distribution output into the facts that preflight evaluates."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ VXLAN = '{"Comment": "x", "Network": "10.244.0.0/16", "Backend": {"Type": "vxlan
         ({"units": FLANNEL}, {"kind": "flannel"}),
         ({"units": FLANNEL, "flannel": "[]"}, {"kind": "flannel"}),
         ({"units": {"kube-router.service": "--run-router=true"}}, {"kind": "kube_router"}),
-        # The same program enforces policies with every network.
+        # kube-router also enforces policies for the other networks.
         ({"units": {**FLANNEL, "kube-router.service": "--run-router=false"}, "flannel": ""}, {"kind": "flannel"}),
         ({"proxy": PROXY}, ONE_FAMILY),
         ({"proxy": PROXY, "foreign": ["05-x.conflist"]}, {"kind": "none", **ONE_FAMILY}),
@@ -152,7 +152,7 @@ VXLAN = '{"Comment": "x", "Network": "10.244.0.0/16", "Backend": {"Type": "vxlan
             {"proxy": "clusterCIDR: 10.244.0.0/16,fd00:10:244::/48\n"},
             {"pod_cidr": "10.244.0.0/16", "pod_cidr_ipv6": "fd00:10:244::/48"},
         ),
-        # Of another cluster, which another check refuses.
+        # This belongs to another cluster, and a different check rejects it.
         ({"foreign": ["05-x.conflist"]}, {}),
         ({"controller_manager": "  --node-cidr-mask-size=25 \\\n"}, {"node_cidr_size": "25"}),
         (

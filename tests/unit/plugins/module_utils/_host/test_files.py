@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A list of files: its faults in words, what differs on a host, and a difference that keeps secrets."""
+"""File lists: error messages, differences on a host, and diffs that do not reveal secrets."""
 
 from __future__ import annotations
 

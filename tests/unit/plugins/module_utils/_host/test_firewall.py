@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a reload of the host's firewall deletes the rules of everybody else."""
+"""Whether a reload of the host's firewall deletes other programs' rules."""
 
 from __future__ import annotations
 

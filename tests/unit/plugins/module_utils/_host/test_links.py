@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Links of this host, as the kernel tells them."""
+"""This host's network interfaces, as the kernel reports them."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sound hosts pass in silence; each wrong fact earns one fault or one warning that says what to do."""
+"""Healthy hosts pass silently. Each problem produces one error or warning that says what to do."""
 
 from __future__ import annotations
 
@@ -117,7 +117,7 @@ SOUND: dict[str, Any] = {
 
 
 def host(changes: dict[str, Any] | None = None, number: int = 11, **asked: Any) -> dict[str, Any]:
-    """Return a sound host's facts with some replaced; a key such as etcd_data.own_unit reaches inside."""
+    """Return a healthy host's facts with overrides. A key such as etcd_data.own_unit sets a nested value."""
     facts = copy.deepcopy(SOUND)
     address = f"192.0.2.{number}"
     facts.update(hostname=f"host-{number}", machine_id=f"{number:032}", addresses=["127.0.0.1", address])
@@ -134,7 +134,7 @@ def host(changes: dict[str, Any] | None = None, number: int = 11, **asked: Any) 
 
 
 def report_of(changes: dict[str, Any] | None = None, **asked: Any) -> Report:
-    """Return the report on three hosts of which the first has changes."""
+    """Return the report for three hosts, with the changes applied to the first."""
     return evaluate({"a": host(changes, **asked), "b": host(number=12), "c": host(number=13)})
 
 
@@ -206,7 +206,7 @@ def test_without_an_etcd_host_nobody_starts_what_a_restore_stopped() -> None:
     (fault,) = evaluate({"a": host(stopped, etcd=False)}).faults
     assert "a: a restore of etcd has stopped the API server" in str(fault)
     assert "without --limit" in str(fault)
-    # With one, its journal decides.
+    # If the run includes an etcd host, that host's restore journal decides.
     assert evaluate({"a": host(stopped, etcd=False), "b": host(number=12)}).faults == []
 
 
@@ -273,7 +273,7 @@ def test_an_untested_distribution_is_a_warning_until_the_host_is_a_node(
         ({"kubernetes_version": "1.36.7"}, {"kubernetes_version": ""}),
         ({"firewall_flushed_by": "/etc/nftables.conf"}, {"control_plane": False, "worker": False}),
         ({"foreign_networks": ["87-podman-bridge.conflist"]}, {}),
-        # A network that somebody brought.
+        # A user-supplied network.
         (
             {"foreign_networks": ["05-own.conflist"], "network": {"kind": "none"}},
             {"network": {**ASKED["network"], "kind": "none"}},
@@ -344,12 +344,12 @@ def test_the_ipv6_address_is_one_of_the_host_too() -> None:
 @pytest.mark.parametrize(
     ("present", "asked"),
     [
-        # A host without a network, of which the rest of the cluster decides.
+        # A host with no network yet: the rest of the cluster determines it.
         ({}, {"kind": "bridge", "pod_cidr": "10.64.0.0/16"}),
         ({"pod_cidr": "10.244.0.0/16"}, {"kind": "none"}),
         # Only flannel has a backend.
         ({"kind": "bridge", "pod_cidr": "10.244.0.0/16"}, {"kind": "bridge", "backend": "host-gw"}),
-        # What the tunnel leaves may be used up.
+        # The MTU may be as large as the tunnel overhead allows.
         ({"kind": "flannel", "backend": "vxlan"}, {"mtu": 1450}),
     ],
 )
@@ -358,13 +358,13 @@ def test_networks_that_may_be_built(present: dict[str, str], asked: dict[str, An
 
 
 def test_a_part_of_the_inventory_is_not_taken_for_the_whole() -> None:
-    """AWX leaves out hosts that are switched off, and each slice of a job has a few."""
+    """AWX omits disabled hosts, and each job slice only sees some of the hosts."""
     for known in (["192.0.2.11", "192.0.2.12"], ["192.0.2.12"]):
         hosts = {name: host(number=number, etcd_members=known) for name, number in (("a", 11), ("b", 12))}
         faults = [str(fault) for fault in evaluate(hosts).faults]
         assert [fault for fault in faults if "no host for the etcd member at 192.0.2.13" in fault]
         assert all("Add the host, or enable it in AWX" in fault for fault in faults)
-    # Whoever calls the module alone need not name them.
+    # The member list is optional when the module is called directly.
     assert evaluate({"a": host(etcd_members=[])}).faults == []
 
 
@@ -376,7 +376,7 @@ def test_a_part_of_the_inventory_is_not_taken_for_the_whole() -> None:
         (["a", "b"], [], ["c: in the cluster, but not in the inventory"]),
         (["a", "c"], ["b: a control-plane host that is not in the inventory"], []),
         (["a"], ["b: a control-plane host"], ["c: in the cluster"]),
-        # Whoever calls the module alone need not name them.
+        # The inventory is optional when the module is called directly.
         (None, [], []),
     ],
     ids=["limited", "a worker", "a control-plane host", "a slice", "unknown"],

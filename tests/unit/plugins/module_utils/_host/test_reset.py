@@ -438,7 +438,7 @@ def test_small_readers() -> None:
 
 @pytest.mark.parametrize("component", ["etcd", "kube-apiserver"])
 def test_what_a_restore_notes_beside_the_data_goes_too(component: str) -> None:
-    """Also on hosts of the control plane that have no member."""
+    """This includes control-plane hosts without an etcd member."""
     claim = layout("/data/etcd", False, "").claim
     folders = places(leavings()[component]["folders"], "/data/etcd")
     assert any(fnmatchcase(claim, pattern) for pattern in folders)

@@ -32,7 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 
 SECOND = 1_000_000
 BOOT = 1_700_000_000 * SECOND  # realtime at monotonic 0
-STARTED = 1000 * SECOND  # all times below are seconds on this host's monotonic clock, in microseconds
+STARTED = 1000 * SECOND  # all times below are in microseconds on this host's monotonic clock
 NOW = Clock(BOOT + 5000 * SECOND, 5000 * SECOND)
 FILE = "/etc/x.conf"
 
@@ -150,7 +150,7 @@ def test_unit_on_its_way_up_is_waited_for() -> None:
             replace(RUNNING, state_change=at(AFTER)), {FILE: AFTER + SECOND}, {}, "reload", id="changed-again"
         ),
         pytest.param(
-            # A slow start: read at its beginning, changed before it was ready.
+            # A slow start: the file changed after the process read it, but before the unit was ready.
             replace(RUNNING, active_enter=at(AFTER + SECOND), state_change=at(AFTER + SECOND)),
             {FILE: AFTER},
             {},
@@ -175,7 +175,7 @@ STEP = 600 * SECOND
 @pytest.mark.parametrize(
     ("start", "written", "step_now", "action"),
     [
-        # start: as systemd noted it; written: realtime of the change; step_now: how far the clock has stepped.
+        # start: as systemd recorded it; written: realtime of the change; step_now: how far the clock has stepped.
         pytest.param(at(STARTED), BEFORE, STEP, "none", id="forward-after-write-and-start"),
         pytest.param(at(STARTED), AFTER, STEP, "restart", id="forward-after-start-and-write"),
         pytest.param(at(STARTED), AFTER + STEP, STEP, "restart", id="forward-between-start-and-write"),
@@ -201,7 +201,7 @@ def test_steps_of_the_clock_never_hide_a_change(start: Moment, written: int, ste
         (replace(RUNNING, active="activating", sub="auto-restart", unit_file="disabled"), False, "stop", "none"),
         (replace(DOWN, active="failed", unit_file="static"), False, "none", "none"),
         (Unit(), False, "none", "none"),
-        # The file was removed while the process runs.
+        # The file was removed while the process was running.
         (replace(RUNNING, load="not-found", unit_file=""), False, "stop", "none"),
     ],
 )
@@ -237,7 +237,7 @@ def test_problem(unit: Unit, told: str | None) -> None:
         (replace(DOWN, active="failed", result="exit-code"), "", "down"),
         (replace(DOWN, job="12"), "", "pending"),
         (DOWN, "a", "down"),
-        # After a restart, systemd would try for ever. Before the first start, what it needs may still be missing.
+        # systemd retries forever, so a crash loop after a restart is a failure. A first start may await dependencies.
         (replace(RUNNING, active="activating", sub="auto-restart", crashes=2), "b", "pending"),
         (replace(RUNNING, active="activating", sub="auto-restart", crashes=3), "b", "down"),
         (replace(RUNNING, active="activating", sub="auto-restart", crashes=3), "", "pending"),
@@ -335,7 +335,7 @@ InvocationID=3c02978e3666472f86363d85dfd9f575
 ActiveEnterTimestamp=Sat 2026-11-21 13:46:42.555985 UTC
 ActiveEnterTimestampMonotonic=2863818709
 """
-    # What it leaves out is empty.
+    # Omitted properties are empty.
     assert parse_show(shown, ["a.service"])["a.service"] == Unit(
         load="",
         active="",

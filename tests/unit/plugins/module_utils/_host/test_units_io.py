@@ -16,7 +16,7 @@ TICK = 0.03
 
 
 def now() -> int:
-    """A moment that everything done before is older than, and everything done after is younger than."""
+    """Return a timestamp strictly between all earlier and all later file changes."""
     time.sleep(TICK)
     moment = time.time_ns() // 1000
     time.sleep(TICK)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Requests to the API in words, its refusals in words, and patience with it. A real server is asked in integration."""
+"""API requests, error messages and retries. The integration tests use a real server."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Answer:
 
 
 class Pool:
-    """Answers requests from a list; an exception in it is raised."""
+    """Returns responses from a list, and raises those that are exceptions."""
 
     def __init__(self, answers: list[Any]) -> None:
         self.answers = answers
@@ -57,7 +57,7 @@ class Pool:
 
 @pytest.fixture
 def pauses(monkeypatch: pytest.MonkeyPatch) -> list[float]:
-    """Nobody waits in a unit test; the pauses are noted."""
+    """Record sleeps instead of waiting."""
     noted: list[float] = []
     monkeypatch.setattr(kubernetes_api.time, "sleep", noted.append)
     return noted
@@ -215,7 +215,7 @@ def test_a_delete_is_for_the_very_object_that_was_seen(api_with: Callable[..., t
     assert pool.asked[0][2]["preconditions"] == {"uid": "u1"}
     assert not api.delete(seen)
     api.delete(seen, dry_run=True)
-    # Beside a body, the server would not read it from the query.
+    # If the request has a body, the server ignores dryRun in the query.
     assert pool.asked[-1][2]["dryRun"] == ["All"]
     assert api.writes == 2
 

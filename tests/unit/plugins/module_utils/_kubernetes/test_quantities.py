@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Quantities: the laws of their arithmetic. What the API server accepts is tested against one, in integration."""
+"""Properties of quantity arithmetic. The integration tests check what a real API server accepts."""
 
 from __future__ import annotations
 

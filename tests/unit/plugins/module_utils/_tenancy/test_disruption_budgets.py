@@ -44,7 +44,7 @@ def test_no_pod_is_selected_by_two_budgets() -> None:
     stable = application("stable", part="web", track="stable", selects="part")
     canary = application("canary", part="web", track="canary", selects="part track")
     assert names(ONE, canary, stable) == ["stable"]
-    # The second would select pods of the first, whose budget does not select its own.
+    # The second budget would select the first application's pods, but not the other way round.
     assert names(ONE, application("a", team="x"), application("b", team="x", selects="team")) == ["a"]
 
 

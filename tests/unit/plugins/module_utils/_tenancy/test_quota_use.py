@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Use against limits, the fullest first."""
+"""Quota usage against limits, highest first."""
 
 from __future__ import annotations
 

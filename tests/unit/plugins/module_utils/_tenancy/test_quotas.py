@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plans of quotas: what differs, in which order it is written, and that no budget is exceeded in between."""
+"""Quota plans: the differences, the order of writes, and that no budget is exceeded along the way."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def raw_document(shares: dict[str, tuple[str, dict[str, int]]], budget: dict[str
 
 
 def cluster_of(shares: dict[str, tuple[str, dict[str, int]]]) -> State:
-    """Return the state that a document leads to."""
+    """Return the cluster state after a document is applied."""
     _document, found = made_of(raw_document(shares))
     things = [as_live(thing) for member in found for thing in objects(member)]
     return state_of([*things, *(namespace(name) for name in NAMESPACES)])
@@ -95,7 +95,7 @@ def capped(shares: dict[str, tuple[str, dict[str, int]]], tenant: str, resource:
 
 
 def write(state: State, writes: Sequence[quota_order.Write]) -> None:
-    """Do to a state what the server would."""
+    """Apply writes to a state as the server would."""
     for each in writes:
         name = each.item.name
         if each.of_stand_in:
@@ -113,7 +113,7 @@ def write(state: State, writes: Sequence[quota_order.Write]) -> None:
 
 
 def interleaved(chains: Sequence[quota_order.Chain], chance: random.Random) -> Iterable[quota_order.Write]:
-    """Yield the writes of chains in some order in which parallel workers may do them."""
+    """Yield the writes of the chains in a random order that parallel workers could produce."""
     left = [list(chain) for chain in chains]
     while any(left):
         chain = chance.choice([chain for chain in left if chain])
@@ -123,7 +123,7 @@ def interleaved(chains: Sequence[quota_order.Chain], chance: random.Random) -> I
 def writes(
     document: Document, found: Sequence[Member], state: State, chance: random.Random, stop: int
 ) -> Iterable[quota_order.Write]:
-    """Do what is planned, cut off after so many writes, and then to its end; yield each write once it was done."""
+    """Apply the plan, stop after `stop` writes, then plan again and finish. Yield each write after applying it."""
     for limit in (stop, 10**6):
         planned = quota_order.order(quotas.build(document, found, state))
         every = (each for chains in planned for each in interleaved(chains, chance))
@@ -132,7 +132,7 @@ def writes(
             yield each
 
 
-# Mostly with both resources, as budgets want it.
+# Mostly with both resources, as budgets require.
 hard = some.one_of(
     some.fixed_dictionaries({name: some.integers(0, 9) for name in RESOURCES}),
     some.fixed_dictionaries({}, optional={name: some.integers(0, 9) for name in RESOURCES}),
@@ -150,7 +150,7 @@ def test_no_order_of_applying_exceeds_a_budget_midway(
     chance: random.Random,
     stop: int,
 ) -> None:
-    """Whatever the workers do first, and wherever a run is cut off: no tenant has more than before or after."""
+    """For any write order and interruption, no tenant exceeds the larger of its old and new totals."""
     state = cluster_of(before)
     document, found = made_of(raw_document(after))
     start, end = totals(state), totals(cluster_of(after))
@@ -193,7 +193,7 @@ def scoped_document(given: Scoped) -> tuple[Document, list[Member]]:
 
 
 def caps(state: State) -> dict[str, Fraction]:
-    """Return how many pods each namespace may have, of those that have a cap."""
+    """Return the pod limit of each namespace that has one."""
     found: dict[str, list[Any]] = {}
     for live in state.values():
         if live.kind == "ResourceQuota":
@@ -203,8 +203,8 @@ def caps(state: State) -> dict[str, Fraction]:
 
 
 def capped_by_tenant(state: State, owners: dict[str, str]) -> dict[str, Fraction]:
-    """Return how many pods each tenant may have in these namespaces: they count for their owner as soon as one quota
-    says so, and for the one before until then."""
+    """Return each tenant's pod limit in these namespaces. A namespace counts towards its previous owner until one of
+    its quotas is labelled with the new owner."""
     total = dict.fromkeys(TENANTS, Fraction(0))
     cap = caps(state)
     for name, owner in owners.items():
@@ -225,7 +225,7 @@ def capped_by_tenant(state: State, owners: dict[str, str]) -> dict[str, Fraction
 def test_a_namespace_is_never_without_the_cap_that_it_has_before_and_after(
     before: Scoped, after: Scoped, chance: random.Random, stop: int
 ) -> None:
-    """Also while scopes change, which the server lets nobody do, and wherever a run is cut off."""
+    """This holds even when scopes change, which are immutable on the server, and wherever a run is interrupted."""
     _document, members_before = scoped_document(before)
     things = [as_live(thing) for member in members_before for thing in objects(member)]
     state = state_of([*things, *(namespace(name) for name in NAMESPACES)])
@@ -308,7 +308,7 @@ def test_a_quota_that_shrinks_and_grows_goes_through_the_smaller_of_both() -> No
 
 
 def names_in(chains: Sequence[quota_order.Chain]) -> list[str]:
-    """Return what chains write, with a minus for what they delete."""
+    """Return the names that the chains write, with a minus sign for deletions."""
     found = []
     for each in (write for chain in chains for write in chain):
         name = quotas.stand_in_name(each.item) if each.of_stand_in else each.item.name

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Carrying out a plan when some of its writes fail. A real server is written to in integration."""
+"""Applying a plan when some writes fail. The integration tests use a real server."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def create(kind: str, namespace: str) -> Item:
 
 
 class FakeApi:
-    """Applies what it is given but for what fail says; remembers everything in its order."""
+    """Applies objects unless `fail` returns an exception for them, and records the calls in order."""
 
     def __init__(self, fail: Callable[[dict[str, Any]], Exception | None]) -> None:
         self.fail = fail
@@ -76,7 +76,7 @@ class FakeApi:
 
 
 def outcomes(api: FakeApi, items: list[Item], budgeted: Iterable[str] = ("red",), dry_run: bool = False) -> list[str]:
-    """Return what came of each item, with the reason."""
+    """Return the outcome of each item, with the reason."""
     state: quotas.State = {("Namespace", "", item.namespace): item.live for item in items if item.live}
     writer = Writer(api, state, budgeted, False, dry_run, False)  # type: ignore[arg-type]
     writer.run(Plan(items=items))
@@ -171,7 +171,7 @@ def test_a_document_is_read_from_data_or_a_file(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("kind", ["PersistentVolumeClaim", "CronJob", "Deployment"])
 def test_a_namespace_is_in_use_although_none_of_its_pods_runs_now(kind: str) -> None:
-    """A job that runs at night, or a shop that is closed: their Secrets and settings would go with the namespace."""
+    """For a nightly job or an application scaled to zero, deleting the namespace would lose Secrets and settings."""
 
     class Objects:
         def list(self, path: str, *_arguments: Any) -> list[dict[str, Any]]:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tenants documents: their faults in words, and the objects that they ask for."""
+"""Tenants documents: error messages, and the objects that they define."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ GOOD: dict[str, Any] = {
 
 
 def faults(**changes: Any) -> list[str]:
-    """Return the faults of the good document with the values at some paths (a__b__0) replaced; None removes."""
+    """Return the errors for the valid document with values replaced by path (a__b__0). None removes a value."""
     document = copy.deepcopy(GOOD)
     for path, value in changes.items():
         *parts, last = [int(part) if part.isdigit() else part.replace("_o_", ".") for part in path.split("__")]
