@@ -12,4 +12,4 @@
           - destroy
           - --inventory={{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory
       register: lab
-      changed_when: lab.stdout is not search('there was none')
+      changed_when: lab.stdout is not search('removed nothing')

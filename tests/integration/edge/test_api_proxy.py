@@ -25,7 +25,7 @@ class ApiServer:
     """A stub API server that responds with its address. It serves /readyz and a watch that outlasts its readiness."""
 
     def __init__(self, address: str, port: int, identities: Identities) -> None:
-        self.address, self.ready = address, True
+        self.address, self.ready, self.event = address, True, b"event\n"
         api = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -35,7 +35,7 @@ class ApiServer:
                 self.end_headers()
                 self.wfile.write(f"{api.address}\n".encode())
                 while watch:
-                    self.wfile.write(b"event\n")
+                    self.wfile.write(api.event)
                     time.sleep(0.05)
 
             def log_message(self, *_arguments: Any) -> None:
@@ -109,4 +109,6 @@ def test_a_watch_ends_with_its_server_and_not_with_its_health_check(proxy: Proxy
     wait_until(
         lambda: address not in {proxy.ask("/")[0] for _number in range(4)}, "new connections go to the other server"
     )
-    assert {watch.readline() for _number in range(20)} == {b"event\n"}
+    # Earlier events may be buffered, so only a new one proves that the connection is still open.
+    leaving.event = b"new event\n"
+    assert leaving.event in iter(watch.readline, b"")

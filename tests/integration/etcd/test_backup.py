@@ -590,9 +590,3 @@ def test_sftp_takes_backups_and_refuses_a_server_that_is_not_known(
     Path(host.settings["sftp_known_hosts"]).write_text("")
     host.bad("backup")
     assert host.metrics("backup")["last_run_ok"] == 0
-
-
-# Units
-
-
-# --- Alerts -----------------------------------------------------------------------------------------------------------

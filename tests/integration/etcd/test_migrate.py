@@ -8,6 +8,7 @@ import contextlib
 import http.client
 import json
 import os
+import re
 import subprocess
 import sys
 import urllib.error
@@ -522,14 +523,14 @@ class TestPlaybook:
             announced = play(cluster)
             assert announced.returncode == 0, announced.stdout + announced.stderr
             assert "Nothing prevents the migration" in announced.stdout
-            assert "changed=0" in announced.stdout and "changed=1" not in announced.stdout
+            assert set(re.findall(r"changed=(\d+)", announced.stdout)) == {"0"}
             wanted = {**cluster.old_keys(), **KEYS}
             done = play(cluster, confirm="old")
             assert done.returncode == 0, done.stdout + done.stderr
             require_migrated(cluster, wanted)
             again = play(cluster, confirm="old")
             assert again.returncode == 0, again.stdout + again.stderr
-            assert "changed=1" not in again.stdout
+            assert set(re.findall(r"changed=(\d+)", again.stdout)) == {"0"}
 
     def test_what_fails_puts_the_old_cluster_back(self, one: OldCluster) -> None:
         (one.services["m0"].folder / "start-new").write_text("#!/bin/sh\nexit 1\n")

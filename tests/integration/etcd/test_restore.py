@@ -253,7 +253,7 @@ def test_a_running_member_is_not_swapped(three: EtcdServers, taken: Path) -> Non
     restore = Restore(three, taken)
     member = three.member(0)
     assert restore.step(member, "staged")["changed"]
-    assert "has " in refusal(restore.step(member, "swapped"))
+    assert "open: first stop the API servers" in refusal(restore.step(member, "swapped"))
     assert member.healthy()
     back = restore.step(member, "rolled_back")
     assert (back["changed"], back["phase"]) == (True, "rolled-back")
@@ -325,7 +325,8 @@ def test_new_hosts_with_other_names_and_addresses(taken: Path, three: EtcdServer
         assert {entry["value"] for entry in objects(servers).values()} == {
             entry["value"] for entry in objects(three).values()
         }
-        assert [member["name"] for member in servers.member(0).call("cluster/member/list")["members"]].sort() is None
+        members = servers.member(0).call("cluster/member/list")["members"]
+        assert sorted(member["name"] for member in members) == ["new0", "new1", "new2"]
         assert beside(servers.member(0)) == ["data.restore.json"]
 
 

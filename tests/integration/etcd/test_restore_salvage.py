@@ -23,7 +23,7 @@ def test_lost_quorum_from_the_survivor(tmp_path: Path) -> None:
         running = snapshot_of(survivor, tmp_path / "running.db")
         made = tmp_path / "made.db"
         restore = Restore(servers, made)
-        assert "has " in refusal(restore.step(survivor, "salvaged", token=None))
+        assert "a server has " in refusal(restore.step(survivor, "salvaged", token=None))
         survivor.stop()
         assert restore.step(survivor, "salvaged", token=None, check=True)["changed"]
         assert not made.exists()

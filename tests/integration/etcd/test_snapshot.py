@@ -499,6 +499,3 @@ def test_the_deadline_ends_etcdctl(filled: EtcdServers, tmp_path: Path) -> None:
     answer = snapshot(filled, tmp_path / "snapshots", etcdctl=str(hanging), deadline=1)
     assert answer["failed"] and "was killed after 2 s" in answer["msg"]
     assert visible(tmp_path / "snapshots") == []
-
-
-# --- Reading snapshots ------------------------------------------------------------------------------------------------

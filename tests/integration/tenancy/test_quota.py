@@ -511,6 +511,8 @@ def test_the_run_waits_until_kubernetes_has_counted_and_says_what_it_still_ignor
     counting.start()
     begin = time.monotonic()
     waited = apply(server, document(name, profile=quotas_only(pods="6")), deadline=60)
+    seconds, status = time.monotonic() - begin, get(server, "ResourceQuota", name, "compute")["status"]
     counting.join()
+    assert status.get("hard") == {"pods": "6"}, "the module returned before the quota was enforced"
     assert "enforce" not in str(waited.result.get("warnings"))
-    assert 1 < time.monotonic() - begin < 30
+    assert seconds < 30

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import importlib.util
 import json
+import os
 import sys
 import time
 from datetime import datetime, timezone
@@ -81,16 +82,15 @@ def test_a_job_ends_with_its_first_command_that_fails(capfdbinary: pytest.Captur
 
 
 def test_a_job_ends_with_the_program_and_takes_its_compilers_along(tmp_path: Path) -> None:
-    mark = tmp_path / "compiled"
-    compiler = f"import pathlib, time; time.sleep(2); pathlib.Path({str(mark)!r}).touch()"
-    job = python(f"import subprocess, sys; print(1, flush=True); subprocess.run([sys.executable, '-c', {compiler!r}])")
-    end = time.monotonic() + 30
-    while job.output.seek(0, 2) == 0 and time.monotonic() < end:
-        time.sleep(0.01)
-    job.stop()
+    pipe = tmp_path / "pipe"
+    os.mkfifo(pipe)
+    compiler = f"import time; pipe = open({str(pipe)!r}, 'w'); time.sleep(30); print('done', file=pipe, flush=True)"
+    job = python(f"import subprocess, sys; subprocess.run([sys.executable, '-c', {compiler!r}])")
+    # The pipe opens once the compiler runs, and closes when it ends.
+    with pipe.open() as written:
+        job.stop()
+        assert written.read() == ""
     assert job.ends_within(30)
-    time.sleep(2.5)
-    assert not mark.exists()
 
 
 def test_only_what_the_ingress_controller_needs_comes_later() -> None:

@@ -381,15 +381,18 @@ def test_node_ready(serve: Serve) -> None:
 
 
 def test_wait_for_polls_all_at_once_until_each_passes(monkeypatch: pytest.MonkeyPatch) -> None:
-    begin = time.monotonic()
+    together, attempts = threading.Barrier(3, timeout=30), []
 
     def later(definition: dict[str, Any]) -> Result:
-        return Result(time.monotonic() - begin > definition["after"], "seen", "expected")
+        """Pass at the second attempt, and only if all three checks run at the same time."""
+        together.wait()
+        attempts.append(definition["name"])
+        return Result(attempts.count(definition["name"]) == 2, "seen", "expected")
 
-    monkeypatch.setitem(checks.KINDS, "later", checks.Kind(later, frozenset({"after"})))
-    results = wait_for({name: {"type": "later", "after": 0.3} for name in "abc"}, 5)
+    monkeypatch.setitem(checks.KINDS, "later", checks.Kind(later, frozenset({"name"})))
+    results = wait_for({name: {"type": "later", "name": name} for name in "abc"}, 30)
     assert [results[name].ok for name in "abc"] == [True] * 3
-    assert time.monotonic() - begin < 2
+    assert sorted(attempts) == list("aabbcc")
 
 
 @pytest.mark.parametrize(("deadline", "least"), [(0, 1), (0.3, 2)])
