@@ -19,6 +19,8 @@ from network_namespaces import MARK, inside, ip, namespaces
 TEMPLATE = Path(__file__).resolve().parents[2] / "roles/network/templates/etc/plainkube/pods.nft.j2"
 HOST, PODS, NODE = f"{MARK}-host", (f"{MARK}-a", f"{MARK}-b"), f"{MARK}-node"
 TO_NODE = {"IPv6": "2001:db8::2", "IPv4": "192.0.2.2"}
+TO_HOST = {"IPv6": "fd00:10:244:1::1", "IPv4": "10.244.1.1"}
+TO_POD = {"IPv6": "fd00:10:244:1::3", "IPv4": "10.244.1.3"}
 PORT = 8080
 PATIENCE = 60
 SERVER = (
@@ -72,6 +74,8 @@ def network() -> Iterator[None]:
         for address in ("10.244.1.1/24", "fd00:10:244:1::1/64"):
             ip("-n", HOST, "address", "add", address, "dev", "cni0")
         ip("-n", HOST, "link", "set", "cni0", "up")
+        wait_for_neighbours(PODS[1], TO_POD)
+        wait_for_neighbours(HOST, TO_HOST)
         yield
 
 
@@ -107,14 +111,19 @@ def arriving(name: str, places: dict[str, str]) -> list[str]:
         return [*iter(lambda: next(lines), "the end")]
 
 
+def wait_for_neighbours(name: str, places: dict[str, str]) -> None:
+    """Wait until packets arrive. On a new link, the first ones wait for neighbour discovery and would seem blocked."""
+    assert any(arriving(name, places) == [*places] for _attempt in range(PATIENCE))
+
+
 def from_pod_to_pod() -> list[str]:
     places = {"link-local": f"{link_local(PODS[1], 'eth0')}%eth0", "all by IPv6": "ff02::1%eth0", "all": "10.244.1.255"}
-    return arriving(PODS[1], {**places, "IPv6": "fd00:10:244:1::3", "IPv4": "10.244.1.3"})
+    return arriving(PODS[1], {**places, **TO_POD})
 
 
 def from_pod_to_host() -> list[str]:
     places = {"link-local": f"{link_local(HOST, 'cni0')}%eth0", "all by IPv6": "ff02::1%eth0"}
-    return arriving(HOST, {**places, "IPv6": "fd00:10:244:1::1", "IPv4": "10.244.1.1"})
+    return arriving(HOST, {**places, **TO_HOST})
 
 
 @pytest.mark.usefixtures("network")
@@ -162,17 +171,14 @@ def other_node(network: None) -> Iterator[None]:
         inside(HOST, "sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
         for family, gateway in (("-4", "10.244.1.1"), ("-6", "fd00:10:244:1::1")):
             ip("-n", PODS[0], family, "route", "add", "default", "via", gateway)
-        # IPv6 takes a moment to work on new links.
-        assert any(arriving(NODE, TO_NODE) == [*TO_NODE] for _attempt in range(PATIENCE))
+        wait_for_neighbours(NODE, TO_NODE)
         yield
 
 
 @pytest.mark.usefixtures("other_node")
 def test_pods_do_not_pass_for_their_node() -> None:
     """Otherwise a pod could send spoofed packets to other nodes, or advertise routes to them."""
-    to_host = {"IPv6": "fd00:10:244:1::1", "IPv4": "10.244.1.1"}
-    to_pod = {"IPv6": "fd00:10:244:1::3", "IPv4": "10.244.1.3"}
-    ways = [(NODE, TO_NODE), (HOST, to_host), (PODS[1], to_pod)]
+    ways = [(NODE, TO_NODE), (HOST, TO_HOST), (PODS[1], TO_POD)]
     for protocol, found in ((f"udp dport {PORT + 1}", ["IPv6", "IPv4"]), (f"udp dport {PORT}", [])):
         inside(HOST, "nft", "-f", "-", stdin=rules(dual_stack=True, node_protocol=protocol))
         assert [arriving(*way) for way in ways] == [found, found, ["IPv6", "IPv4"]]

@@ -7,14 +7,13 @@ LAB_INVENTORY names the inventory. Tests that take `host` run once per host of t
 
 from __future__ import annotations
 
-import time
 import uuid
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 from kubernetes import client, config
-from lab_cluster import Host, connect, description, inventory_groups, members
+from lab_cluster import Host, connect, description, inventory_groups, members, wait_for_service_account
 from web_requests import NAME
 
 
@@ -70,11 +69,7 @@ def namespace(api: client.ApiClient) -> Iterator[str]:
     core = client.CoreV1Api(api)
     name = f"test-{uuid.uuid4().hex[:8]}"
     core.create_namespace({"metadata": {"name": name}})
-    # Pods are rejected until Kubernetes has created the default ServiceAccount.
-    accounts, end = "metadata.name=default", time.monotonic() + 60
-    while not core.list_namespaced_service_account(name, field_selector=accounts).items:
-        assert time.monotonic() < end, f"the namespace {name} has no service account"
-        time.sleep(0.2)
+    wait_for_service_account(core, name)
     yield name
     core.delete_namespace(name)
 

@@ -8,11 +8,13 @@ import json
 import os
 import subprocess
 import tempfile
+import time
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import testinfra
+from kubernetes import client
 
 NETWORK = "{{ {'kind': plainkube_network, 'backend': plainkube_network_backend} | combine(cluster_network) }}"
 CHECKOUT = Path(__file__).resolve().parents[2]
@@ -114,3 +116,11 @@ def connect(name: str) -> Host:
     lines += [f"IdentityFile {facts['key']}", *(option.replace("=", " ", 1) for option in options)]
     file.write_text("\n".join(lines) + "\n")
     return testinfra.get_host(f"ssh://{name}?ssh_config={file}&controlpersist=60")
+
+
+def wait_for_service_account(core: client.CoreV1Api, name: str) -> None:
+    """Wait until a new namespace has its default ServiceAccount, without which pods are rejected."""
+    accounts, end = "metadata.name=default", time.monotonic() + 60
+    while not core.list_namespaced_service_account(name, field_selector=accounts).items:
+        assert time.monotonic() < end, f"the namespace {name} has no service account"
+        time.sleep(0.2)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from kubernetes import client
-from lab_cluster import CHECKOUT, inventory
+from lab_cluster import CHECKOUT, inventory, wait_for_service_account
 
 
 def test_a_quota_refuses_the_pod_that_is_too_many(api: client.ApiClient, tmp_path: Path) -> None:
@@ -36,6 +36,7 @@ def test_a_quota_refuses_the_pod_that_is_too_many(api: client.ApiClient, tmp_pat
         core.create_namespaced_pod(team, {"metadata": {"name": name}, "spec": {"containers": [container]}})
 
     try:
+        wait_for_service_account(core, team)
         make_pod("first")
         with pytest.raises(client.ApiException) as refused:
             make_pod("second")

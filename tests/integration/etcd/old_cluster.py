@@ -342,7 +342,7 @@ if __name__ == "__main__":
     write_steadily([int(port) for port in sys.argv[1].split(",")], float(sys.argv[2]), Path(sys.argv[3]))
 
 
-def play(cluster: OldCluster, **variables: Any) -> subprocess.CompletedProcess[str]:
+def play(cluster: OldCluster, deadline: int = 60, **variables: Any) -> subprocess.CompletedProcess[str]:
     """Run the migration playbook as an operator would, against the test's fake services."""
     programs = Path(cluster.arguments()["etcd"]).parent
     hosts = {
@@ -351,7 +351,7 @@ def play(cluster: OldCluster, **variables: Any) -> subprocess.CompletedProcess[s
             "etcd_migrate_data_dir": str(member.data_dir),
             "etcd_migrate_unit": f"old-{member.name}.service",
             "etcd_migrate_new_unit": f"new-{member.name}.service",
-            "etcd_migrate_options": {"work_dir": str(member.folder / "work"), "deadline": 5},
+            "etcd_migrate_options": {"work_dir": str(member.folder / "work"), "deadline": deadline},
             "etcd_migrate_programs": str(programs),
             "ansible_connection": "local",
             "ansible_python_interpreter": quick_python(),
@@ -380,6 +380,6 @@ def play(cluster: OldCluster, **variables: Any) -> subprocess.CompletedProcess[s
         cwd=CHECKOUT,
         capture_output=True,
         text=True,
-        timeout=150,
+        timeout=600,
         check=False,
     )

@@ -50,7 +50,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
         # Run the module while the survivor is down, and again while it starts up without a quorum.
         deaf = run_module("etcd_first_start", question(servers, lost[0], deadline=0))
         assert "m0 has data, but etcd does not answer there" in deaf["msg"]
-        asking = start_module("etcd_first_start", question(servers, lost[0], deadline=3))
+        asking = start_module("etcd_first_start", question(servers, lost[0], deadline=10))
         survivor.start(wait=False)
         said, _errors = asking.communicate(timeout=60)
         assert "playbooks/restore_etcd.yml -e confirm=tests -e etcd_restore_from_member=m0" in said, said

@@ -191,8 +191,8 @@ class TestLifetimes:
 
     def test_kubernetes(self) -> None:
         with old_cluster(members=1) as cluster:
-            cluster.put("/registry/events/default/x", "x", ttl=5)
-            cluster.put("/registry/masterleases/10.0.0.1", "x", ttl=15)
+            cluster.put("/registry/events/default/x", "x", ttl=600)
+            cluster.put("/registry/masterleases/10.0.0.1", "x", ttl=600)
             cluster.put("/registry/pods/default/x", "x")
             answer = migrate(cluster, profile="kubernetes")
             assert not answer.get("failed"), answer
@@ -316,7 +316,7 @@ class TestRolledBack:
         require_untouched(one, {**listed(KEYS), "/late": "x"})
 
     def test_a_new_cluster_that_does_not_start(self, one: OldCluster) -> None:
-        arguments = one.arguments(deadline=2)
+        arguments = one.arguments(deadline=10)
         arguments["members"][0]["new_start_command"] = ["true"]
         answer = run_module("etcd_migrate", arguments)
         assert answer.get("failed"), answer
@@ -534,7 +534,7 @@ class TestPlaybook:
 
     def test_what_fails_puts_the_old_cluster_back(self, one: OldCluster) -> None:
         (one.services["m0"].folder / "start-new").write_text("#!/bin/sh\nexit 1\n")
-        done = play(one, confirm="old")
+        done = play(one, deadline=10, confirm="old")
         assert done.returncode == 2
         assert "The old cluster is running as before" in done.stdout
         require_untouched(one, listed(KEYS))

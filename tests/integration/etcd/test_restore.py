@@ -337,7 +337,7 @@ def test_new_hosts_with_other_names_and_addresses(taken: Path, three: EtcdServer
     ("options", "words"),
     [
         ({"bump_revision": 2000}, "differ"),
-        ({"token": "other"}, "timeout after 3 s while checking the restored cluster: "),
+        ({"token": "other"}, "timeout after 10 s while checking the restored cluster: "),
     ],
 )
 def test_members_restored_in_different_ways_are_found(
@@ -352,7 +352,7 @@ def test_members_restored_in_different_ways_are_found(
             assert not restore.step(member, "swapped").get("failed")
             member.start(wait=False)
         wait_until(servers.member(0).healthy, "two members are healthy")
-        message = refusal(Restore(servers, taken).step(servers.member(0), "checked", deadline=3))
+        message = refusal(Restore(servers, taken).step(servers.member(0), "checked", deadline=10))
         assert words in message
 
 

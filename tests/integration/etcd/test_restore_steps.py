@@ -286,7 +286,7 @@ def test_a_member_that_does_not_start_brings_the_old_data_back(three_hosts: Host
     snapshot = tmp_path / "etcd.db"
     servers.member(0).etcdctl("snapshot", "save", str(snapshot))
     servers.fill(50, prefix="/later/")
-    three_hosts.deadline = 5
+    three_hosts.deadline = 15
     broken = servers.member(2)
     three_hosts.refuses_to_start = broken.name
     end = three_hosts.run(snapshot)

@@ -91,7 +91,7 @@ def test_a_learner_alone_is_no_source(tmp_path: Path) -> None:
         learner.flags["initial-cluster-state"] = "existing"
         first.etcdctl("member", "add", "learner", f"--peer-urls={learner.peer_url}", "--learner")
         learner.start(wait=False)
-        wait_until(lambda: "SERVING" in learner.last_log(), "the learner answers")
+        wait_until(lambda: "SERVING" in learner.log.read_text(errors="replace"), "the learner answers")
         answer = snapshot(servers, tmp_path / "snapshots", endpoints=[learner.endpoint])
     assert answer["failed"] and "learner" in answer["msg"], answer
 

@@ -313,6 +313,8 @@ def test_a_run_killed_between_two_writes_is_finished_by_the_next(no_rails: ApiSe
     for state, left in (("present", len(GUARDED) * 4), ("absent", 0)):
         arguments = {"kubeconfig": str(fault_proxy.kubeconfig), "shipped_rules": shipped_rules(), "state": state}
         begun = len(fault_proxy.writes())
+        # Later writes do not reach the API, so the module cannot finish before it is killed.
+        fault_proxy.misbehave = lambda *_request, last=begun + 5: "break" if len(fault_proxy.writes()) > last else None
         process = start_module("guard_rails", arguments)
         deadline = time.monotonic() + PATIENCE
         while len(fault_proxy.writes()) - begun < 5:

@@ -202,7 +202,7 @@ def test_no_part_of_a_secret_is_shown(classes: ApiServer, namespace: str, audit:
 
 
 def test_ingresses_that_the_api_server_gave_a_class(classes: ApiServer, namespace: str, audit: Audit) -> None:
-    """New Ingresses are assigned the default class. With two defaults, the newest wins and both are reported."""
+    """New Ingresses are assigned the default class. If there are two defaults, both are reported."""
     make(classes, [service(namespace), ingress(namespace, "before", spec={"ingressClassName": None})])
     for name, controller in CONTROLLERS.items():
         metadata = {"name": name, "annotations": {DEFAULT_CLASS_ANNOTATION: "true"}}
@@ -213,7 +213,10 @@ def test_ingresses_that_the_api_server_gave_a_class(classes: ApiServer, namespac
             "spec": {"controller": controller},
         }
         make(classes, [thing])
-    make(classes, [ingress(namespace, "after", spec={"ingressClassName": None})])
+    after = ingress(namespace, "after", spec={"ingressClassName": None})
+    dry_run = ("create", "--dry-run=server", "--filename=-", "--output=jsonpath={.spec.ingressClassName}")
+    classes.wait_until(lambda: bool(classes.kubectl(*dry_run, stdin=json.dumps(after))), "the default class applies")
+    make(classes, [after])
     answer = audit()
     assert found(answer) == {"class-defaults": ["nginx", "traefik"], "class-missing": ["before"]}
     old = ingress(namespace, "old")

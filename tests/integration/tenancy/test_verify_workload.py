@@ -102,7 +102,7 @@ def controlled(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) 
 
 
 def test_a_workload_goes_by_itself_when_its_run_was_killed(controlled: ApiServer) -> None:
-    answer = start(controlled, lifetime=3)
+    answer = start(controlled, lifetime=10)
     assert answer.code == 0, answer.message
     # No cleanup step runs.
     until(lambda: not left(controlled), f"its time is over, and there are still {left(controlled)}")

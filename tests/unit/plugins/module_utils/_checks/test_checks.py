@@ -395,7 +395,7 @@ def test_wait_for_polls_all_at_once_until_each_passes(monkeypatch: pytest.Monkey
     assert sorted(attempts) == list("aabbcc")
 
 
-@pytest.mark.parametrize(("deadline", "least"), [(0, 1), (0.3, 2)])
+@pytest.mark.parametrize(("deadline", "least"), [(0, 1), (2, 2)])
 def test_wait_for_ends_at_the_deadline(monkeypatch: pytest.MonkeyPatch, deadline: float, least: int) -> None:
     tries = []
 

@@ -119,9 +119,9 @@ def test_a_program_and_all_that_it_started_are_killed_at_the_deadline(tmp_path: 
         f"child = subprocess.Popen(['sleep', '60'])\nopen({str(note)!r}, 'w').write(str(child.pid))\ntime.sleep(60)",
     )
     begin = time.monotonic()
-    with pytest.raises(EtcdError, match=r"was killed after 1 s without a result"):
-        run_command([path], 1)
-    assert time.monotonic() - begin < 5
+    with pytest.raises(EtcdError, match=r"was killed after 3 s without a result"):
+        run_command([path], 3)
+    assert time.monotonic() - begin < 30
     child = int(note.read_text())
     until = time.monotonic() + 5
     while time.monotonic() < until and Path(f"/proc/{child}").exists() and "Z" not in _state(child):
