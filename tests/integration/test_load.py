@@ -260,4 +260,4 @@ def test_foreign_addresses_are_refused() -> None:
         [sys.executable, LOAD / "load.py", "http://192.0.2.1"], capture_output=True, text=True, check=False
     )
     assert done.returncode == 2
-    assert "this load is for nothing else" in done.stderr
+    assert "no other target is allowed" in done.stderr

@@ -264,7 +264,7 @@ def _networks(facts: Facts) -> Iterator[Words]:
         yield problem, f"Move its configuration out of {NETWORK_FOLDER}."
 
 
-def _cache_of_names(facts: Facts) -> Iterator[Words]:
+def _dns_cache(facts: Facts) -> Iterator[Words]:
     address = facts["asked"]["dns_cache_address"]
     if address and address in facts["addresses"] and not facts["dns_cache_is_ours"]:
         remedy = (
@@ -302,7 +302,7 @@ FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _etcd_data,
     _remnants,
     _networks,
-    _cache_of_names,
+    _dns_cache,
     _circular_names,
 )
 

@@ -106,7 +106,7 @@ argument_specs:
         type: int
         description:
           - >-
-            Seconds without a heartbeat after which a node counts as lost, and its pods get no more traffic. Kubelets send a heartbeat every 5 seconds. With
+            Seconds without a heartbeat after which a node counts as lost, and its pods stop getting traffic. Kubelets send a heartbeat every 5 seconds. With
             less than 40, healthy nodes can count as lost if an etcd member hangs for half a minute.
         default: 50
       control_plane_spread_constraints:

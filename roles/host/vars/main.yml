@@ -31,7 +31,7 @@ __host_users:
   - {name: kube-apiserver, purpose: Kubernetes API server, home: /}
   - {name: kube-controller-manager, purpose: Kubernetes controller manager, home: /}
   - {name: kube-scheduler, purpose: Kubernetes scheduler, home: /}
-  - {name: node-dns, purpose: cache of names, home: /}
+  - {name: node-dns, purpose: node-local DNS cache, home: /}
 __host_users_missing: "{{ __host_users | map(attribute='name') | difference(ansible_facts['existing_users'] | default([])) }}"
 
 # The modules' own files, under the names by which they import each other. The role etcd_backup installs more of them.

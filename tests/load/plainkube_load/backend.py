@@ -142,9 +142,9 @@ def main() -> None:
     """Run the backend."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--address", default="127.0.0.1")
-    parser.add_argument("--port", type=int, default=0, help="default: one that is free, which is then said")
-    parser.add_argument("--name", default="backend", help="what answers carry as X-Backend")
-    parser.add_argument("--drain-seconds", type=float, default=600, help="how long what is open may last at the end")
+    parser.add_argument("--port", type=int, default=0, help="default: a free port, which is printed")
+    parser.add_argument("--name", default="backend", help="value of the X-Backend header")
+    parser.add_argument("--drain-seconds", type=float, default=600, help="time for open connections at shutdown")
     options = parser.parse_args()
     asyncio.run(Backend(options.name).serve(options.address, options.port, options.drain_seconds))
 

@@ -27,25 +27,25 @@ def arguments(words: Sequence[str] | None = None) -> argparse.Namespace:
     usual = Settings()
     parser = argparse.ArgumentParser(
         description=__import__("plainkube_load").__doc__,
-        epilog="Ends with 0 when nothing was lost, 1 when something was, 2 when it did not begin.",
+        epilog="Exits with 0 if no request was lost, 1 if some were, and 2 if it could not start.",
     )
     parser.add_argument("targets", nargs="+", metavar="URL", help="http(s)://ADDRESS[:PORT]; clients take turns")
     parser.add_argument("--name", default=usual.name, help="host name of all requests (default: %(default)s)")
-    parser.add_argument("--trust", metavar="FILE", help="the authority of https targets, PEM")
+    parser.add_argument("--trust", metavar="FILE", help="CA certificate of HTTPS targets, as PEM")
     for field, text in (
         ("gets", "keep-alive clients that GET"),
         ("posts", "keep-alive clients that POST"),
         ("fresh", "clients that open a connection for each request"),
-        ("websockets", "websockets that live through the run"),
+        ("websockets", "websockets that stay open during the run"),
         ("events", "listeners to server-sent events"),
     ):
         parser.add_argument(f"--{field}", type=int, default=getattr(usual, field), metavar="COUNT", help=text)
     parser.add_argument("--slow-seconds", type=float, default=0, help="length of one upload and one answer; 0: none")
     parser.add_argument(
-        "--stream-seconds", type=float, default=0, help="streams leave by themselves after this; 0: at the end"
+        "--stream-seconds", type=float, default=0, help="close streams after this time; 0: at the end"
     )
     parser.add_argument("--seconds", type=float, default=30, help="length of the run (default: %(default)s)")
-    parser.add_argument("--requests", type=int, default=usual.most_requests, help="the run ends after so many")
+    parser.add_argument("--requests", type=int, default=usual.most_requests, help="maximum number of requests")
     parser.add_argument(
         "--pauses", default="20-50", metavar="FROM-TO", help="milliseconds between requests of a client"
     )

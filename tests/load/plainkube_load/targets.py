@@ -47,13 +47,13 @@ def parse(url: str, source: Callable[[str], str] = source_towards) -> Target:
     """Return the target that a URL names. Raises Refused."""
     parts = urllib.parse.urlsplit(url)
     if parts.scheme not in PORTS or parts.path.strip("/") or parts.query:
-        raise Refused(f"{url}: wanted http://ADDRESS[:PORT] or https://ADDRESS[:PORT] without a path")
+        raise Refused(f"{url}: use http://ADDRESS[:PORT] or https://ADDRESS[:PORT] without a path")
     try:
         address = ipaddress.IPv4Address(parts.hostname or "")
         port = parts.port or PORTS[parts.scheme]
     except ValueError:
         raise Refused(
-            f"{url}: wanted an IPv4 address instead of a name, so that nothing else is loaded by mistake"
+            f"{url}: use an IPv4 address instead of a name, so that no other host gets the load by mistake"
         ) from None
     if not address.is_loopback:
         network = ipaddress.IPv4Network(f"{address}/24", strict=False)
@@ -61,6 +61,6 @@ def parse(url: str, source: Callable[[str], str] = source_towards) -> Target:
         if address not in LABS or not here or ipaddress.IPv4Address(here) not in network:
             raise Refused(
                 f"{url}: {address} is neither loopback nor in the network of a lab that runs on this machine; "
-                "this load is for nothing else"
+                "no other target is allowed"
             )
     return Target(parts.scheme, str(address), port)

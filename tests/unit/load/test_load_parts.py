@@ -46,11 +46,11 @@ def test_loopback_and_labs_may_be_loaded(url: str, target: Target) -> None:
         ("http://192.0.2.1", "192.0.2.9", "neither loopback nor in the network of a lab"),
         ("http://10.89.77.11", "198.51.100.4", "neither loopback nor in the network of a lab"),
         ("http://10.89.77.11", "", "neither loopback nor in the network of a lab"),
-        ("http://localhost", "127.0.0.1", "wanted an IPv4 address instead of a name"),
-        ("http://www.example.org", "192.0.2.9", "wanted an IPv4 address instead of a name"),
-        ("ftp://127.0.0.1", "127.0.0.1", "wanted http://ADDRESS"),
+        ("http://localhost", "127.0.0.1", "use an IPv4 address instead of a name"),
+        ("http://www.example.org", "192.0.2.9", "use an IPv4 address instead of a name"),
+        ("ftp://127.0.0.1", "127.0.0.1", "use http://ADDRESS"),
         ("http://127.0.0.1/path", "127.0.0.1", "without a path"),
-        ("http://127.0.0.1:99999", "127.0.0.1", "wanted an IPv4 address"),
+        ("http://127.0.0.1:99999", "127.0.0.1", "use an IPv4 address"),
     ],
 )
 def test_nothing_else_is_loaded(url: str, source: str, words: str) -> None:

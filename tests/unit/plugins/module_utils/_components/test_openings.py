@@ -89,7 +89,7 @@ def test_a_firewall_is_told_for_every_host_in_words() -> None:
     assert not any("2381" in line for line in told["b"])
 
 
-def test_the_cache_of_names_and_policies_are_for_the_host_alone() -> None:
+def test_the_dns_cache_and_policies_are_for_the_host_alone() -> None:
     local = {
         row["port"] for row in openings.openings({**CLUSTER, "dns_cache": True, "policies": True}, "c") if row["local"]
     }
