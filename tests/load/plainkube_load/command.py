@@ -41,9 +41,7 @@ def arguments(words: Sequence[str] | None = None) -> argparse.Namespace:
     ):
         parser.add_argument(f"--{field}", type=int, default=getattr(usual, field), metavar="COUNT", help=text)
     parser.add_argument("--slow-seconds", type=float, default=0, help="length of one upload and one answer; 0: none")
-    parser.add_argument(
-        "--stream-seconds", type=float, default=0, help="close streams after this time; 0: at the end"
-    )
+    parser.add_argument("--stream-seconds", type=float, default=0, help="close streams after this time; 0: at the end")
     parser.add_argument("--seconds", type=float, default=30, help="length of the run (default: %(default)s)")
     parser.add_argument("--requests", type=int, default=usual.most_requests, help="maximum number of requests")
     parser.add_argument(

@@ -8,7 +8,6 @@ import importlib.util
 import json
 import os
 import sys
-import time
 from datetime import datetime, timezone
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
