@@ -1,5 +1,5 @@
 ---
-# The first play of every playbook that needs the groups of the hosts.
+# The first plays of every playbook that needs the groups of the hosts.
 - name: Validate the inventory and variables
   hosts: all
   gather_facts: false
@@ -8,4 +8,13 @@
   tasks:
     # This check reports all faults at once. Ansible's own would stop at the first wrong type.
     - name: Validate the inventory and group the hosts
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: validate, rolespec_validate: false}
+
+- name: Open the sealed state
+  hosts: cluster_etcd
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Open the sealed state, if there is one
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}

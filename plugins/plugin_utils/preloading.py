@@ -17,6 +17,7 @@ from pathlib import Path
 
 from ansible import constants as C
 from ansible.plugins.loader import Jinja2Loader, filter_loader, lookup_loader, test_loader
+from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.compiled_templates import share_compiled_templates
@@ -26,8 +27,8 @@ from jinja2.defaults import DEFAULT_FILTERS, DEFAULT_TESTS
 
 COLLECTION = "plainkube.cluster"
 PLUGINS = Path(__file__).parents[1]
-# As templates name them: Ansible stores what it finds by that name.
-LOOKUPS_OF_ANSIBLE = ("env", "ansible.builtin.file")
+# Those that every host uses, as templates name them: Ansible stores what it finds by that name.
+LOOKUPS = ("env", "ansible.builtin.file", *(f"{COLLECTION}.{name}" for name in ("components", "ports", "state_file")))
 
 
 def preload() -> None:
@@ -43,8 +44,10 @@ def preload() -> None:
     with contextlib.suppress(KeyError):
         _share_plugins(filter_loader, DEFAULT_FILTERS)
         _share_plugins(test_loader, DEFAULT_TESTS)
-        for name in [*LOOKUPS_OF_ANSIBLE, *_own_plugins("lookup")]:
+        for name in LOOKUPS:
             lookup_loader.get(name, class_only=True)
+        # The first expression creates Jinja's lexer.
+        Templar(variables={}).evaluate_expression(trust_as_template("1 > 0"))
 
 
 def _share_plugins(loader: Jinja2Loader, of_jinja: Iterable[str]) -> None:
@@ -53,10 +56,7 @@ def _share_plugins(loader: Jinja2Loader, of_jinja: Iterable[str]) -> None:
     Ansible caches only its own. For all others, each worker would go through a whole collection.
     """
     loader.get = functools.cache(loader.get)
+    own = [f"{COLLECTION}.{path.stem}" for path in PLUGINS.glob(f"{loader.type}/*.py")]
     # Jinja also has operators such as "==" as tests.
-    for name in [*filter(str.isidentifier, of_jinja), *_own_plugins(loader.type)]:
+    for name in [*filter(str.isidentifier, of_jinja), *own]:
         loader.get(name)
-
-
-def _own_plugins(kind: str) -> list[str]:
-    return [f"{COLLECTION}.{path.stem}" for path in PLUGINS.glob(f"{kind}/*.py")]

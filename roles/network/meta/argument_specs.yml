@@ -13,7 +13,7 @@ argument_specs:
         type: str
         choices: [bridge, flannel, kube_router, none]
         description:
-          - The pod network.
+          - The pod network, the same on all nodes.
       network_backend:
         type: str
         choices: [vxlan, host-gw, wireguard]

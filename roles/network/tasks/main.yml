@@ -12,3 +12,5 @@
 - name: Install kube-router or your own network
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/{{ network_kind }}.yml"
   when: network_kind not in __network_components
+  # The condition is the same on all hosts. Skipping the task once saves a process for each of the others.
+  run_once: "{{ network_kind in __network_components }}"

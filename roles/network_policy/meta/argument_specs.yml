@@ -10,3 +10,4 @@ argument_specs:
         type: bool
         description:
           - Enforce NetworkPolicies. With C(plainkube_network=none), your own network must do that.
+          - Must be the same on all nodes.

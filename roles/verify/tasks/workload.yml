@@ -24,6 +24,8 @@
     - name: Check connections, NetworkPolicies, logs and exec
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/connections.yml"
       when: not __verify_pods.proven
+      # The condition is the same on all hosts. Skipping the task once saves a process for each of the others.
+      run_once: "{{ __verify_pods.proven | default(false) }}"
   always:
     - name: Remove the workload of a failed smoke test
       plainkube.cluster.verify_workload:
