@@ -16,6 +16,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ansible import constants as C
+from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.plugins.loader import Jinja2Loader, filter_loader, lookup_loader, test_loader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
@@ -32,7 +33,7 @@ LOOKUPS = ("env", "ansible.builtin.file", *(f"{COLLECTION}.{name}" for name in (
 
 
 def preload() -> None:
-    """Load records, the catalogue, and the plugins that templates use. Share compiled templates."""
+    """Load records, the catalogue, JSON encoders and the plugins that templates use. Share compiled templates."""
     # Otherwise Python's garbage collector writes to all objects that a worker inherits, and so copies their memory.
     os.register_at_fork(after_in_child=gc.freeze)
     os.register_at_fork(after_in_child=render_variables_once)
@@ -40,6 +41,8 @@ def preload() -> None:
     records()
     of_all_roles()
     shipped_catalogue()
+    for direction in Direction:
+        get_module_encoder("legacy", direction)
     # Tools that only read this collection's documentation import it without Ansible's search for collections.
     with contextlib.suppress(KeyError):
         _share_plugins(filter_loader, DEFAULT_FILTERS)

@@ -41,7 +41,8 @@ CONTROL_PLANE = 3
 WORKERS = 80
 WORKERS_BEFORE = 2
 LIMITS = {"seconds": 60.0, "mebibytes": 1536}
-SECONDS_BETWEEN_LOOKS = 0.5
+# Reading the memory of all workers takes processor time away from the run.
+SECONDS_BETWEEN_LOOKS = 1
 
 
 def names(workers: int) -> dict[str, str]:
@@ -127,7 +128,8 @@ def run(hosts: Path, folder: Path, server: ApiServer, *options: str) -> dict[str
         )
         while process.poll() is None:
             peak = max(peak, memory(process.pid))
-            time.sleep(SECONDS_BETWEEN_LOOKS)
+            with suppress(subprocess.TimeoutExpired):
+                process.wait(SECONDS_BETWEEN_LOOKS)
     seconds = time.monotonic() - begin
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     if process.returncode != 0:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Callable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -185,10 +185,10 @@ class Host:
         return self.certificates.get(path, {**nothing, "interrupted": False})
 
     def _file(self, path: str) -> Answer:
-        return self.files.get(path, _file_facts(files.Found(files.ABSENT)))
+        return self.files.get(path) or _file_facts(files.Found(files.ABSENT))
 
     def _unit(self, item: Mapping[str, Any]) -> Answer:
-        unit = self.units.get(item["name"], asdict(Unit()))
+        unit = self.units.get(item["name"], vars(Unit()))
         return {"unit": unit, "clock": CLOCK, "inputs": dict.fromkeys(item["inputs"]), "own": {}}
 
     def _prepare(self, order: Mapping[str, Any]) -> list[Answer]:
@@ -205,7 +205,7 @@ class Host:
         for unit in wanted:
             up = {"active": "active", "sub": "running", "main_start": MOMENT, "active_enter": MOMENT}
             enabled = {"load": "loaded", "unit_file": "enabled" if unit.enabled else "static"}
-            self.units[unit.name] = {**asdict(Unit()), **enabled, **(up if unit.state == "started" else {})}
+            self.units[unit.name] = {**vars(Unit()), **enabled, **(up if unit.state == "started" else {})}
         return [plan.result() for plan in plans]
 
     # Files and certificates
@@ -264,7 +264,7 @@ def _artifact(item: dict[str, Any]) -> Answer:
 
 def _file_facts(found: files.Found) -> Answer:
     """Return the facts that facts_io reports for a path."""
-    facts = {**asdict(found), "leftover": False}
+    facts = {**vars(found), "leftover": False}
     del facts["content"]
     return facts
 
