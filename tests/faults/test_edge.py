@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import csv
+import ssl
 from collections.abc import Iterator
 from contextlib import ExitStack
+from pathlib import Path
 
 import pytest
+from edge_parts import Identities
 from faults_lab import ALL, FOLDER, Lab, wait_for
 
 EDGE = "front"
@@ -96,3 +99,19 @@ def test_a_configuration_that_haproxy_cannot_load_is_rolled_back(edge_lab: Lab) 
     # haproxy closes its ports for about two seconds while the new process tries to bind its own.
     assert len(found["failed"]) <= 4, found
     assert lab.converge().changed == set()
+
+
+def test_a_certificate_is_installed_replaced_and_removed(edge_lab: Lab, tmp_path: Path) -> None:
+    lab = edge_lab
+    site = {"name": "site", "kind": "http", "port": 443, "backends": "addresses", "backend_port": 8080}
+    site["addresses"] = [lab.nodes["alpha"].address]
+    for _certificate in range(2):
+        pair = Identities(tmp_path).pair
+        site["certificates"] = [{"certificate": str(pair), "key": str(pair)}]
+        run = lab.converge("--diff", extra={"plainkube_edge_services": [{"name": "api", "kind": "api"}, site]})
+        assert "PRIVATE KEY" not in run.output
+        assert ssl.get_server_certificate((lab.nodes[EDGE].address, 443), timeout=10) in pair.read_text()
+    modes = "find /etc/haproxy/certificates -printf '%m '"
+    assert lab.ssh(EDGE, modes).split() == ["700", "600"]
+    lab.converge()
+    assert lab.ssh(EDGE, modes).split() == ["700"]
