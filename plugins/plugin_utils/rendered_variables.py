@@ -31,15 +31,16 @@ def render_variables_once() -> None:
         known: dict[tuple[int, int], tuple[Any, dict[str, Any], Any]] = {}
 
         def kept(variables: Mapping[str, Any]) -> Iterator[Any]:
-            if type(variables) is not dict or variables.get("ansible_collection_name") != COLLECTION:
+            # Not subclasses: those of Ansible would render all their values when they are compared.
+            if variables.__class__ is not dict or variables.get("ansible_collection_name") != COLLECTION:
                 yield from copies_of(variables)
                 return
             templar = TemplateContext.current().templar
             key = (id(templar), id(variables))
             if key not in known or not _same(known[key][1], variables):
                 # The templar is kept too: otherwise, another one could get its id.
-                known[key] = (templar, dict(variables), next(copies_of(variables)))
-            yield known[key][2]
+                known[key] = (templar, dict(variables), list(copies_of(variables)))
+            yield from known[key][2]
 
         _jinja_bits._flatten_and_lazify_vars = kept
 
