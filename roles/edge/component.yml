@@ -75,7 +75,12 @@ edge-backends:
       name: edge-backends.service
       unit: edge-backends.service
   leaves:
-    folders: [/etc/haproxy/certificates, /etc/plainkube/edge, /run/edge-backends, /var/lib/edge-backends]
+    folders:
+      - /etc/haproxy/certificates
+      - /etc/plainkube/edge
+      - /run/edge-backends
+      - /usr/local/lib/plainkube/__pycache__
+      - /var/lib/edge-backends
   explained:
     certificates:
       /etc/plainkube/edge/ca.crt: CA of the cluster

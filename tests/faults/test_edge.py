@@ -115,3 +115,8 @@ def test_a_certificate_is_installed_replaced_and_removed(edge_lab: Lab, tmp_path
     assert lab.ssh(EDGE, modes).split() == ["700", "600"]
     lab.converge()
     assert lab.ssh(EDGE, modes).split() == ["700"]
+
+
+def test_a_reset_leaves_nothing_on_an_edge_host(edge_lab: Lab) -> None:
+    edge_lab.converge(playbook="playbooks/reset.yml", extra={"confirm": "faults-edge"})
+    assert edge_lab.ssh(EDGE, "find /etc /opt /usr/local /var/lib -path '*plainkube*'") == ""
