@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import io
+import json
 import shutil
 import subprocess
 import sys
@@ -136,8 +137,13 @@ def patch() -> Iterator[dict[str, Any]]:
 
 
 def containers(lab: Lab) -> set[str]:
-    """Return the IDs of all running containers."""
-    return {word for output in lab.each([*lab.nodes], "crictl ps --quiet").values() for word in output.split()}
+    """Return the IDs of all running containers, except those of the smoke test, which follows each upgrade."""
+    return {
+        container["id"]
+        for output in lab.each([*lab.nodes], "crictl ps --output json").values()
+        for container in json.loads(output)["containers"]
+        if not container["labels"]["io.kubernetes.pod.namespace"].startswith("plainkube-verify")
+    }
 
 
 def installed(lab: Lab) -> set[str]:
@@ -157,6 +163,7 @@ def test_a_patch_release_comes_and_goes_without_a_lost_request(
     lab: Lab, previous_release: str, web_service: str
 ) -> None:
     started = containers(lab)
+    assert len(started) > len(lab.nodes), "a web server on each host, and CoreDNS"
     (present,) = installed(lab)
     for version in (previous_release, present):
         with (
