@@ -17,7 +17,7 @@
     __defragment_bytes: "{{ (defragment_min_megabytes | default(100, true) | int) * 1024 * 1024 }}"
   module_defaults:
     group/plainkube.cluster.etcd:
-      endpoints: "{{ cluster_etcd_endpoints }}"
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
       ca_cert: /etc/etcd/pki/ca.crt
       client_cert: /etc/etcd/pki/health.crt
       client_key: /etc/etcd/pki/health.key
@@ -39,7 +39,7 @@
       ansible.builtin.assert:
         that:
           - __defragment_info.quorum.healthy == __defragment_info.quorum.voters
-          - __defragment_info.quorum.voters == cluster_topology.etcd | length
+          - __defragment_info.quorum.voters == cluster_facts.topology.etcd | length
           - __defragment_info.data_agree is true
         fail_msg: "Fix etcd before you defragment it. {{ __defragment_info.problems | join('; ') or 'Its members differ from the inventory' }}"
         quiet: true

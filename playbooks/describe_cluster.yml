@@ -5,8 +5,8 @@
   hosts: all
   gather_facts: false
   tasks:
-    - name: Compute the cluster's topology and versions
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: topology}
+    - name: Compute the cluster's facts and versions
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: facts}
 
     # The only reason to connect to hosts: a cluster that exists keeps its versions if the inventory sets none.
     - name: Find out which versions the cluster runs
@@ -22,8 +22,8 @@
         msg:
           name: "{{ plainkube_cluster_name }}"
           versions: "{{ cluster_versions }}"
-          hosts: "{{ cluster_topology }}"
-          endpoints: "{{ cluster_api_servers }}"
+          hosts: "{{ cluster_facts.topology }}"
+          endpoints: "{{ cluster_facts.api_servers }}"
           kubeconfig: "{{ cluster_admin_kubeconfig }}"
           firewall: "{{ cluster_traffic | plainkube.cluster.firewall }}"
           artifacts: "{{ installed | map(attribute='name') | zip(installed | map(attribute='version')) | map('join', '=') | sort }}"

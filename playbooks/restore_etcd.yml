@@ -38,7 +38,7 @@
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         state: restarted
-      loop: "{{ ['kubelet.service', 'kube-proxy.service'] + cluster_network_units }}"
+      loop: "{{ ['kubelet.service', 'kube-proxy.service'] + cluster_facts.network_units }}"
 
 - name: Verify the cluster
   hosts: cluster_hosts

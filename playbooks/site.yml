@@ -116,10 +116,10 @@
     # If none is selected, both roles remove what they installed.
     - name: Install Traefik
       ansible.builtin.import_role: {name: plainkube.cluster.ingress_traefik, rolespec_validate: false}
-      when: cluster_topology.ingress | length > 0 and plainkube_ingress != 'nginx'
+      when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'nginx'
     - name: Install NGINX Ingress Controller
       ansible.builtin.import_role: {name: plainkube.cluster.ingress_nginx, rolespec_validate: false}
-      when: cluster_topology.ingress | length > 0 and plainkube_ingress != 'traefik'
+      when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'traefik'
 
 # Hosts outside the cluster. Without edge hosts in the inventory, the play is skipped.
 - name: Run the edge load balancers

@@ -10,6 +10,10 @@ breaking_changes:
     ``tcp`` or ``dns`` instead of the type ``dial``.
 removed_features:
   - >-
+    Filters - ``topology``, ``address_in``, ``ingress_instances``, ``network_traits`` and ``node_labels`` were removed.
+    Their results are in `one variable <docs/reference/lookup-facts.md>`__, which also replaces most derived variables:
+    in your own playbooks, change ``cluster_topology`` to ``cluster_facts.topology``, and so on.
+  - >-
     Modules - ``verify_network_policy`` was removed. ``verify_workload`` with ``network_policies: true`` makes the same
     test, together with its own.
   - >-

@@ -24,6 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
     GROUP_VARIABLES,
@@ -34,7 +35,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     role_input_faults,
     unknown_inputs,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import topology
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.preloading import preload
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.server_certificates import edge_faults, instance_faults
@@ -122,7 +122,9 @@ class ActionModule(ActionBase):
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
         members_of_etcd = groups.get(str(own.get("plainkube_etcd_group")), [])
         result["warnings"] = [*warnings, *zone_warnings(hosts, members_of_etcd)]
-        result.update(topology(hosts, groups, *(str(own[variable]) for variable in GROUP_VARIABLES.values())))
+        # The host that runs this task may not belong to the cluster.
+        member = min(groups[str(own["plainkube_control_plane_group"])])
+        result.update(derived_facts(hosts[member], hosts, groups))
         result["msg"] = (
             f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
         )

@@ -23,7 +23,7 @@ options:
     elements: dict
     required: true
   topology:
-    description: The cluster's hosts, as P(plainkube.cluster.topology#filter) returns them.
+    description: The cluster's hosts, as in C(cluster_facts.topology).
     type: dict
     required: true
   api_port:
@@ -39,7 +39,7 @@ options:
 EXAMPLES = r"""
 - name: Show the services of the edge
   ansible.builtin.debug:
-    msg: "{{ plainkube_edge_services | plainkube.cluster.edge_services(cluster_topology, 6443) }}"
+    msg: "{{ plainkube_edge_services | plainkube.cluster.edge_services(cluster_facts.topology, 6443) }}"
 """
 
 RETURN = r"""

@@ -35,7 +35,7 @@ options:
 EXAMPLES = r"""
 - name: Show the URLs of the API servers
   ansible.builtin.debug:
-    msg: "{{ cluster_topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port) }}"
+    msg: "{{ cluster_facts.topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port) }}"
 """
 
 RETURN = r"""

@@ -18,7 +18,7 @@ description:
 positional: host, controller
 options:
   _input:
-    description: The instances, as P(plainkube.cluster.ingress_instances#filter) returns them.
+    description: The instances, as in C(cluster_facts.ingress_instances).
     type: list
     elements: dict
     required: true
@@ -35,7 +35,7 @@ options:
 EXAMPLES = r"""
 - name: Show the requests
   ansible.builtin.debug:
-    msg: "{{ cluster_ingress_instances | plainkube.cluster.ingress_requests(cluster_topology.ingress[0]) }}"
+    msg: "{{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests(cluster_facts.topology.ingress[0]) }}"
 """
 
 RETURN = r"""

@@ -30,7 +30,7 @@ options:
     type: dict
     required: true
   topology:
-    description: The hosts of the cluster, as P(plainkube.cluster.topology#filter) returns them.
+    description: The hosts of the cluster, as in C(cluster_facts.topology).
     type: dict
     required: true
   links:
@@ -56,7 +56,7 @@ EXAMPLES = r"""
 
 - name: Show the versions of the cluster
   ansible.builtin.debug:
-    msg: "{{ hostvars | plainkube.cluster.running_versions(cluster_topology, 'found') }}"
+    msg: "{{ hostvars | plainkube.cluster.running_versions(cluster_facts.topology, 'found') }}"
 """
 
 RETURN = r"""

@@ -27,7 +27,7 @@ options:
     description:
       - C(node), the name of this host's node. C(nodes) with name and address. C(left_out), the names of unreachable
         nodes. C(service_name), C(dns_ip), C(namespace) and C(host_port). C(outside), a list of host:port. C(ingress),
-        the instances in C(cluster_ingress_instances).
+        the instances in C(cluster_facts.ingress_instances).
     type: dict
     required: true
 """

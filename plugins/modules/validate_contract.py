@@ -54,13 +54,10 @@ msg:
   description: The number of errors, or a message that there are none.
   returned: always
   type: str
-all:
-  description: >-
-    The hosts of the cluster, each with its name, address, address_ipv6 and zone. There are such lists for C(etcd),
-    C(control_plane), C(workers), C(nodes), C(ingress) and C(edge) too, as in P(plainkube.cluster.topology#filter).
+topology:
+  description: The hosts of the cluster. The result also has all other facts of P(plainkube.cluster.facts#lookup).
   returned: success
-  type: list
-  elements: dict
+  type: dict
 faults:
   description: All errors.
   returned: on failure

@@ -51,8 +51,8 @@ options:
     default: 0
   ingress:
     description:
-      - Instances of the ingress controller, as in C(cluster_ingress_instances). An Ingress for the Service is created
-        for each instance that serves all namespaces.
+      - Instances of the ingress controller, as in C(cluster_facts.ingress_instances). An Ingress for the Service is
+        created for each instance that serves all namespaces.
     type: list
     elements: dict
     default: []

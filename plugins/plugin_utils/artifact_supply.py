@@ -36,7 +36,7 @@ def settings(action: ActionBase, arguments: Mapping[str, Any], task_vars: Mappin
     return {
         "source": str(arguments.get("source") or variable("plainkube_artifact_source") or "upstream"),
         "folder": str(arguments.get("folder") or variable("plainkube_artifact_folder") or ""),
-        "proxy": Proxy(proxy, tuple(variable("cluster_no_proxy") or ())) if proxy else NONE,
+        "proxy": Proxy(proxy, tuple((variable("cluster_facts") or {}).get("no_proxy", ()))) if proxy else NONE,
         "checksums": arguments.get("checksums") or variable("plainkube_artifact_checksums"),
         "catalogue": load(arguments["catalogue"]) if arguments.get("catalogue") else shipped_catalogue(),
     }

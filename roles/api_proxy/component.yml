@@ -22,7 +22,7 @@ api-proxy:
       unit: haproxy.service
     kube-api:
       type: http
-      url: "{{ cluster_api_endpoint }}/readyz"
+      url: "{{ cluster_facts.api_endpoint }}/readyz"
       ca: /etc/kubernetes/pki/ca.crt
       contains: ok
       unit: haproxy.service

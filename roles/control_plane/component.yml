@@ -16,7 +16,8 @@ kube-apiserver:
       authority: cluster
       common_name: kube-apiserver
       dns_names: "{{ __control_plane_api_dns_names + (control_plane_names | reject('plainkube.cluster.ip_address') | list) }}"
-      ip_addresses: "{{ [cluster_api_service_ip, '127.0.0.1', control_plane_address] + (control_plane_names | select('plainkube.cluster.ip_address') | list) }}"
+      ip_addresses: >-
+        {{ [cluster_facts.api_service_ip, '127.0.0.1', control_plane_address] + (control_plane_names | select('plainkube.cluster.ip_address') | list) }}
       usages: [server]
       days: "{{ control_plane_certificate_days }}"
     - name: apiserver-etcd-client
@@ -94,7 +95,7 @@ kube-apiserver:
       hint: see journalctl -u kube-apiserver on this host, and "kubectl does not answer" in docs/operations.md
     kube-apiserver-others:
       type: http_any
-      urls: "{{ cluster_api_readiness_urls | difference([cluster_local_api_endpoint ~ '/readyz']) }}"
+      urls: "{{ cluster_facts.api_readiness_urls | difference([cluster_local_api_endpoint ~ '/readyz']) }}"
       own: "{{ cluster_local_api_endpoint }}/readyz"
       ca: /etc/kubernetes/pki/ca.crt
       contains: ok

@@ -43,9 +43,9 @@ node-dns:
     node-dns:
       type: dns_chain
       server: "{{ plainkube_dns_cache_address }}"
-      behind: "{{ cluster_dns_service_ip }}"
+      behind: "{{ cluster_facts.dns_service_ip }}"
       name: "kubernetes.default.svc.{{ plainkube_cluster_domain }}"
-      expect: "{{ cluster_api_service_ip }}"
+      expect: "{{ cluster_facts.api_service_ip }}"
       outside: "{{ plainkube_api_names | reject('plainkube.cluster.ip_address') | list }}"
       # The time that the cache needs to notice that its upstream does not answer, and a margin.
       timeout: 5

@@ -66,7 +66,7 @@ edge-backends:
   checks:
     edge-api:
       type: http_any
-      urls: "{{ cluster_api_readiness_urls }}"
+      urls: "{{ cluster_facts.api_readiness_urls }}"
       ca: /etc/plainkube/edge/ca.crt
       contains: ok
       hint: see "kubectl does not answer" in docs/operations.md, and check that firewalls let this host reach the API servers

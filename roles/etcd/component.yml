@@ -76,7 +76,7 @@ etcd:
       hint: see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/etcd.md
     etcd-members:
       type: etcd_members
-      endpoints: "{{ cluster_etcd_endpoints }}"
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/health.crt
       key: /etc/etcd/pki/health.key
@@ -85,7 +85,7 @@ etcd:
       hint: start the members that are not healthy; without a majority, see "The quorum is lost and one member is left" in docs/etcd.md
     etcd-others:
       type: etcd_members
-      endpoints: "{{ cluster_etcd_endpoints }}"
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
       own: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/health.crt
@@ -104,7 +104,7 @@ etcd:
       unit: etcd.service
     etcd-agreement:
       type: etcd_agreement
-      endpoints: "{{ cluster_etcd_endpoints }}"
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/health.crt
       key: /etc/etcd/pki/health.key

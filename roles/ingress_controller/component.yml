@@ -12,7 +12,7 @@ ingress:
     ingress:
       type: http_all
       requests: >-
-        {{ cluster_ingress_instances
+        {{ cluster_facts.ingress_instances
            | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
       own_address: "{{ plainkube_address }}"
       unit: kubelet.service

@@ -63,9 +63,9 @@ kube-proxy:
       unit: kube-proxy.service
     cluster-dns:
       type: dns
-      server: "{{ cluster_dns_service_ip }}"
+      server: "{{ cluster_facts.dns_service_ip }}"
       name: "kubernetes.default.svc.{{ plainkube_cluster_domain }}"
-      expect: "{{ cluster_api_service_ip }}"
+      expect: "{{ cluster_facts.api_service_ip }}"
       unit: kube-proxy.service
       hint: see "Names are not resolved" in docs/operations.md
   leaves:

@@ -2,8 +2,8 @@
 kube-router:
   purpose: enforces NetworkPolicies, and announces pod routes by BGP if it is the pod network
   hosts: nodes
-  when: "{{ cluster_runs_kube_router }}"
-  verify: "{{ ['kube-router'] + (['network-policy'] if cluster_enforces_policies else []) }}"
+  when: "{{ cluster_facts.runs_kube_router }}"
+  verify: "{{ ['kube-router'] + (['network-policy'] if cluster_facts.enforces_policies else []) }}"
   ports:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: kube_router, purpose: "pod traffic between nodes, with pod addresses"}
     - {name: bgp, port: 179, from: [nodes, peers], only: kube_router, purpose: BGP}

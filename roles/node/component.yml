@@ -56,7 +56,7 @@ kubelet:
     node:
       type: node_ready
       name: "{{ inventory_hostname }}"
-      url: "{{ cluster_api_endpoint }}"
+      url: "{{ cluster_facts.api_endpoint }}"
       ca: /etc/kubernetes/pki/ca.crt
       certificate: /var/lib/kubelet/pki/kubelet-client-current.pem
       key: /var/lib/kubelet/pki/kubelet-client-current.pem

@@ -197,7 +197,7 @@ def test_a_host_without_another_way_out_downloads_through_the_proxy(tmp_path: Pa
     project = Project(tmp_path, "http://publisher.invalid")
     project.serve(web)
     web.files = {f"http://publisher.invalid{path}": content for path, content in web.files.items()}
-    proxied = {"plainkube_http_proxy": web.url, "cluster_no_proxy": ["127.0.0.0/8"]}
+    proxied = {"plainkube_http_proxy": web.url, "cluster_facts": {"no_proxy": ["127.0.0.0/8"]}}
     assert project.run(BOTH, "--extra-vars", json.dumps(proxied))["changed"]
     assert project.in_use() == INSTALLED
 

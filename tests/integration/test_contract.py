@@ -257,7 +257,7 @@ def test_a_member_of_a_quorum_can_be_demanded(tmp_path: Path, limit: str, sound:
     assert sound or "inventory: --limit: the run leaves out node-13" in answer.stdout + answer.stderr
 
 
-def test_all_plays_know_the_topology_that_was_validated(tmp_path: Path) -> None:
+def test_later_plays_and_standalone_roles_get_the_same_facts(tmp_path: Path) -> None:
     groups = {
         "etcd": hosts(11),
         "control_plane": hosts(11),
@@ -267,24 +267,25 @@ def test_all_plays_know_the_topology_that_was_validated(tmp_path: Path) -> None:
     }
     inventory = {"all": {"vars": {"plainkube_api_names": ["192.0.2.20"]}, "children": groups}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory), encoding="utf-8")
-    derived = "hostvars | plainkube.cluster.topology(groups, 'etcd', 'control_plane', 'workers')"
-    role = {"name": "Validate", "ansible.builtin.import_role": {"name": "plainkube.cluster.cluster"}}
-    same = {"that": "cluster_topology[item] == derived[item]", "quiet": True}
-    compare = {
-        "name": "Compare",
-        "ansible.builtin.assert": same,
-        "loop": ["etcd", "control_plane", "workers", "nodes", "ingress", "edge", "all"],
-        "vars": {"derived": f"{{{{ {derived} }}}}"},
-    }
+    role = {"name": "plainkube.cluster.cluster"}
+    # Only the registered result of the validation has a message.
+    same = [
+        "cluster_facts.msg is defined",
+        "cluster_facts == cluster_facts | combine(lookup('plainkube.cluster.facts'))",
+    ]
+    compare = [
+        {"ansible.builtin.import_role": {**role, "tasks_from": "contract"}},
+        {"ansible.builtin.assert": {"that": same, "success_msg": "Same on {{ inventory_hostname }}"}},
+    ]
     plays = [
-        {"name": name, "hosts": where, "gather_facts": False, "tasks": [task]}
-        for name, where, task in (("Validate", "all", role), ("Compare", "cluster_nodes", compare))
+        {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.import_role": role}]},
+        {"hosts": "cluster_nodes", "gather_facts": False, "tasks": compare},
     ]
     (tmp_path / "play.yml").write_text(yaml.safe_dump(plays), encoding="utf-8")
     command = [str(PLAYBOOK), "-i", str(tmp_path / "hosts.yml"), str(tmp_path / "play.yml")]
     answer = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert answer.returncode == 0, answer.stdout + answer.stderr
-    assert "ok: [node-12] => (item=all)" in answer.stdout
+    assert "Same on node-12" in answer.stdout
 
 
 @pytest.mark.parametrize(

@@ -58,11 +58,9 @@ def program(folder: Path) -> list[str]:
         "network_address": "192.0.2.1",
         "network_bridge_name": "cni0",
         "network_mtu": 0,
-        "cluster_dual_stack": False,
-        "cluster_pod_cidrs": ["10.244.0.0/16"],
         "plainkube_node_cidr_size": 24,
         "plainkube_node_cidr_size_ipv6": 64,
-        "cluster_api_endpoint": f"https://127.0.0.1:{PORT}",
+        "cluster_facts": {"pod_cidrs": ["10.244.0.0/16"], "api_endpoint": f"https://127.0.0.1:{PORT}"},
     }
     template = (ROLES / "network/templates/etc/systemd/system/node-routes.service.j2").read_text(encoding="utf-8")
     environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)

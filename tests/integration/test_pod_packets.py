@@ -49,8 +49,7 @@ def rules(dual_stack: bool, policies: bool = True, node_protocol: str = "") -> s
         "network_masquerade": True,
         "plainkube_pod_cidr": "10.244.0.0/16",
         "plainkube_pod_cidr_ipv6": "fd00:10:244::/48",
-        "cluster_dual_stack": dual_stack,
-        "cluster_enforces_policies": policies,
+        "cluster_facts": {"dual_stack": dual_stack, "enforces_policies": policies},
         "__network_bridge": "cni0",
         "__network_node_protocol": node_protocol,
     }

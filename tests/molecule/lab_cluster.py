@@ -16,7 +16,7 @@ from typing import Any
 import testinfra
 from kubernetes import client
 
-NETWORK = "{{ {'kind': plainkube_network, 'backend': plainkube_network_backend} | combine(cluster_network) }}"
+NETWORK = "{{ {'kind': plainkube_network, 'backend': plainkube_network_backend} | combine(cluster_facts.network) }}"
 CHECKOUT = Path(__file__).resolve().parents[2]
 Host = testinfra.host.Host
 
@@ -39,14 +39,14 @@ def description() -> dict[str, Any]:
                 {
                     "ansible.builtin.debug": {
                         "msg": {
-                            "topology": "{{ cluster_topology }}",
+                            "topology": "{{ cluster_facts.topology }}",
                             "groups": "{{ groups | dict2items | selectattr('value') | map(attribute='key') }}",
                             "state_dir": "{{ plainkube_state_dir }}",
                             "kubeconfig": "{{ cluster_admin_kubeconfig }}",
                             "network": NETWORK,
                             "traffic": "{{ cluster_traffic }}",
                             "address": "{{ plainkube_address }}",
-                            "families": "{{ cluster_pod_cidrs | length }}",
+                            "families": "{{ cluster_facts.pod_cidrs | length }}",
                             "ndots": "{{ plainkube_dns_ndots }}",
                             "connection": "{{ ansible_host | default(inventory_hostname) }}",
                             "port": "{{ ansible_port | default(22) }}",

@@ -61,18 +61,7 @@ def topology(
         "edge": described(groups.get(edge_group, ())),
         "all": chosen(every),
     }
-    return {**found, "kinds": host_kinds(found), **_shared_facts(hostvars, found)}
-
-
-def _shared_facts(hostvars: Mapping[str, Variables], hosts: Mapping[str, Hosts]) -> dict[str, Any]:
-    """Return the facts that depend on several hosts, so that no template has to read all of them again."""
-    sources = {hostvars[host["name"]].get("plainkube_image_source") for host in hosts["nodes"]}
-    services = [item for host in hosts["edge"] for item in hostvars[host["name"]].get("plainkube_edge_services") or ()]
-    return {
-        "needed": sorted({host["name"] for host in [*hosts["etcd"], *hosts["control_plane"]]}),
-        "image_sources": sorted(str(source) for source in sources if source),
-        "api_behind_edge": any(service.get("kind") == "api" for service in services),
-    }
+    return {**found, "kinds": host_kinds(found)}
 
 
 def https_urls(hosts: Hosts, port: int, path: str = "") -> dict[str, str]:

@@ -34,7 +34,7 @@
     admin_kubeconfig:
       path: "{{ authorities_admin_kubeconfig }}"
       server: "{{ authorities_admin_server }}"
-      servers: "{{ cluster_topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port) }}"
+      servers: "{{ cluster_facts.topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port) }}"
       user: "{{ authorities_admin_user }}"
       organizations: "{{ authorities_admin_organizations }}"
       days: "{{ authorities_admin_days }}"

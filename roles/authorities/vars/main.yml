@@ -1,3 +1,3 @@
 ---
 # If one of these hosts already belongs to a cluster, no new keys are created.
-__authorities_hosts: "{{ (cluster_topology.all + cluster_topology.edge) | map(attribute='name') | list }}"
+__authorities_hosts: "{{ (cluster_facts.topology.all + cluster_facts.topology.edge) | map(attribute='name') | list }}"

@@ -11,4 +11,4 @@
     quiet: true
   run_once: true
   vars:
-    __cluster_unreachable: "{{ cluster_needed_hosts | intersect(ansible_play_hosts_all) | difference(ansible_play_hosts) }}"
+    __cluster_unreachable: "{{ cluster_facts.needed_hosts | intersect(ansible_play_hosts_all) | difference(ansible_play_hosts) }}"

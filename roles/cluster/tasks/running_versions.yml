@@ -1,5 +1,5 @@
 ---
-# For playbooks without preflight, after topology.yml. Without an answer, the versions of a new cluster are kept, with a warning.
+# For playbooks without preflight, after facts.yml. Without an answer, the versions of a new cluster are kept, with a warning.
 - name: Read which versions the cluster runs
   ansible.builtin.command:
     argv: [find, /usr/local/bin, -type, l, -printf, '%f %l\n']
@@ -7,10 +7,10 @@
   changed_when: false
   check_mode: false
   ignore_unreachable: true
-  when: inventory_hostname in cluster_needed_hosts
+  when: inventory_hostname in cluster_facts.needed_hosts
 
 - name: Use the versions that the cluster runs
   ansible.builtin.set_fact:
     cluster_versions: >-
-      {{ hostvars | plainkube.cluster.running_versions(cluster_topology, '__cluster_links', plainkube_versions, plainkube_artifact_checksums) }}
+      {{ hostvars | plainkube.cluster.running_versions(cluster_facts.topology, '__cluster_links', plainkube_versions, plainkube_artifact_checksums) }}
   run_once: true

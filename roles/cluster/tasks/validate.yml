@@ -4,15 +4,15 @@
     # Only site.yml gives clients the certificates in the inventory. An expired one must not prevent a restore, a replacement or a reset.
     certificates: "{{ cluster_shows_certificates | default(false) }}"
   run_once: true
-  # The topology takes the variables of every host, so it is only computed once, here.
-  register: cluster_topology
+  # These facts depend on the variables of every host, so they are only computed once, here.
+  register: cluster_facts
 
 # One task for all hosts: group_by would run on each of them.
 - name: Group the hosts by their role
   ansible.builtin.add_host:
     name: "{{ __cluster_host.key }}"
     groups: "{{ __cluster_host.value | map('regex_replace', '^', 'cluster_') | list }}"
-  loop: "{{ cluster_topology.kinds | dict2items }}"
+  loop: "{{ cluster_facts.topology.kinds | dict2items }}"
   loop_control:
     loop_var: __cluster_host
     label: "{{ __cluster_host.key }}"

@@ -17,4 +17,4 @@
   plainkube.cluster.objects:
     name: control-plane
     templates: "{{ __control_plane_access }}"
-  when: inventory_hostname == cluster_first_control_plane
+  when: "'first_control_plane' in cluster_kinds"

@@ -1,8 +1,9 @@
 ---
 # CoreDNS. Documented in meta/argument_specs.yml.
-dns_image: "{{ 'coredns' | plainkube.cluster.image_reference(cluster_versions.coredns, cluster_image_sources) }}"
-dns_service_ip: "{{ cluster_dns_service_ip }}"
-dns_replicas: "{{ [[2, (cluster_topology.nodes | length / dns_nodes_per_replica) | round(0, 'ceil') | int] | max, cluster_topology.nodes | length] | min }}"
+dns_image: "{{ 'coredns' | plainkube.cluster.image_reference(cluster_versions.coredns, cluster_facts.image_sources) }}"
+dns_service_ip: "{{ cluster_facts.dns_service_ip }}"
+dns_replicas: >-
+  {{ [[2, (cluster_facts.topology.nodes | length / dns_nodes_per_replica) | round(0, 'ceil') | int] | max, cluster_facts.topology.nodes | length] | min }}
 dns_nodes_per_replica: 16
 dns_upstreams: [/etc/resolv.conf]
 dns_cache_seconds: 30

@@ -1,7 +1,7 @@
 ---
 # The node-local DNS cache. Documented in meta/argument_specs.yml.
 dns_cache_address: "{{ plainkube_dns_cache_address }}"
-dns_cache_cluster_dns: "{{ cluster_dns_service_ip }}"
+dns_cache_cluster_dns: "{{ cluster_facts.dns_service_ip }}"
 dns_cache_upstreams: "{{ cluster_dns_upstreams }}"
 dns_cache_zones: "{{ plainkube_dns_zones }}"
 dns_cache_hosts: "{{ plainkube_dns_hosts }}"

@@ -27,10 +27,10 @@ __edge_ciphers:
   - ECDHE-RSA-CHACHA20-POLY1305
 
 __edge_has_address: "{{ edge_address | length > 0 }}"
-__edge_first_host: "{{ cluster_topology.edge[0].name | default('') }}"
-__edge_peers: "{{ cluster_topology.edge | rejectattr('name', 'equalto', inventory_hostname) | map(attribute='address') | list }}"
+__edge_first_host: "{{ cluster_facts.topology.edge[0].name | default('') }}"
+__edge_peers: "{{ cluster_facts.topology.edge | rejectattr('name', 'equalto', inventory_hostname) | map(attribute='address') | list }}"
 # The first healthy host by name has the shared address.
-__edge_priority: "{{ 100 - (cluster_topology.edge | map(attribute='name') | list).index(inventory_hostname) if cluster_is_edge else 100 }}"
+__edge_priority: "{{ 100 - (cluster_facts.topology.edge | map(attribute='name') | list).index(inventory_hostname) if cluster_is_edge else 100 }}"
 
 __edge_packages:
   Debian: "{{ edge_packages.Debian + (edge_address_packages.Debian if __edge_has_address else []) }}"
@@ -39,7 +39,7 @@ __edge_cluster_services: "{{ edge_services | selectattr('backends', 'equalto', '
 __edge_namespaces: "{{ __edge_cluster_services | map(attribute='namespace') | unique | sort }}"
 
 __edge_backends:
-  servers: "{{ cluster_api_servers }}"
+  servers: "{{ cluster_facts.api_servers }}"
   ca: "{{ __edge_folder }}/ca.crt"
   certificate: "{{ __edge_folder }}/edge-backends.crt"
   key: "{{ __edge_folder }}/edge-backends.key"
@@ -48,8 +48,8 @@ __edge_backends:
   status_file: "{{ __edge_status_file }}"
   haproxy_file: /etc/haproxy/haproxy.cfg
   # Data from the cluster is validated against these.
-  nodes: "{{ cluster_topology.nodes }}"
-  pod_networks: "{{ cluster_pod_cidrs }}"
+  nodes: "{{ cluster_facts.topology.nodes }}"
+  pod_networks: "{{ cluster_facts.pod_cidrs }}"
   backends: "{{ edge_services | selectattr('dynamic') | map(attribute='watched') | list }}"
 
 # The certificates for clients, read on the controller, and unused ones to be removed.

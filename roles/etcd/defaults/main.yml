@@ -1,7 +1,7 @@
 ---
 # One etcd member per host. Documented in meta/argument_specs.yml.
 etcd_version: "{{ cluster_versions.etcd }}"
-etcd_members: "{{ cluster_topology.etcd }}"
+etcd_members: "{{ cluster_facts.topology.etcd }}"
 etcd_name: "{{ inventory_hostname }}"
 etcd_address: "{{ plainkube_address }}"
 etcd_cluster_token: "{{ plainkube_cluster_name }}"

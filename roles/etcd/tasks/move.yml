@@ -2,7 +2,7 @@
 # Only if the installed version differs from the wanted one: checks the version change, and takes a snapshot to return to.
 - name: Check that every member allows the version change
   plainkube.cluster.etcd_version_gate:
-    endpoints: "{{ cluster_etcd_endpoints }}"
+    endpoints: "{{ cluster_facts.etcd_endpoints }}"
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key
@@ -15,7 +15,7 @@
 
 - name: Take and verify a snapshot before the version change
   plainkube.cluster.etcd_snapshot:
-    endpoints: "{{ cluster_etcd_endpoints }}"
+    endpoints: "{{ cluster_facts.etcd_endpoints }}"
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key

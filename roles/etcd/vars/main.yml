@@ -12,7 +12,7 @@ __etcd_others: "{{ __etcd_peer_urls.keys() | difference([etcd_replace_member]) |
 __etcd_left_out: "{{ __etcd_peer_urls.keys() | difference(ansible_play_hosts) | sort }}"
 __etcd_others_connection:
   endpoints: >-
-    {{ cluster_etcd_endpoints
+    {{ cluster_facts.etcd_endpoints
        | difference([__etcd_peer_urls[etcd_replace_member] | regex_replace(cluster_ports.etcd.peer ~ '$', cluster_ports.etcd.client | string)]) }}
   ca_cert: /etc/etcd/pki/ca.crt
   client_cert: /etc/etcd/pki/health.crt

@@ -1,7 +1,7 @@
 ---
 # Verified backups of etcd in a restic repository, with rehearsed restores. Documented in meta/argument_specs.yml.
 etcd_backup_cluster: "{{ plainkube_cluster_name }}"
-etcd_backup_endpoints: "{{ cluster_etcd_endpoints }}"
+etcd_backup_endpoints: "{{ cluster_facts.etcd_endpoints }}"
 etcd_backup_certificate_days: "{{ plainkube_certificate_days }}"
 
 # Repository

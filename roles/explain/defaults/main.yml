@@ -3,4 +3,4 @@
 explain_service: ""
 explain_only_host: all
 explain_kubeconfig: "{{ cluster_admin_kubeconfig }}"
-explain_dns_servers: "{{ cluster_dns_addresses }}"
+explain_dns_servers: "{{ cluster_facts.dns_addresses }}"

@@ -28,7 +28,7 @@
     address: "{{ plainkube_address }}"
     dns_servers: "{{ explain_dns_servers }}"
     cluster_domain: "{{ plainkube_cluster_domain }}"
-    policies_enforced: "{{ cluster_enforces_policies }}"
+    policies_enforced: "{{ cluster_facts.enforces_policies }}"
     whole: "{{ inventory_hostname == __explain_main_node }}"
   register: __explain_path
   when: __explain_is_meant

@@ -1,7 +1,7 @@
 ---
 __host_packages: >-
   {{ host_packages[ansible_facts['os_family']]
-     + (__host_kube_router_packages[ansible_facts['os_family']] if cluster_runs_kube_router and __host_is_node else []) }}
+     + (__host_kube_router_packages[ansible_facts['os_family']] if cluster_facts.runs_kube_router and __host_is_node else []) }}
 __host_is_node: "{{ cluster_is_control_plane or cluster_is_worker }}"
 # kube-router writes iptables rules, which all supported distributions implement with nftables.
 __host_kube_router_packages:
@@ -23,7 +23,7 @@ __host_sysctls:
   vm.panic_on_oom: 0
   fs.inotify.max_user_instances: 8192
   fs.inotify.max_user_watches: 524288
-__host_sysctls_of_ipv6: "{{ {'net.ipv6.conf.all.forwarding': 1} if cluster_dual_stack else {} }}"
+__host_sysctls_of_ipv6: "{{ {'net.ipv6.conf.all.forwarding': 1} if cluster_facts.dual_stack else {} }}"
 __host_effective_sysctls: "{{ __host_sysctls | combine(__host_sysctls_of_ipv6, host_sysctls) | plainkube.cluster.without_empty }}"
 
 __host_users:

@@ -10,12 +10,12 @@ ingress_audit_allow_cross_namespace: false
 ingress_audit_destination: "{{ 'nginx' if plainkube_ingress == 'nginx' else 'traefik' }}"
 ingress_audit_compare: false
 ingress_audit_in_front: >-
-  {{ 'unknown' if not cluster_topology.edge
+  {{ 'unknown' if not cluster_facts.topology.edge
      else 'proxy_protocol' if __ingress_audit_sends_addresses and __ingress_audit_sends_addresses is all
      else 'proxy' }}
 ingress_audit_configured_options: []
 ingress_audit_controllers: >-
-  {{ ['k8s.io/ingress-nginx'] + cluster_ingress_instances | selectattr('ingress_nginx') | map(attribute='ingress_nginx_controller') | list }}
+  {{ ['k8s.io/ingress-nginx'] + cluster_facts.ingress_instances | selectattr('ingress_nginx') | map(attribute='ingress_nginx_controller') | list }}
 ingress_audit_fail_on: never
 ingress_audit_report_html: ""
 ingress_audit_report_json: ""

@@ -14,7 +14,7 @@ argument_specs:
       ingress_controller_instances:
         type: list
         elements: dict
-        description: The instances, as P(plainkube.cluster.ingress_instances#filter) returns them. With an empty list, everything is removed.
+        description: The instances, as in C(cluster_facts.ingress_instances). With an empty list, everything is removed.
       ingress_controller_labels:
         type: dict
         description: Labels of all objects of an instance, in addition to its name.

@@ -1,6 +1,6 @@
 ---
 # F5's NGINX Ingress Controller. Documented in meta/argument_specs.yml.
-ingress_nginx_instances: "{{ cluster_ingress_instances if plainkube_ingress == 'nginx' else [] }}"
+ingress_nginx_instances: "{{ cluster_facts.ingress_instances if plainkube_ingress == 'nginx' else [] }}"
 ingress_nginx_version: "{{ cluster_versions['nginx-ingress'] }}"
 ingress_nginx_image: "docker.io/nginx/nginx-ingress:{{ ingress_nginx_version }}"
 ingress_nginx_accept_seconds: 15

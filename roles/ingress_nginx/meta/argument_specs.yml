@@ -11,7 +11,7 @@ argument_specs:
       ingress_nginx_instances:
         type: list
         elements: dict
-        description: The instances, as P(plainkube.cluster.ingress_instances#filter) returns them. Instances that are no longer in the list are removed.
+        description: The instances, as in C(cluster_facts.ingress_instances). Instances that are no longer in the list are removed.
       ingress_nginx_version:
         type: str
         description: Release of the controller.

@@ -14,7 +14,7 @@ argument_specs:
       ingress_traefik_instances:
         type: list
         elements: dict
-        description: The instances, as P(plainkube.cluster.ingress_instances#filter) returns them.
+        description: The instances, as in C(cluster_facts.ingress_instances).
       ingress_traefik_image:
         type: str
         description: Image of Traefik.

@@ -6,4 +6,4 @@
     definitions: "{{ query('ansible.builtin.file', *network_manifests) }}"
   when:
     - network_manifests | length > 0
-    - inventory_hostname == cluster_first_control_plane
+    - "'first_control_plane' in cluster_kinds"

@@ -12,7 +12,7 @@ preflight_minimum_disk_mib:
   /var/lib/kubelet: 1024
   /var/lib/etcd: 2048
 preflight_minimum_kernel: "5.13"
-preflight_kernel_modules: "{{ ['overlay', 'br_netfilter', 'nf_conntrack', 'nf_tables'] + cluster_network.kernel_modules }}"
+preflight_kernel_modules: "{{ ['overlay', 'br_netfilter', 'nf_conntrack', 'nf_tables'] + cluster_facts.network.kernel_modules }}"
 preflight_programs:
   - conntrack
   - ethtool

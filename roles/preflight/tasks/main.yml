@@ -14,8 +14,8 @@
 - name: Check the host's requirements
   plainkube.cluster.preflight:
     facts: __preflight_facts
-    needed: "{{ cluster_needed_hosts }}"
-    hosts: "{{ (cluster_topology.all + cluster_topology.edge) | map(attribute='name') | list }}"
+    needed: "{{ cluster_facts.needed_hosts }}"
+    hosts: "{{ (cluster_facts.topology.all + cluster_facts.topology.edge) | map(attribute='name') | list }}"
     cluster_name: "{{ plainkube_cluster_name }}"
     state_dir: "{{ plainkube_state_dir }}"
     kubernetes_version: "{{ plainkube_kubernetes_version }}"

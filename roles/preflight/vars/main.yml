@@ -4,7 +4,7 @@ __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
      + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) }}
 
-__preflight_extra_programs: "{{ ['ipset', 'iptables'] if cluster_runs_kube_router and __preflight_is_node else [] }}"
+__preflight_extra_programs: "{{ ['ipset', 'iptables'] if cluster_facts.runs_kube_router and __preflight_is_node else [] }}"
 
 __preflight_ports: "{{ cluster_traffic | plainkube.cluster.listeners(inventory_hostname) }}"
 
@@ -20,7 +20,7 @@ __preflight_host:
   address: "{{ plainkube_address }}"
   address_ipv6: "{{ plainkube_address_ipv6 }}"
   ports: "{{ preflight_ports }}"
-  etcd_members: "{{ cluster_topology.etcd | map(attribute='address') | list }}"
+  etcd_members: "{{ cluster_facts.topology.etcd | map(attribute='address') | list }}"
   etcd_data_dir: "{{ preflight_etcd_data_dir }}"
   network:
     kind: "{{ plainkube_network }}"
@@ -28,15 +28,15 @@ __preflight_host:
     pod_cidr: "{{ plainkube_pod_cidr }}"
     pod_cidr_ipv6: "{{ plainkube_pod_cidr_ipv6 }}"
     node_cidr_size: "{{ plainkube_node_cidr_size }}"
-    node_cidr_size_ipv6: "{{ plainkube_node_cidr_size_ipv6 if cluster_dual_stack else 0 }}"
-    overhead: "{{ cluster_network.overhead }}"
+    node_cidr_size_ipv6: "{{ plainkube_node_cidr_size_ipv6 if cluster_facts.dual_stack else 0 }}"
+    overhead: "{{ cluster_facts.network.overhead }}"
     mtu: "{{ plainkube_pod_mtu }}"
   kernel_modules: "{{ preflight_kernel_modules }}"
   programs: "{{ (preflight_programs if __preflight_is_node else preflight_edge_programs if cluster_is_edge else []) + __preflight_extra_programs }}"
   resolv_conf: "{{ preflight_resolv_conf }}"
   dns_servers: "{{ plainkube_dns_servers }}"
   dns_cache_address: "{{ plainkube_dns_cache_address if plainkube_dns_cache and __preflight_is_node else '' }}"
-  dns_service_ip: "{{ cluster_dns_service_ip }}"
+  dns_service_ip: "{{ cluster_facts.dns_service_ip }}"
   minimum_memory_mib: "{{ __preflight_kinds | map('extract', preflight_minimum_memory_mib) | max }}"
   minimum_disk_mib: "{{ preflight_minimum_disk_mib | dict2items | rejectattr('key', 'in', __preflight_unused_folders) | items2dict }}"
   kubernetes_version: "{{ plainkube_kubernetes_version }}"

@@ -5,7 +5,7 @@
 - name: Read which cluster each host belongs to
   plainkube.cluster.reset_facts:
     ask_etcd: "{{ cluster_is_etcd }}"
-    endpoints: "{{ cluster_etcd_endpoints }}"
+    endpoints: "{{ cluster_facts.etcd_endpoints }}"
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key
@@ -21,7 +21,7 @@
     state_dir: "{{ reset_state_dir }}"
     remove_state: "{{ reset_remove_state }}"
     hosts: "{{ __reset_hosts }}"
-    etcd: "{{ cluster_topology.etcd | items2dict(key_name='name', value_name='address') }}"
+    etcd: "{{ cluster_facts.topology.etcd | items2dict(key_name='name', value_name='address') }}"
     unverified_hosts: "{{ reset_unverified_hosts }}"
   run_once: true
 
@@ -52,7 +52,7 @@
     folder: "{{ cluster_sealed_state }}"
   when:
     - cluster_is_etcd
-    - reset_remove_state | bool or cluster_topology.etcd | map(attribute='name') | difference(ansible_play_hosts_all) | length > 0
+    - reset_remove_state | bool or cluster_facts.topology.etcd | map(attribute='name') | difference(ansible_play_hosts_all) | length > 0
 
 - name: Remove the state folder from the controller
   ansible.builtin.file:

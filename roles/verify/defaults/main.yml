@@ -4,8 +4,8 @@ verify_deadline: 120
 verify_ways_deadline: 30
 verify_workload: true
 verify_maximum_age_hours: 24
-verify_image: "{{ 'agnhost' | plainkube.cluster.image_reference(cluster_versions.agnhost, cluster_image_sources) }}"
+verify_image: "{{ 'agnhost' | plainkube.cluster.image_reference(cluster_versions.agnhost, cluster_facts.image_sources) }}"
 verify_namespace: plainkube-verify
 verify_host_port: "{{ 0 if plainkube_network == 'none' else 29999 }}"
-verify_outside: "{{ cluster_topology.control_plane | map(attribute='address') | map('regex_replace', '$', ':' ~ plainkube_api_port) | list }}"
-verify_ingress: "{{ cluster_ingress_instances }}"
+verify_outside: "{{ cluster_facts.topology.control_plane | map(attribute='address') | map('regex_replace', '$', ':' ~ plainkube_api_port) | list }}"
+verify_ingress: "{{ cluster_facts.ingress_instances }}"

@@ -11,8 +11,8 @@
   plainkube.cluster.verify_workload:
     kubeconfig: "{{ cluster_admin_kubeconfig }}"
     namespace: "{{ verify_namespace }}"
-    dual_stack: "{{ cluster_dual_stack }}"
-    network_policies: "{{ cluster_enforces_policies }}"
+    dual_stack: "{{ cluster_facts.dual_stack }}"
+    network_policies: "{{ cluster_facts.enforces_policies }}"
     domain: "{{ plainkube_cluster_domain }}"
     nodes: "{{ __verify_nodes }}"
     deadline: "{{ verify_deadline }}"

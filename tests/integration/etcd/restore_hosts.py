@@ -72,7 +72,7 @@ class RestoreHosts:
     def variables(self) -> dict[str, Any]:
         """Return the variables that the contract and the etcd role would set, and overrides for the test's paths."""
         members = self.servers.members
-        names = [member.name for member in members]
+        hosts = [{"name": member.name, "address": "127.0.0.1"} for member in members]
         programs = {name: str(self.etcd / name) for name in ("etcdctl", "etcdutl")}
         return {
             "places": {
@@ -85,10 +85,7 @@ class RestoreHosts:
             "plainkube_state_dir": str(self.folder / "state"),
             "cluster_is_etcd": True,
             "cluster_is_control_plane": True,
-            "cluster_topology": {
-                group: [{"name": name, "address": "127.0.0.1"} for name in names]
-                for group in ("etcd", "control_plane", "nodes")
-            },
+            "cluster_facts": {"topology": {"etcd": hosts, "control_plane": hosts, "nodes": hosts}},
             "cluster_checks": {
                 name: {"type": "unit", "name": f"{name}.service"} for name in (unit[:-8] for unit in WRITERS)
             },

@@ -192,7 +192,7 @@ def test_one_host_makes_the_repository_and_only_where_none_has_one(program: Path
             variables = {
                 "ansible_connection": "local",
                 "ansible_python_interpreter": quick_python(),
-                "cluster_topology": {"etcd": [{"name": name} for name in hosts]},
+                "cluster_facts": {"topology": {"etcd": [{"name": name} for name in hosts]}},
                 "etcd_backup_new_repository": False,
                 # Real hosts all use the same path; here each host needs its own.
                 "__etcd_backup_program": f"{tmp_path}/{{{{ host }}}}/etcd-backup",

@@ -94,7 +94,8 @@ class Resets:
         # All members are on loopback, so they are identified by name.
         hosts = {name: {"plainkube_address": f"192.0.2.{number}"} for number, name in enumerate(NAMES, start=1)}
         groups = {group: {"hosts": hosts} for group in ("etcd", "control_plane", "workers")}
-        given = {"plainkube_cluster_name": "lab", "cluster_etcd_endpoints": self.servers.endpoints, **variables}
+        given = {"plainkube_cluster_name": "lab", "endpoints": self.servers.endpoints, **variables}
+        given["cluster_facts"] = "{{ lookup('plainkube.cluster.facts') | combine({'etcd_endpoints': endpoints}) }}"
         # These take precedence over the role's inputs, as they do when the role itself runs.
         given.setdefault("reset_confirm", given["plainkube_cluster_name"])
         given.setdefault("plainkube_state_dir", str(self.state))
@@ -135,10 +136,10 @@ def test_a_member_goes_if_the_others_can_do_without_it_and_stays_if_not(resets: 
 
 def test_silence_is_refused_until_somebody_names_the_host(resets: Resets) -> None:
     nobody = ["https://127.0.0.1:1"]
-    said = resets.run("--limit=m0", cluster_etcd_endpoints=nobody)
+    said = resets.run("--limit=m0", endpoints=nobody)
     assert "etcd does not answer, so it is unknown whether m1, m2 would keep a quorum without m0" in said
-    assert GOES_ON in resets.run("--limit=m0", cluster_etcd_endpoints=nobody, reset_unverified_hosts=["m0"])
-    assert GOES_ON in resets.run(cluster_etcd_endpoints=nobody)
+    assert GOES_ON in resets.run("--limit=m0", endpoints=nobody, reset_unverified_hosts=["m0"])
+    assert GOES_ON in resets.run(endpoints=nobody)
 
 
 def test_local_snapshots_are_set_aside_unless_they_are_to_go_too(resets: Resets) -> None:

@@ -59,10 +59,11 @@ def test_a_run_that_leaves_hosts_out_is_refused(hosts: RestoreHosts, snapshot: P
     assert code != 0
     assert "A restore needs the whole cluster, but this run leaves out m2: run it without --limit" in said
     # A control-plane host that is not an etcd member must stop writing too.
-    topology = hosts.variables()["cluster_topology"]
+    facts = hosts.variables()["cluster_facts"]
+    topology = facts["topology"]
     topology["control_plane"] = [*topology["control_plane"], {"name": "api", "address": "127.0.0.1"}]
     hosts.extra_hosts = ["api"]
-    code, said = hosts.restore("--limit", "m0,m1,m2", etcd_restore_snapshot=str(snapshot), cluster_topology=topology)
+    code, said = hosts.restore("--limit", "m0,m1,m2", etcd_restore_snapshot=str(snapshot), cluster_facts=facts)
     hosts.extra_hosts = []
     assert code != 0
     assert "this run leaves out api" in said

@@ -113,7 +113,7 @@ class Cluster:
             "cluster_versions": {"kubernetes": self.server.version, "nginx-ingress": VERSION},
             "cluster_ingress_namespace": NAMESPACE,
             "plainkube_ingress": "nginx",
-            "cluster_ingress_instances": list(instances),
+            "ingress_nginx_instances": list(instances),
             "__ingress_nginx_store": str(self.folder / "store"),
             "plainkube_artifact_source": f"file://{self.folder / 'mirror'}",
             **options,

@@ -43,8 +43,7 @@ def unit(**inputs: Any) -> str:
         "kube_router_mtu": 0,
         "kube_router_memory_limit": "512M",
         "kube_router_cpu_limit": "100%",
-        "cluster_dual_stack": False,
-        "cluster_service_cidrs": ["10.96.0.0/16"],
+        "cluster_facts": {"dual_stack": False, "service_cidrs": ["10.96.0.0/16"]},
         "inventory_hostname": "node1",
         "cluster_versions": {"kube-router": "2.10.0"},
         "cluster_ports": ports(),
@@ -62,7 +61,7 @@ def arguments(text: str) -> dict[str, str]:
 
 def test_policies_hold_for_ipv6_where_pods_have_it() -> None:
     assert "enable-ipv6" not in arguments(unit())
-    found = arguments(unit(cluster_dual_stack=True, cluster_service_cidrs=["10.96.0.0/16", "fd00:10:96::/112"]))
+    found = arguments(unit(cluster_facts={"dual_stack": True, "service_cidrs": ["10.96.0.0/16", "fd00:10:96::/112"]}))
     assert found["enable-ipv6"] == "true"
     assert found["service-cluster-ip-range"] == "10.96.0.0/16,fd00:10:96::/112"
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.filter.address_in import address_in
 from ansible_collections.plainkube.cluster.plugins.filter.registry_hosts_files import registry_hosts_files
 from ansible_collections.plainkube.cluster.plugins.filter.without_empty import without_empty
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address
@@ -25,7 +24,5 @@ def test_addresses_are_told_from_names(text: str, expected: bool) -> None:
 
 
 def test_wrong_input_fails_as_a_filter_does() -> None:
-    with pytest.raises(AnsibleFilterError, match="no address number 1"):
-        address_in("nowhere", 1)
     with pytest.raises(AnsibleFilterError, match="is not a URL"):
         registry_hosts_files({"docker.io": ["nowhere"]})

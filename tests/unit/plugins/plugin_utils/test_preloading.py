@@ -43,7 +43,7 @@ from ansible_collections.plainkube.cluster.plugins.action import validate_contra
 
 search = Jinja2Loader.get_with_context
 Jinja2Loader.get_with_context = lambda self, name, *rest, **options: print(name) or search(self, name, *rest, **options)
-text = "{{{{ ['192.0.2.0/24'] | map('plainkube.cluster.address_in', 1) | first is plainkube.cluster.ip_address }}}}"
+text = "{{{{ (dict(a='192.0.2.1') | plainkube.cluster.without_empty).a is plainkube.cluster.ip_address }}}}"
 assert Templar(variables={{}}).template(trust_as_template(text)) is True
 assert Templar(variables={{}}).template(trust_as_template("{{{{ [1, 2] | select('equalto', 2) | length }}}}")) == 1
 """

@@ -43,16 +43,6 @@ def test_topology_keeps_the_edge_apart() -> None:
     assert topology.node_labels(hostvars, found)["a"]["node-role.kubernetes.io/ingress"] == ""
 
 
-def test_topology_has_the_facts_that_depend_on_several_hosts() -> None:
-    groups = {"etcd": ["a", "b"], "cp": ["b"], "workers": ["c"], "edge": ["e"]}
-    plain: dict[str, dict[str, object]] = {name: {} for name in "abce"}
-    found = topology.topology(plain, groups, "etcd", "cp", "workers")
-    assert (found["needed"], found["image_sources"], found["api_behind_edge"]) == (["a", "b"], [], False)
-    chosen = {"c": {"plainkube_image_source": "archive"}, "e": {"plainkube_edge_services": [{"kind": "api"}]}}
-    found = topology.topology({**plain, **chosen}, groups, "etcd", "cp", "workers")
-    assert (found["image_sources"], found["api_behind_edge"]) == (["archive"], True)
-
-
 def test_each_host_has_a_url() -> None:
     hosts = [{"name": "a", "address": "192.0.2.1"}]
     assert topology.https_urls(hosts, 6443, "/readyz") == {"a": "https://192.0.2.1:6443/readyz"}
