@@ -11,6 +11,9 @@ breaking_changes:
   - >-
     Pod network - Pods on one host can no longer reach each other by IPv6 link-local addresses, broadcast or
     multicast, which bypassed NetworkPolicies. Give applications that find their peers by multicast a list of them.
+  - >-
+    Pod network - A run refuses ``network_kind`` or ``network_policy_enabled`` if they differ between hosts. Set them in
+    ``group_vars/all.yml``.
 minor_changes:
   - >-
     HTTP proxy - ``plainkube_http_proxy`` sets the proxy through which hosts download artifacts and pull images:

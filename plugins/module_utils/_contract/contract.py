@@ -36,6 +36,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     name_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
+    agreement_faults,
     checked_by_type,
     spelling_faults,
     without_secret,
@@ -83,7 +84,7 @@ def contract_faults(
     faults = list(spelling_faults(specification, inventory.set_names))
     hosts, type_faults = checked_by_type(specification, inventory.hosts)
     faults += type_faults
-    faults += _agreement_faults(hosts)
+    faults += agreement_faults(hosts, (name for name in specification if name not in HOST_VARIABLES))
     shared = {variable: value for variables in reversed(list(hosts.values())) for variable, value in variables.items()}
     faults += group_faults(inventory, shared)
     faults += name_faults(hosts)
@@ -238,18 +239,3 @@ def _ingress_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:
     )
     for part, value, problem, remedy in words:
         yield Fault(INVENTORY, variable + part, value, problem, remedy)
-
-
-def _agreement_faults(hosts: Mapping[str, Variables]) -> Iterator[Fault]:
-    for variable in dict.fromkeys(
-        name for variables in hosts.values() for name in variables if name not in HOST_VARIABLES
-    ):
-        values = list(each(hosts, variable))
-        if len(values) > 1:
-            yield Fault(
-                INVENTORY,
-                variable,
-                " and ".join(f"{shown(value)} on {names}" for names, value in values),
-                "must be the same value on all hosts",
-                "Set it only in group_vars/all.yml.",
-            )

@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
+    INVENTORY,
     PREFIX,
     Fault,
     Variables,
@@ -31,6 +32,8 @@ SECRET_VARIABLES = frozenset(
         "plainkube_state_passphrase",
     }
 )
+# Roles decide on one host what all nodes do with these inputs.
+SHARED_INPUTS = ("network_kind", "network_policy_enabled")
 TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "str": ((str, int), "text"),
     "path": ((str,), "a path"),
@@ -48,12 +51,28 @@ EXTRA_VARIABLES = (
 
 
 def role_input_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variables]) -> list[Fault]:
-    """Return the role inputs that have a wrong type or choice.
+    """Return the role inputs that have a wrong type or choice, or that must not differ between hosts.
 
     specification: the options of all roles; their names are unique. hosts: the inputs that are set for each host.
     """
     secret = SECRET_VARIABLES | {name for name, option in specification.items() if option.get("no_log")}
-    return [without_secret(fault, secret) for fault in checked_by_type(specification, hosts)[1]]
+    faults = [without_secret(fault, secret) for fault in checked_by_type(specification, hosts)[1]]
+    with_defaults = {host: {**dict.fromkeys(SHARED_INPUTS, "default"), **inputs} for host, inputs in hosts.items()}
+    return [*faults, *agreement_faults(with_defaults, SHARED_INPUTS)]
+
+
+def agreement_faults(hosts: Mapping[str, Variables], variables: Iterable[str]) -> Iterator[Fault]:
+    """Yield a fault for each of these variables that differs between hosts."""
+    for variable in variables:
+        values = list(each(hosts, variable))
+        if len(values) > 1:
+            yield Fault(
+                INVENTORY,
+                variable,
+                " and ".join(f"{shown(value)} on {names}" for names, value in values),
+                "must be the same value on all hosts",
+                "Set it only in group_vars/all.yml.",
+            )
 
 
 def _unknown(known: Container[str], set_names: Mapping[str, Iterable[str]]) -> list[tuple[str, list[str]]]:

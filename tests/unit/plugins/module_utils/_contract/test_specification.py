@@ -106,3 +106,10 @@ def test_variables_that_may_be_of_something_else_are_warnings() -> None:
 def test_inputs_of_roles_are_numbers_and_not_text_of_them(rate: Any, sound: bool) -> None:
     faults = specification.role_input_faults(ROLE_INPUTS, {"a": {"node_maximum_pods": 110, "node_rate": rate}})
     assert [fault.variable for fault in faults] == ([] if sound else ["node_rate"])
+
+
+def test_network_policies_cannot_be_disabled_on_a_single_host() -> None:
+    options, disabled = {"network_policy_enabled": {"type": "bool"}}, {"network_policy_enabled": False}
+    (fault,) = specification.role_input_faults(options, {"a": disabled, "b": {}})
+    assert 'false on a and "default" on b must be the same value on all hosts' in str(fault)
+    assert specification.role_input_faults(options, {"a": disabled, "b": disabled}) == []
