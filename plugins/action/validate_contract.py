@@ -36,7 +36,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     unknown_inputs,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.preloading import preload
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.server_certificates import edge_faults, instance_faults
 
 ARGUMENTS = {
@@ -47,7 +46,11 @@ ARGUMENTS = {
 OLDEST_ANSIBLE = (2, 19)
 
 # This is the first task of most playbooks, and Ansible imports its plugin in the main process.
-preload()
+# With an ansible-core that is too old, the import fails, and the task explains why.
+with contextlib.suppress(ImportError):
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils.preloading import preload
+
+    preload()
 
 
 def refuse_old_ansible(version: str) -> None:

@@ -32,14 +32,17 @@ options:
 import json
 import time
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible import constants as C
-from ansible.executor.task_result import CallbackTaskResult
 from ansible.playbook.play import Play
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.run_summary import attention, change_of, table, times
+
+# An ansible-core that is too old must get as far as the first task, which says so.
+if TYPE_CHECKING:
+    from ansible.executor.task_result import CallbackTaskResult
 
 COMPONENT = "plainkube.cluster.component"
 
@@ -97,7 +100,7 @@ class CallbackModule(CallbackBase):
             Path(path).expanduser().write_text(json.dumps(summary, indent=2) + "\n", encoding="utf-8")
 
     def _keep_warnings(self, result: CallbackTaskResult) -> None:
-        self.warnings += [str(warning.event.msg) for warning in result.warnings]
+        self.warnings += [str(warning.event.msg) for warning in getattr(result, "warnings", ())]
 
     def _show(self, plays: list[dict[str, Any]], hosts: list[str]) -> None:
         self._display.banner("WHAT WOULD CHANGE" if self.check_mode else "WHAT CHANGED")
