@@ -34,8 +34,9 @@ ON_DEMAND = {
 }
 
 NEEDED_BY_LABS = ("packages", "prepare")
-# These stages need no artifacts, so they run in parallel with the preparation. Their output is still shown in order.
-BESIDE_PREPARE = ("unit", "repo")
+# Stages that run in parallel. The second of each pair needs no artifacts, and computes while the first one waits.
+# Their output is still shown in order.
+BESIDE = {"prepare": "unit", "integration": "repo"}
 
 # The last lines of a failed stage are repeated at the end of the run, where you look first.
 KEPT_LINES = 8
@@ -46,10 +47,10 @@ def stages() -> dict[str, list[str]]:
     """Return the stages in order, each with its command."""
     plain = {
         "unit": ["pytest", "tests/unit"],
-        # One of its tests is ansible-lint, which takes as long as all the others together.
-        "repo": ["pytest", "--numprocesses=2", "tests/repo"],
         # These tests mostly wait for servers, which the tests in one file share.
         "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "tests/integration"],
+        # One of its tests is ansible-lint, which takes as long as all the others together.
+        "repo": ["pytest", "--numprocesses=2", "tests/repo"],
         "faults": ["pytest", "tests/faults"],
     }
     commands = {name: [str(BIN / words[0]), *words[1:]] for name, words in plain.items()}
@@ -106,16 +107,16 @@ def show(output: bytes) -> None:
 
 
 def run_all(chosen: list[str], commands: dict[str, list[str]]) -> dict[str, Outcome]:
-    """Run stages in order, some in parallel with the preparation, and return their results."""
+    """Run stages in order, except for the pairs in BESIDE, and return their results."""
     outcomes: dict[str, Outcome] = {}
     begun: dict[str, Future[Outcome]] = {}
-    with ThreadPoolExecutor(len(BESIDE_PREPARE)) as beside:
+    with ThreadPoolExecutor(1) as beside:
         for stage in chosen:
             if needs_lab(stage) and any(not outcomes[name].passed for name in NEEDED_BY_LABS if name in outcomes):
                 print(f"\n=== {stage}: skipped, because an earlier stage that it needs has failed", flush=True)
                 continue
-            if stage == "prepare":
-                begun = {name: beside.submit(run, commands[name], False) for name in BESIDE_PREPARE if name in chosen}
+            if (other := BESIDE.get(stage, "")) in chosen:
+                begun[other] = beside.submit(run, commands[other], False)
             print(f"\n=== {stage}\n    $ {shlex.join(commands[stage])}", flush=True)
             outcomes[stage] = begun[stage].result() if stage in begun else run(commands[stage])
             show(outcomes[stage].output)

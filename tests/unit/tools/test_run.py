@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""tests/run.py: which stages run during the preparation, which are skipped if it fails, and the output order."""
+"""tests/run.py: which stages run in parallel, which are skipped if the preparation fails, and the output order."""
 
 from __future__ import annotations
 
@@ -21,15 +21,16 @@ def python(text: str) -> list[str]:
     return [sys.executable, "-c", f"import pathlib, sys, time; {text}"]
 
 
-def test_stages_without_a_lab_run_beside_the_preparation_and_print_after_it(
-    tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]
+@pytest.mark.parametrize(("first", "second"), [("prepare", "unit"), ("integration", "repo")])
+def test_parallel_stages_print_in_order(
+    first: str, second: str, tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]
 ) -> None:
-    mark = tmp_path / "unit-has-run"
+    mark = tmp_path / "second-has-run"
     waits = f"path = pathlib.Path({str(mark)!r}); [time.sleep(0.01) for _ in range(3000) if not path.exists()]"
     commands = {
-        "prepare": python(f"{waits}; print('built'); sys.exit(not path.exists())"),
-        "unit": python(f"pathlib.Path({str(mark)!r}).touch(); print('units')"),
-        "integration": python("print('servers')"),
+        first: python(f"{waits}; print('built'); sys.exit(not path.exists())"),
+        second: python(f"pathlib.Path({str(mark)!r}).touch(); print('units')"),
+        "molecule:ha": python("print('servers')"),
     }
     outcomes = stages.run_all([*commands], commands)
     assert {stage: outcome.passed for stage, outcome in outcomes.items()} == dict.fromkeys(commands, True)
