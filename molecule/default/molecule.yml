@@ -6,8 +6,8 @@ scenario:
   test_sequence:
     - destroy
     - create
-    # On empty hosts.
-    - check
+    # Runs check mode on the empty hosts, then the first run, and searches their output for secrets.
+    - side_effect ../shared/promises.yml
     - converge
     - idempotence
     - side_effect ../shared/unchanged.yml

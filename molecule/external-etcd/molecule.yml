@@ -6,6 +6,8 @@ scenario:
   test_sequence:
     - destroy
     - create
+    # Kills the first run, and starts it again.
+    - side_effect ../shared/promises.yml
     - converge
     - idempotence
     - verify

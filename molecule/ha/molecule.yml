@@ -11,4 +11,6 @@ scenario:
     - side_effect ../shared/restart.yml
     - idempotence
     - verify
+    # Restarts etcd and the API servers with new settings, then restores a snapshot.
+    - side_effect ../shared/promises.yml
     - destroy

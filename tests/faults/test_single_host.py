@@ -8,7 +8,6 @@ The tests share the host and run in order: it starts empty and ends up running a
 from __future__ import annotations
 
 import base64
-import re
 import shutil
 import socket
 import subprocess
@@ -29,10 +28,6 @@ HOST = "alone"
 # Folders that the collection writes to. Writes anywhere else are ignored.
 WRITTEN_FOLDERS = "/etc /opt /usr /var/lib/etcd /var/lib/kubelet /var/lib/containerd"
 KILLS = 10
-# Base64 prefixes of PEM private keys.
-ENCODED_KEYS = [
-    base64.b64encode(f"-----BEGIN {kind}PRIVATE KE".encode()).decode().rstrip("=")[:-1] for kind in ("", "EC ", "RSA ")
-]
 
 
 # Misconfigured hosts and artifact sources, detected before anything is written
@@ -97,33 +92,6 @@ def test_a_mirror_folder_that_is_not_there_is_named(single: Lab) -> None:
     said = refused(single, {"plainkube_artifact_source": "file:///srv/nothing"})
     assert "/srv/nothing" in said
     assert "plainkube_artifact_source" in said
-
-
-# Secrets in the output
-
-
-def secrets_of(text: str) -> set[str]:
-    """Return the lines of a file's private keys, including keys in a kubeconfig. These must never be printed."""
-    encoded = re.findall(r"client-key-data: *(\S+)", text)
-    whole = "\n".join([text, *(base64.b64decode(key).decode() for key in encoded)])
-    keys = re.findall(r"-BEGIN [A-Z ]*PRIVATE KEY-+\n(.+?)\n-+END", whole, re.DOTALL)
-    # A key's last line may contain only the public key, which also appears in certificates and CSRs.
-    return {line for key in keys for line in key.splitlines()[:-1]}.union(encoded)
-
-
-def test_a_look_at_an_empty_host_and_a_first_run_print_no_secret(single: Lab) -> None:
-    looked = single.converge("--check", "--diff", "-vvv")
-    ran = single.converge("--diff", "-vvv")
-    state = lab_folder(single.description.name) / "state"
-    texts = [path.read_text() for path in state.rglob("*") if path.is_file()]
-    texts.append(single.ssh(HOST, "grep -rlsE 'PRIVATE KEY-|client-key-data' /etc /var/lib/kubelet | xargs cat"))
-    secrets = {(state / "secrets" / "encryption-key").read_text().strip()}.union(*map(secrets_of, texts))
-    assert len(secrets) > 20
-    for run in (looked, ran):
-        assert [secret for secret in secrets if secret in run.output] == []
-        # Check base64 too, since files and manifests are transferred in that encoding.
-        assert [word for word in ("PRIVATE KEY-", *ENCODED_KEYS) if word in run.output] == []
-    single.renew()
 
 
 # Killed runs

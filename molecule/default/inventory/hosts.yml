@@ -4,6 +4,7 @@
 all:
   vars:
     lab_name: default
+    scenario_promises: test_first_run.py
     lab_suite: bookworm
     plainkube_dns_ndots: 2
     plainkube_pod_cidr_ipv6: fd00:10:244::/48

@@ -3,6 +3,7 @@
 all:
   vars:
     lab_name: external-etcd
+    scenario_promises: test_killed_run.py
     # Routes by BGP.
     plainkube_network: kube_router
     # The first run has verified the cluster, and other scenarios test everything that depends neither on etcd's host nor on the network.

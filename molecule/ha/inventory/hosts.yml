@@ -3,6 +3,7 @@
 all:
   vars:
     lab_name: ha
+    scenario_promises: test_quorum_and_data.py
     # flannel's tunnel, which needs no common network segment.
     plainkube_network: flannel
     plainkube_network_backend: vxlan

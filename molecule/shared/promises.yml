@@ -1,0 +1,21 @@
+---
+- name: Test whole playbook runs
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  tasks:
+    - name: Run the scenario's file in tests/promises
+      ansible.builtin.command:
+        argv:
+          - "{{ ansible_playbook_python }}"
+          - -m
+          - pytest
+          - --durations=0
+          - "{{ playbook_dir }}/../../tests/promises/{{ hostvars[groups['all'] | first].scenario_promises }}"
+      environment:
+        LAB_INVENTORY: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory"
+      register: tests
+      changed_when: true
+    - name: Show which tests passed
+      ansible.builtin.debug:
+        msg: "{{ tests.stdout_lines | select('search', ' call |passed') }}"

@@ -1,0 +1,64 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Check mode writes nothing, and no run prints a secret. The tests start with empty hosts, and run in order."""
+
+from __future__ import annotations
+
+import base64
+import re
+
+from faults_lab import Lab, Run
+from plainkube_lab.access import lab_folder
+
+# Base64 prefixes of PEM private keys.
+ENCODED_KEYS = [
+    base64.b64encode(f"-----BEGIN {kind}PRIVATE KE".encode()).decode().rstrip("=")[:-1] for kind in ("", "EC ", "RSA ")
+]
+# Every file with its change time, except for those that systemd's timers and Python's imports write by themselves.
+HOST_STATE = """set -e
+find /etc /opt /usr /var/lib -xdev -name __pycache__ -prune -o -path /var/lib/systemd -prune \\
+    -o -type d -printf '%p %m %u\\n' -o -printf '%p %C@\\n'
+ls /sys/class/net
+cat /proc/sys/net/ipv4/ip_forward
+"""
+
+
+def secrets_of(text: str) -> set[str]:
+    """Return the lines of a file's private keys, including keys in a kubeconfig. These must never be printed."""
+    encoded = re.findall(r"client-key-data: *(\S+)", text)
+    whole = "\n".join([text, *(base64.b64decode(key).decode() for key in encoded)])
+    keys = re.findall(r"-BEGIN [A-Z ]*PRIVATE KEY-+\n(.+?)\n-+END", whole, re.DOTALL)
+    # A key's last line may contain only the public key, which also appears in certificates and CSRs.
+    return {line for key in keys for line in key.splitlines()[:-1]}.union(encoded)
+
+
+def printed_keys(run: Run) -> list[str]:
+    """Return the headers of private keys in a run's output, also in base64, in which files are transferred."""
+    return [word for word in ("PRIVATE KEY-", *ENCODED_KEYS) if word in run.output]
+
+
+def state_of_hosts(lab: Lab) -> set[str]:
+    """Return a line for each file and network interface of each host."""
+    return {f"{host}: {line}" for host, text in lab.each([*lab.nodes], HOST_STATE).items() for line in text.split("\n")}
+
+
+def test_check_mode_writes_nothing_on_empty_hosts(lab: Lab) -> None:
+    before = state_of_hosts(lab)
+    run = lab.converge("--check", "--diff", "-vvv")
+    assert run.changed == set(lab.nodes)
+    assert sorted(state_of_hosts(lab) ^ before) == []
+    assert not (lab_folder(lab.description.name) / "state").exists()
+    assert printed_keys(run) == []
+
+
+def test_a_verbose_first_run_prints_no_secret(lab: Lab) -> None:
+    run = lab.converge("--diff", "-vvv")
+    assert run.changed == set(lab.nodes)
+    state = lab_folder(lab.description.name) / "state"
+    texts = [path.read_text() for path in state.rglob("*") if path.is_file()]
+    with_keys = "grep -rlsE 'PRIVATE KEY-|client-key-data' /etc /var/lib/kubelet | xargs cat"
+    texts += lab.each([*lab.nodes], with_keys).values()
+    secrets = {(state / "secrets" / "encryption-key").read_text().strip()}.union(*map(secrets_of, texts))
+    assert len(secrets) > 20
+    assert [secret for secret in secrets if secret in run.output] == []
+    assert printed_keys(run) == []

@@ -1,0 +1,17 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The next run completes an installation that was killed. The test starts with empty hosts."""
+
+from __future__ import annotations
+
+from faults_lab import KilledRun, Lab
+
+
+def test_the_next_run_completes_a_killed_installation(lab: Lab) -> None:
+    KilledRun(lab.site_command()).near_task("control_plane : Run the control plane", 2.0)
+    running = {unit for _host, unit in lab.processes()}
+    assert running & {"etcd.service", "kubelet.service"} == {"etcd.service"}, "the run was not killed halfway"
+    # This includes the smoke test.
+    lab.converge()
+    unfinished = "find /etc /opt /usr/local -name '*plainkube-new*'; find /var/lib/plainkube/undo -mindepth 1"
+    assert lab.each([*lab.nodes], unfinished) == dict.fromkeys(lab.nodes, "")

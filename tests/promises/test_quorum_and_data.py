@@ -1,0 +1,35 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Changes keep the quorum, and a restore brings back the data. The tests need a cluster with three etcd members."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from etcd_faults import destroy, hashes, names, put, restore, save_snapshot
+from faults_lab import Lab, at_once, restarted
+
+
+def test_etcd_members_and_api_servers_restart_one_at_a_time(lab: Lab) -> None:
+    groups = {"etcd.service": "etcd", "kube-apiserver.service": "control_plane"}
+    settings = {"etcd_heartbeat_milliseconds": 150, "control_plane_apiserver_extra_arguments": {"event-ttl": "2h"}}
+    before = lab.processes()
+    lab.converge(extra={**settings, "verify_workload": False})
+    after = lab.processes()
+    for unit, group in groups.items():
+        members = {(host, unit): after[host, unit] for host in lab.members(group)}
+        assert len(restarted(before, members)) == 3, unit
+        assert at_once(members.values()) == [], unit
+
+
+def test_the_restore_playbook_recovers_from_the_loss_of_two_members(lab: Lab, tmp_path: Path) -> None:
+    survivor, *lost = lab.members("etcd")
+    put(lab, "before-the-snapshot")
+    snapshot = save_snapshot(lab, survivor, tmp_path)
+    put(lab, "after-the-snapshot")
+    for host in lost:
+        destroy(lab, host)
+    # This includes the smoke test.
+    restore(lab, etcd_restore_snapshot=str(snapshot))
+    assert names(lab) == {"before-the-snapshot"}
+    assert len(hashes(lab)) == 1
