@@ -178,7 +178,7 @@ def test_an_etcd_member_that_hangs_for_40_seconds_costs_no_node(lab: Lab, role: 
     print(f"{frozen} ({role}) was frozen for {FROZEN_SECONDS} s; {written} leases were written meanwhile")
     assert written > FROZEN_SECONDS
     assert not lost, lost
-    wait_for("all members answer", lambda: lab.ssh(frozen, f"{status} | grep -c dbSize", fatal=False) != "0\n", 60)
+    wait_for("all members answer", lambda: lab.ssh(frozen, status, fatal=False).count('"Status"') == len(members), 60)
 
 
 # A disk filled with images
