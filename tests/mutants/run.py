@@ -17,6 +17,7 @@ import os
 import shutil
 import subprocess
 import sys
+from fnmatch import fnmatch
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
@@ -32,6 +33,24 @@ GUARDS = {
     "module_utils/_etcd/members.py": ["module_utils/_etcd/test_members.py"],
     "module_utils/_etcd/quorum.py": ["module_utils/_etcd/test_quorum.py"],
     "module_utils/_host/units.py": ["module_utils/_host/test_units.py", "modules/test_units_module.py"],
+    "plugin_utils/turns.py": ["plugin_utils/test_turns.py"],
+    "module_utils/_etcd/restore.py": ["module_utils/_etcd/test_restore.py"],
+    "module_utils/_etcd/snapshots.py": ["module_utils/_etcd/test_snapshots.py"],
+    "module_utils/_host/reset.py": ["module_utils/_host/test_reset.py"],
+    "plugin_utils/reset_permission.py": ["plugin_utils/test_reset_permission.py"],
+    "plugin_utils/cluster_identity.py": ["plugin_utils/test_cluster_identity.py"],
+    "plugin_utils/leaf_certificates.py": ["plugin_utils/test_leaf_certificates.py"],
+    "plugin_utils/x509.py": ["plugin_utils/test_leaf_certificates.py"],
+}
+# In these files, only the functions whose names end with these patterns are guards.
+FUNCTIONS = {
+    "module_utils/_etcd/restore.py": ["_faults", "_steps", "must_stage", "may_finish"],
+    "module_utils/_etcd/snapshots.py": ["_faults", "superfluous", "good_enough"],
+    "module_utils/_host/reset.py": ["faults", "mounts_to_undo", "is_below"],
+    "plugin_utils/reset_permission.py": ["_fault*", "_healthy"],
+    "plugin_utils/cluster_identity.py": ["_Comparer*"],
+    "plugin_utils/leaf_certificates.py": ["present_from", "_refuse_strangers"],
+    "plugin_utils/x509.py": ["issue_leaf", "_key_usage", "is_issued_by"],
 }
 
 CONFIGURATION = """\
@@ -54,7 +73,8 @@ def prepare(guards: dict[str, list[str]]) -> None:
     """Copy the code under test: the checkout contains a symlink to itself, which mutmut would follow forever."""
     shutil.rmtree(WORK, ignore_errors=True)
     ignored = shutil.ignore_patterns("__pycache__")
-    shutil.copytree(CHECKOUT / "plugins", WORK / COLLECTION / "plugins", ignore=ignored)
+    for folder in ("plugins", "roles"):
+        shutil.copytree(CHECKOUT / folder, WORK / COLLECTION / folder, ignore=ignored)
     shutil.copy(CHECKOUT / "galaxy.yml", WORK / COLLECTION)
     shutil.copytree(CHECKOUT / "tests/unit", WORK / "tests/unit", ignore=ignored)
     files = [f"*/{name}" for name in guards]
@@ -77,10 +97,14 @@ def main() -> int:
         print(f"No such file: {' '.join(wanted)}. Known: {', '.join(Path(name).name for name in GUARDS)}")
         return 2
     prepare(guards)
-    mutmut("run", quiet=False)
-    verdicts = dict(
-        line.strip().rsplit(": ", 1) for line in mutmut("results", "--all", "true").splitlines() if ": " in line
-    )
+    patterns = [
+        f"*.{name.removesuffix('.py').replace('/', '.')}.*{function}__mutmut_*"
+        for name in guards
+        for function in FUNCTIONS.get(name, [""])
+    ]
+    mutmut("run", *patterns, quiet=False)
+    results = (line.strip().rsplit(": ", 1) for line in mutmut("results", "--all", "true").splitlines() if ": " in line)
+    verdicts = {name: verdict for name, verdict in results if any(fnmatch(name, pattern) for pattern in patterns)}
     alive = [name for name, verdict in verdicts.items() if verdict not in ("killed", "timeout", "caught by type check")]
     for name in alive:
         print(f"\n{name.rpartition('plugins.')[2]}: {verdicts[name]}")
