@@ -90,9 +90,10 @@ def _from_mirror(version: str, target: Path) -> None:
     (archive,) = (CACHE / "mirror" / "etcd" / version).glob("*.tar.gz")
     with tarfile.open(archive) as opened:
         for entry in opened:
-            if entry.isfile() and Path(entry.name).name in ("etcd", "etcdctl", "etcdutl"):
-                entry.name = Path(entry.name).name
-                opened.extract(entry, target, filter="data")
+            program = target / Path(entry.name).name
+            if program.name in ("etcd", "etcdctl", "etcdutl") and (content := opened.extractfile(entry)):
+                program.write_bytes(content.read())
+                program.chmod(0o755)
 
 
 def _from_debian(version: str, target: Path) -> None:
