@@ -1,7 +1,8 @@
 # "make help" lists the targets. Each runs a plain command that you can also run yourself.
 .DEFAULT_GOAL := help
 SHELL := /bin/bash
-PYTHON ?= python3
+# The distribution's Python if it can be used: it needs a fifth less processor time than one that pyenv has built.
+PYTHON ?= $(shell /usr/bin/python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 11); print(sys.executable)' 2>/dev/null || echo python3)
 INVENTORY ?= inventories/lab
 # auto (download, or build with Go if upstream does not answer), go, download, or the URL or folder of a mirror
 ARTIFACTS ?= auto
