@@ -71,10 +71,11 @@ LEFTOVERS = (
 
 def artifacts(versions: Mapping[str, str]) -> dict[str, Path]:
     """Add the given artifacts to the mirror if needed, and return their paths."""
-    only = [word for name, wanted in versions.items() for word in ("--only", f"{name}={wanted}")]
-    subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True, capture_output=True)
     mirror, catalogue = Mirror(CACHE / "mirror"), load()
-    return {name: mirror.path(resolve(catalogue, name, wanted, HOST_ARCH)) for name, wanted in versions.items()}
+    wanted = [resolve(catalogue, name, version, HOST_ARCH) for name, version in versions.items()]
+    if missing := [f"--only={item.name}={item.version}" for item in wanted if not mirror.checksum(item)]:
+        subprocess.run([sys.executable, "tools/artifacts", "fill", *missing], cwd=CHECKOUT, check=True)
+    return {item.name: mirror.path(item) for item in wanted}
 
 
 def extract(archive: Path, name: str, folder: Path) -> Path:
