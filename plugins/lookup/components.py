@@ -16,10 +16,17 @@ options:
   _terms:
     description:
       - V(artifacts) returns the names and versions of what they install. V(images) returns the image archives that they
-        import. V(packages) returns the names of the packages that they need, on all distributions. V(verify) returns
-        the names of their health checks. V(certificates) returns the paths of their certificates, also as patterns.
+        import. V(packages) returns the names of the packages that they need, and V(programs) programs from these
+        packages. V(verify) returns the names of their health checks. V(certificates) returns the paths of their
+        certificates, also as patterns.
+      - Two terms do not depend on the host. V(rights) returns the paths of the templates with the RBAC and admission
+        rules of the cluster's components. V(users) returns the users of all services, even if the cluster does not
+        run them.
     required: true
-    choices: [artifacts, certificates, images, packages, verify]
+    choices: [artifacts, certificates, images, packages, programs, rights, users, verify]
+  family:
+    description: For V(packages), the family of the distribution as Ansible names it. By default, all families.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -41,8 +48,8 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import purposes
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.records import of_host
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import purposes, users
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import records
 
 
 class LookupModule(LookupBase):
@@ -51,12 +58,21 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[Any]:
         """Return the entries under these keys in all records."""
         self.set_options(var_options=variables, direct=kwargs)
-        found: list[Any] = []
         try:
-            for record, known in of_host(self._templar, variables or {}):
-                for term in terms:
-                    entries = purposes(record)[term] if term == "certificates" else known.template(record.get(term, []))
-                    found += [entry for entry in entries if entry not in found]
+            found = [entry for term in terms for entry in self._entries(term, variables or {})]
         except PlainkubeError as error:
             raise AnsibleLookupError(f"components: {error}") from error
-        return found
+        return [entry for number, entry in enumerate(found) if entry not in found[:number]]
+
+    def _entries(self, term: str, variables: Mapping[str, Any]) -> list[Any]:
+        if term == "users":
+            return users()
+        if term == "rights":
+            return records.rights(self._templar, variables)
+        if term == "packages":
+            return records.packages(self._templar, variables, self.get_option("family"))
+        if term == "certificates":
+            found = records.of_host(self._templar, variables, term, "explained")
+            return [path for record, _known in found for path in purposes(record)[term]]
+        found = records.of_host(self._templar, variables, term)
+        return [entry for record, known in found for entry in known.template(record[term])]

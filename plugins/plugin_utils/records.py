@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import contextlib
 import functools
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
@@ -23,6 +23,19 @@ class RecordError(PlainkubeError):
     """A component has no record, or its record cannot be read."""
 
 
+class Role(NamedTuple):
+    """A role that has components, unrendered."""
+
+    folder: Path
+    records: dict[str, Any]
+    defaults: dict[str, Any]
+    derived: dict[str, Any]
+
+    def templar(self, templar: Any, variables: Mapping[str, Any]) -> Any:
+        """Return a templar with the variables that the role's own tasks would have."""
+        return templar.copy_with_new_env(available_variables={**self.defaults, **variables, **self.derived})
+
+
 def named(role_path: str, names: list[str], templar: Any) -> dict[str, list[Any]]:
     """Return the lists in the named records of a role as one record, rendered with the role's variables."""
     records = _load(Path(role_path, FILE).resolve())
@@ -32,27 +45,50 @@ def named(role_path: str, names: list[str], templar: Any) -> dict[str, list[Any]
     return {key: [item for name in names for item in templar.template(records[name].get(key, []))] for key in LISTS}
 
 
-def of_host(templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[dict[str, Any], Any]]:
-    """Yield the records of all components that run on a host, each with a templar that has its role's variables."""
+def of_host(templar: Any, variables: Mapping[str, Any], *keys: str) -> Iterator[tuple[dict[str, Any], Any]]:
+    """Yield the records of a host's components that have one of these keys, each with a templar for its role."""
     kinds = templar.template(variables.get("cluster_kinds", []))
-    for record, known in _with_templars(templar, variables):
+    for _role, record, known in _with(keys, templar, variables):
         if record["hosts"] in kinds and known.template(record.get("when", True)):
             yield record, known
+
+
+def packages(templar: Any, variables: Mapping[str, Any], family: str | None) -> list[str]:
+    """Return the packages that a host's components need on a family of distributions, or on any family."""
+    return [
+        name
+        for record, known in of_host(templar, variables, "packages")
+        for listed, names in known.template(record["packages"]).items()
+        if family in (None, listed)
+        for name in names
+    ]
+
+
+def rights(templar: Any, variables: Mapping[str, Any]) -> list[str]:
+    """Return the paths of the templates with RBAC and admission rules, for all components of the cluster."""
+    return [
+        str(role.folder / "templates" / template)
+        for role, record, known in _with(["rights"], templar, variables)
+        if known.template(record.get("when", True))
+        for template in record["rights"]
+    ]
 
 
 def checks(templar: Any, variables: Mapping[str, Any]) -> dict[str, tuple[dict[str, Any], Any]]:
     """Return the health checks of all records by name, each with a templar that has its role's variables."""
     return {
         name: (definition, known)
-        for record, known in _with_templars(templar, variables)
-        for name, definition in record.get("checks", {}).items()
+        for _role, record, known in _with(["checks"], templar, variables)
+        for name, definition in record["checks"].items()
     }
 
 
-def _with_templars(templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[dict[str, Any], Any]]:
-    for records, defaults, derived in of_all_roles():
-        known = templar.copy_with_new_env(available_variables={**defaults, **variables, **derived})
-        yield from ((record, known) for record in records.values())
+def _with(keys: Sequence[str], templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[Role, Any, Any]]:
+    """Yield the records that have one of these keys, each between its role and a templar for that role."""
+    for role in of_all_roles():
+        if found := [record for record in role.records.values() if any(key in record for key in keys)]:
+            known = role.templar(templar, variables)
+            yield from ((role, record, known) for record in found)
 
 
 def whole_order(templar: Any, variables: Mapping[str, Any]) -> Order:
@@ -61,7 +97,7 @@ def whole_order(templar: Any, variables: Mapping[str, Any]) -> Order:
     Records that need variables of their own task are skipped: that task reads the host itself.
     """
     order = Order()
-    for record, known in of_host(templar, variables):
+    for record, known in of_host(templar, variables, *LISTS):
         with contextlib.suppress(AnsibleError, KeyError, TypeError):
             order = order.and_also(order_of({key: _places(record.get(key, []), known) for key in LISTS}))
     return order
@@ -79,15 +115,15 @@ def _places(items: Any, templar: Any) -> list[dict[str, Any]]:
 
 
 @functools.cache
-def of_all_roles() -> list[tuple[dict[str, Any], dict[str, Any], dict[str, Any]]]:
-    """Return the records, defaults and variables of each role that has components."""
+def of_all_roles() -> list[Role]:
+    """Return the roles that have components."""
 
     def variables(path: Path, part: str) -> dict[str, Any]:
         file = path.with_name(part) / "main.yml"
         return _load(file) if file.exists() else {}
 
     paths = sorted(ROLES.glob(f"*/{FILE}"))
-    return [(_load(path), variables(path, "defaults"), variables(path, "vars")) for path in paths]
+    return [Role(path.parent, _load(path), variables(path, "defaults"), variables(path, "vars")) for path in paths]
 
 
 @functools.cache

@@ -6,6 +6,9 @@ kube-apiserver:
   verify: [kube-apiserver]
   ports:
     - {port: "{api}", from: [nodes, controller, clients, edge], purpose: the API}
+  users:
+    - {name: kube-apiserver, purpose: Kubernetes API server}
+  rights: [objects/control-plane.yml.j2]
   artifacts:
     - {name: kube-apiserver, version: "{{ control_plane_version }}"}
   certificates:
@@ -118,6 +121,8 @@ kube-controller-manager:
   verify: [kube-controller-manager]
   ports:
     - {name: health, port: 10257, purpose: health and metrics}
+  users:
+    - {name: kube-controller-manager, purpose: Kubernetes controller manager}
   artifacts:
     - {name: kube-controller-manager, version: "{{ control_plane_version }}"}
   certificates:
@@ -161,6 +166,8 @@ kube-scheduler:
   verify: [kube-scheduler]
   ports:
     - {name: health, port: 10259, purpose: health and metrics}
+  users:
+    - {name: kube-scheduler, purpose: Kubernetes scheduler}
   artifacts:
     - {name: kube-scheduler, version: "{{ control_plane_version }}"}
   certificates:

@@ -9,6 +9,8 @@ node-dns:
     - {port: 53, protocol: udp, program: coredns, address: "{dns_cache}", only: dns_cache, purpose: DNS for the pods of this node}
     - {name: metrics, port: 9253, program: coredns, only: dns_cache, purpose: metrics of the DNS cache}
     - {name: health, port: 9254, program: coredns, only: dns_cache, purpose: health of the DNS cache}
+  users:
+    - {name: node-dns, purpose: node-local DNS cache}
   artifacts:
     - {name: coredns-binary, version: "{{ cluster_versions.coredns }}"}
   files:

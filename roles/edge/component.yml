@@ -10,7 +10,7 @@ edge:
   purpose: balances client connections between healthy backends
   hosts: edge
   verify: [edge-proxy]
-  packages: "{{ __edge_packages.values() | list | flatten | unique }}"
+  packages: "{{ edge_packages }}"
   ports:
     - {port: "{edge}", program: haproxy, from: [clients], address: "{edge}", only: edge, purpose: services of the edge load balancer}
     - {name: metrics, port: 8404, program: haproxy, only: edge, purpose: metrics of the edge load balancer}
@@ -90,6 +90,7 @@ keepalived:
   hosts: edge
   when: "{{ __edge_has_address }}"
   verify: [edge-address]
+  packages: "{{ edge_address_packages }}"
   ports:
     - {protocol: vrrp, from: [edge], only: edge_address, purpose: VRRP announcements for the shared address (IP protocol 112)}
   files:

@@ -2,6 +2,8 @@
 etcd-files:
   purpose: configuration and certificates of the etcd member
   hosts: etcd
+  users:
+    - {name: etcd, purpose: etcd member, home: /var/lib/etcd}
   artifacts:
     - {name: etcd, version: "{{ etcd_version }}"}
   certificates:

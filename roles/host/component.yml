@@ -2,8 +2,7 @@
 host:
   purpose: kernel settings for Kubernetes
   hosts: hosts
-  # Those of all distributions, since preflight does not know yet which one the host has.
-  packages: "{{ (host_packages.values() | list + __host_kube_router_packages.values() | list) | flatten | unique }}"
+  packages: "{{ host_packages }}"
   ports:
     - {port: "{ssh}", program: sshd, from: [controller], purpose: "SSH, for Ansible and administrators"}
     - {protocol: icmp, program: "", from: [hosts], purpose: "path MTU discovery (fragmentation needed): without it, large packets are lost"}

@@ -9,6 +9,10 @@ kube-router:
     - {name: bgp, port: 179, from: [nodes, peers], only: kube_router, purpose: BGP}
     - {name: metrics, port: 20241, only: policies, purpose: metrics of kube-router}
     - {name: health, port: 20244, only: policies, purpose: health of kube-router}
+  # It writes iptables rules, which all supported distributions implement with nftables.
+  packages: {Debian: [ipset, iptables], RedHat: [ipset, iptables-nft]}
+  programs: [ipset, iptables]
+  rights: [objects/kube-router.yml.j2]
   artifacts:
     - {name: kube-router, version: "{{ cluster_versions['kube-router'] }}"}
   certificates:

@@ -6,6 +6,7 @@ kubelet:
   ports:
     - {port: 10250, from: [control_plane, nodes], address: 0.0.0.0, purpose: "kubelet API: logs, exec, metrics"}
     - {name: health, port: 10248, purpose: health}
+  rights: [objects/nodes.yml.j2]
   artifacts:
     - {name: kubelet, version: "{{ cluster_versions.kubernetes }}"}
   certificates:

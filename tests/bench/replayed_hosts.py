@@ -18,6 +18,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title, wanted_links
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import unpack
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import unit_plans
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CERTIFICATE_MODE
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit, wanted_units
@@ -76,7 +77,6 @@ ETCD_DATA = {
     **dict.fromkeys(("version_2", "proxy"), False),
     **{"path": "/var/lib/etcd", "log": True, "own_unit": True},
 }
-USERS = ["root", "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "node-dns"]
 
 
 @dataclass
@@ -156,7 +156,7 @@ class Host:
             "name_servers": SOUND["name_servers"],
             "client_authorities": "/etc/kubernetes/pki/client-ca.crt" if host["control_plane"] else "",
             "installed_packages": arguments["packages"],
-            "existing_users": USERS,
+            "existing_users": [user["name"] for user in users()],
         }
         return {
             "changed": False,

@@ -24,6 +24,9 @@ greeter:
   verify: [greeting]
   ports:
     - {name: web, port: PORT, program: python3, from: [nodes], address: 0.0.0.0, purpose: greetings over HTTP}
+  packages: {Debian: [hello]}
+  users: [{name: greeter, purpose: greetings}]
+  rights: [objects/greeter.yml.j2]
   certificates:
     - name: greeter
       purpose: greeter, as a client of the API
@@ -59,8 +62,11 @@ argument_specs:
 - ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
 - plainkube.cluster.component: {name: greeter}
 """,
+    "templates/objects/greeter.yml.j2": "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, "
+    "metadata: {name: greeter}}",
     "templates/etc/greeter/pages/index.html.j2": HEADER + "{{ greeter_text }}\n",
     "templates/etc/systemd/system/greeter.service.j2": f"""{HEADER}[Service]
+User=greeter
 ExecStart={SERVER} {{{{ cluster_ports.greeter.web }}}}
 [Install]
 WantedBy=multi-user.target
@@ -115,6 +121,8 @@ def test_preflight_finds_another_program_on_its_port(copy: Path, single: Lab) ->
 def test_it_is_installed_explained_verified_and_removed(copy: Path, single: Lab) -> None:
     output(copy, single, "site")
     assert "Good morning" in single.ssh(HOST, f"curl -s http://127.0.0.1:{PORT}/")
+    assert single.ssh(HOST, "hello").strip() == "Hello, world!"
+    assert "greeter" in single.ssh(HOST, "kubectl --kubeconfig=/etc/kubernetes/admin.conf get clusterroles")
 
     explained = output(copy, single, "explain_host", f"host={HOST}")
     for purpose in ("greets other nodes", "greetings over HTTP", "greeter, as a client of the API"):
@@ -127,3 +135,4 @@ def test_it_is_installed_explained_verified_and_removed(copy: Path, single: Lab)
 
     output(copy, single, "reset", "confirm=faults-single")
     assert single.ssh(HOST, f"find /etc -name '*greeter*'; ss -Hltn sport = {PORT}") == ""
+    assert "greeter" not in single.ssh(HOST, "getent passwd")

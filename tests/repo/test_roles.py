@@ -180,6 +180,8 @@ def test_every_variable_of_the_contract_is_known_and_read() -> None:
                 mentioned.setdefault(name, set()).add(str(path.relative_to(ROOT)))
     assert {name: paths for name, paths in mentioned.items() if name not in known} == {}
     readers = [path for path in (ROOT / "plugins").rglob("*.py") if "_contract" not in str(path.relative_to(ROOT))]
+    # The rest of this package only validates variables, which does not count as using them.
+    readers += [ROOT / "plugins/module_utils/_contract" / name for name in ("facts.py", "groups.py")]
     read_by_plugins = "\n".join(path.read_text(encoding="utf-8") for path in readers)
     declared = ("roles/cluster/defaults/", "roles/cluster/meta/", "inventories/")
     unread = {
@@ -199,7 +201,7 @@ def records() -> dict[str, dict[str, Any]]:
 
 def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
     keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained"}
-    keys |= {"artifacts", "images", "packages", "certificates", "files", "units"}
+    keys |= {"artifacts", "images", "packages", "programs", "users", "rights", "certificates", "files", "units"}
     for name, record in records().items():
         assert record["purpose"], name
         assert record["hosts"] in ("hosts", "first_control_plane", *GROUPS), name

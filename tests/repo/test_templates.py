@@ -136,6 +136,44 @@ def test_metrics_cover_the_certificates_that_clients_of_the_edge_see() -> None:
     assert {"/etc/haproxy/certificates/*.pem", "/etc/plainkube/edge/edge-backends.crt"} <= edge
 
 
+def from_records(arguments: str, host: str, **variables: Any) -> Any:
+    """Return the result of the lookup components on a host of the inventory with external etcd."""
+    templar = Templar(loader=DataLoader(), variables={**variables_of("host", "ha-external-etcd")[host], **variables})
+    return templar.template(trust_as_template(f"{{{{ query('plainkube.cluster.components', {arguments}) }}}}"))
+
+
+def test_a_host_gets_the_packages_of_its_own_components() -> None:
+    def packages(host: str, family: str = "Debian", **variables: Any) -> set[str]:
+        return set(from_records(f"'packages', family='{family}'", host, **variables))
+
+    member = packages("etcd-1", plainkube_backup_repository="")
+    assert packages("worker-1") - member == {"ipset", "iptables"}
+    assert packages("worker-1", plainkube_network_policy=False) == member
+    assert packages("etcd-1", plainkube_backup_repository="/srv/backups") - member == {"restic"}
+    assert {"iptables-nft", "iptables"} & packages("worker-1", "RedHat") == {"iptables-nft"}
+
+
+@pytest.mark.parametrize(
+    ("network", "policies", "expected"),
+    [
+        ("bridge", True, {"node-routes", "kube-router"}),
+        ("flannel", False, {"flanneld"}),
+        ("kube_router", False, {"kube-router"}),
+        ("none", True, set()),
+    ],
+)
+def test_only_components_that_run_get_rights(network: str, policies: bool, expected: set[str]) -> None:
+    paths = from_records("'rights'", "etcd-1", plainkube_network=network, plainkube_network_policy=policies)
+    assert {Path(path) for path in paths} <= set(TEMPLATES)
+    assert {Path(path).name.partition(".")[0] for path in paths} == {"control-plane", "nodes", *expected}
+
+
+def test_every_user_of_a_unit_is_created() -> None:
+    texts = "".join(path.read_text(encoding="utf-8") for path in TEMPLATES)
+    created = [user["name"] for user in from_records("'users'", "worker-1")]
+    assert created == sorted(set(re.findall(r"^User=(.+)", texts, flags=re.MULTILINE)))
+
+
 @pytest.mark.parametrize("unit", ["node/*/kubelet.service.j2", "container_runtime/*/containerd.service.j2"])
 def test_what_makes_files_for_pods_lets_every_user_read_them(unit: str) -> None:
     """The kubelet creates volume subdirectories with its umask, and pods may run as any user."""

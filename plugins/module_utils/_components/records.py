@@ -36,6 +36,12 @@ def ports() -> dict[str, dict[str, int]]:
     return found
 
 
+def users() -> list[dict[str, str]]:
+    """Return the users that services run as, sorted by name."""
+    found = [user for record in records().values() for user in record.get("users", ())]
+    return sorted(found, key=lambda user: user["name"])
+
+
 def leavings() -> dict[str, dict[str, list[str]]]:
     """Return what components leave on a host, by the names of the components and of their units."""
     found: dict[str, dict[str, list[str]]] = {}

@@ -16,5 +16,5 @@
 - name: Apply the RBAC rules of API servers, nodes and the pod network
   plainkube.cluster.objects:
     name: control-plane
-    templates: "{{ __control_plane_access }}"
+    templates: "{{ query('plainkube.cluster.components', 'rights') }}"
   when: "'first_control_plane' in cluster_kinds"

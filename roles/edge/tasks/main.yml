@@ -41,8 +41,6 @@
 
 - name: Install packages of the distribution
   ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages}
-  vars:
-    host_packages: "{{ __edge_packages }}"
 
 - name: Install what every host needs
   ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: outside, rolespec_validate: false}

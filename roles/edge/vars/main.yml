@@ -32,9 +32,6 @@ __edge_peers: "{{ cluster_facts.topology.edge | rejectattr('name', 'equalto', in
 # The first healthy host by name has the shared address.
 __edge_priority: "{{ 100 - (cluster_facts.topology.edge | map(attribute='name') | list).index(inventory_hostname) if cluster_is_edge else 100 }}"
 
-__edge_packages:
-  Debian: "{{ edge_packages.Debian + (edge_address_packages.Debian if __edge_has_address else []) }}"
-  RedHat: "{{ edge_packages.RedHat + (edge_address_packages.RedHat if __edge_has_address else []) }}"
 __edge_cluster_services: "{{ edge_services | selectattr('backends', 'equalto', 'cluster_service') | list }}"
 __edge_namespaces: "{{ __edge_cluster_services | map(attribute='namespace') | unique | sort }}"
 

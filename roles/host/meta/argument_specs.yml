@@ -7,7 +7,9 @@ argument_specs:
     options:
       host_packages:
         type: dict
-        description: Distribution packages to install, by family of the distribution as Ansible names it.
+        description:
+          - Distribution packages to install, by family of the distribution as Ansible names it.
+          - The role also installs the packages that the host's components need, such as C(ipset) for kube-router.
         default:
           Debian: [ca-certificates, conntrack, ethtool, haproxy, iproute2, kmod, nftables, openssl, procps, socat, util-linux]
           RedHat: [ca-certificates, conntrack-tools, ethtool, haproxy, iproute, kmod, nftables, openssl, procps-ng, socat, util-linux]

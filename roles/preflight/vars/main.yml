@@ -4,8 +4,6 @@ __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
      + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) }}
 
-__preflight_extra_programs: "{{ ['ipset', 'iptables'] if cluster_facts.runs_kube_router and __preflight_is_node else [] }}"
-
 __preflight_ports: "{{ cluster_traffic | plainkube.cluster.listeners(inventory_hostname) }}"
 
 # Folders that only some groups of hosts fill.
@@ -32,7 +30,9 @@ __preflight_host:
     overhead: "{{ cluster_facts.network.overhead }}"
     mtu: "{{ plainkube_pod_mtu }}"
   kernel_modules: "{{ preflight_kernel_modules }}"
-  programs: "{{ (preflight_programs if __preflight_is_node else preflight_edge_programs if cluster_is_edge else []) + __preflight_extra_programs }}"
+  programs: >-
+    {{ (preflight_programs if __preflight_is_node else preflight_edge_programs if cluster_is_edge else [])
+       + query('plainkube.cluster.components', 'programs') }}
   resolv_conf: "{{ preflight_resolv_conf }}"
   dns_servers: "{{ plainkube_dns_servers }}"
   dns_cache_address: "{{ plainkube_dns_cache_address if plainkube_dns_cache and __preflight_is_node else '' }}"

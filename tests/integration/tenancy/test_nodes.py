@@ -15,20 +15,21 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, records
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
 from ansible_collections.plainkube.cluster.plugins.modules import preflight_facts
 from api_servers import ApiServer
 from test_access import signing_request
 
-ACCESS = Path(__file__).resolve().parents[3] / "roles/control_plane/templates/objects/access"
 PATIENCE = 30
 RIGHTS = [{"apiGroups": [""], "resources": ["nodes", "nodes/status"], "verbs": ["create", "get", "patch", "update"]}]
 Object = dict[str, Any]
 
 
 def access_objects() -> list[Object]:
-    """Return the role's access objects for API servers, nodes and networking. These templates have no variables."""
-    files = sorted(ACCESS.glob("*.yml.j2"))
+    """Return the RBAC and admission rules of all components. These templates have no variables."""
+    names = [name for record in records().values() for name in record.get("rights", ())]
+    files = [path for name in names for path in ROLES.glob(f"*/templates/{name}")]
     return [thing for path in files for thing in yaml.safe_load_all(path.read_text(encoding="utf-8"))]
 
 
@@ -210,7 +211,7 @@ def test_the_next_run_changes_nothing(kubelet: Api, api_server: ApiServer) -> No
 
 def test_a_revoked_node_writes_nothing_more(api_server: ApiServer) -> None:
     """Follows the procedure for a compromised worker in docs/security.md."""
-    text = (ACCESS.parents[4] / "docs/security.md").read_text(encoding="utf-8")
+    text = (ROLES.parent / "docs/security.md").read_text(encoding="utf-8")
     (policy,) = (block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "revoked-nodes" in block)
 
     def refused(name: str) -> list[bool]:
