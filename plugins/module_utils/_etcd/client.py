@@ -463,7 +463,8 @@ def why(error: Exception, endpoint: str, seconds: float) -> str:
             f"its certificate is not trusted ({error.verify_message}): check ca_cert and the names in the certificate"
         )
     if isinstance(error, ssl.SSLError):
-        if isinstance(error, ssl.SSLEOFError):
+        # Debian 12's Python raises the second one instead of the first.
+        if isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError)):
             return CLOSED_HINT
         if reason in ("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "RECORD_LAYER_FAILURE"):
             return "it does not speak TLS: start the endpoint with http://"

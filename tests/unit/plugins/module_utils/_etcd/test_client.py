@@ -200,6 +200,7 @@ def test_bytes_and_numbers_of_the_gateway() -> None:
         (ConnectionResetError(104, "reset"), "http://a:1", "start the endpoint with https://"),
         (ConnectionResetError(104, "reset"), "https://a:1", "client_cert"),
         (ssl.SSLEOFError(8, "EOF occurred"), "https://a:1", "client_cert"),
+        (ssl.SSLZeroReturnError(6, "TLS/SSL connection has been closed (EOF)"), "https://a:1", "client_cert"),
         (OSError(113, os.strerror(113)), "https://a:1", "No route to host"),
         (ValueError("odd"), "http://a:1", "does not speak HTTP"),
     ],
