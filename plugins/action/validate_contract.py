@@ -63,6 +63,17 @@ def refuse_old_ansible(version: str) -> None:
         )
 
 
+def _certificate_faults(
+    own: Mapping[str, Any], hosts: Mapping[str, Any], groups: Mapping[str, list[str]]
+) -> list[Fault]:
+    """Return the faults of the certificates that ingress controllers and edge hosts present to clients."""
+    now, edge = datetime.now(timezone.utc), groups.get(str(own.get("plainkube_edge_group")), [])
+    return [
+        *instance_faults(own.get("plainkube_ingress_instances"), now),
+        *edge_faults({name: hosts[name] for name in edge if name in hosts}, now),
+    ]
+
+
 class ActionModule(ActionBase):
     """Checks the variables of all hosts of the cluster without connecting to them."""
 
@@ -112,9 +123,7 @@ class ActionModule(ActionBase):
             lambda version, overrides: version_faults(version, overrides, catalogue),
         )
         if arguments.validated_parameters["certificates"]:
-            now, edge = datetime.now(timezone.utc), groups.get(str(own.get("plainkube_edge_group")), [])
-            faults += instance_faults(own.get("plainkube_ingress_instances"), now)
-            faults += edge_faults({name: hosts[name] for name in edge if name in hosts}, now)
+            faults += _certificate_faults(own, hosts, groups)
         faults += self._role_input_faults(task_vars, hosts, given)
         unknown, warnings = unknown_inputs(
             {role: self._inputs(role) for role in self._roles()}, {name: list(given[name]) for name in hosts}
