@@ -34,7 +34,8 @@ class Example:
 
 def examples(namespace: str = NAMESPACE) -> dict[str, dict[str, Example]]:
     """Return {rule: {"found": ..., "near_miss": ...}}."""
-    described = yaml.safe_load((Path(__file__).parent / "audit-examples.yml").read_text(encoding="utf-8"))
+    text = (Path(__file__).parent / "audit-examples.yml").read_text(encoding="utf-8")
+    described = yaml.load(text, Loader=yaml.CSafeLoader)
     return {
         rule: {
             "found": Example([whole(entry, namespace) for entry in entry["found"]], entry.get("parts", [])),

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import atexit
 import ctypes
+import gc
 import importlib
 import json
 import os
@@ -22,6 +23,7 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
@@ -86,8 +88,13 @@ def _answer(connection: socket.socket) -> None:
         for number, file in enumerate(files[:3]):
             os.dup2(file, number)
         os.closerange(3, max(files) + 1)
-        _run(arguments, environment)
-        sys.exit()
+        status = _run(arguments, environment)
+        # Exit as Python does, but without freeing the preloaded modules, which takes longer than most runs.
+        threading._shutdown()
+        atexit._run_exitfuncs()
+        sys.stdout.flush()
+        sys.stderr.flush()
+        os._exit(status)
     status = os.waitstatus_to_exitcode(os.waitpid(program, 0)[1])
     connection.sendall(str(status).encode())
     os._exit(0)
@@ -102,20 +109,28 @@ def _enter(namespaces: list[int]) -> None:
             raise OSError(ctypes.get_errno(), f"cannot join the namespace {name}")
 
 
-def _run(arguments: list[str], environment: Mapping[str, str]) -> None:
-    """Run a script or, with -m, the named module."""
+def _run(arguments: list[str], environment: Mapping[str, str]) -> int:
+    """Run a script or, with -m, the named module. Return its exit status."""
     os.environ.clear()
     os.environ.update(environment)
-    if arguments[0] == "-m":
-        sys.argv = arguments[1:]
-        importlib.import_module(sys.argv[0]).main()
-    else:
-        sys.argv = arguments
-        runpy.run_path(sys.argv[0], run_name="__main__")
+    try:
+        if arguments[0] == "-m":
+            sys.argv = arguments[1:]
+            importlib.import_module(sys.argv[0]).main()
+        else:
+            sys.argv = arguments
+            runpy.run_path(sys.argv[0], run_name="__main__")
+    except SystemExit as end:
+        if not isinstance(end.code, int):
+            raise
+        return end.code
+    return 0
 
 
 if __name__ == "__main__":
     for file in sorted((COLLECTIONS.parent / "plugins" / "modules").glob("[a-z]*.py")):
         importlib.import_module(f"{PACKAGE}.{file.stem}")
+    # Otherwise the garbage collector of each fork writes to all inherited objects, and so copies their memory.
+    gc.freeze()
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     serve(socket.socket(fileno=int(sys.argv[1])))

@@ -15,7 +15,6 @@ import signal
 import subprocess
 import sys
 import time
-import urllib.request
 from pathlib import Path
 from typing import Any
 
@@ -89,6 +88,9 @@ def systemctl(words: list[str]) -> None:
 
 def call(endpoint: str, path: str, body: dict[str, Any], seconds: float = 2.0) -> dict[str, Any]:
     """Send a request to a member's gRPC gateway. Raises OSError."""
+    # Only here, because this import would double the time of each call to systemctl.
+    import urllib.request
+
     request = urllib.request.Request(f"{endpoint}/v3/{path}", json.dumps(body).encode())
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=seconds) as answer:
         found: dict[str, Any] = json.loads(answer.read())

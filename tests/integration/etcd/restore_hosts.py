@@ -61,7 +61,7 @@ class RestoreHosts:
     def _python(self, name: str, services: Path) -> None:
         """Write a host's interpreter: a wrapper that runs Python with the fake systemctl."""
         shim = self.folder / "systemctl"
-        shim.write_text(f'#!/bin/sh\nexec {sys.executable} {host_services.__file__} systemctl "$@"\n')
+        shim.write_text(f'#!/bin/sh\nexec {sys.executable} -S {host_services.__file__} systemctl "$@"\n')
         shim.chmod(0o755)
         interpreter = self.folder / f"python-{name}"
         mount = f'mount --bind {shim} "$(command -v systemctl)" && exec {quick_python()} "$@"'

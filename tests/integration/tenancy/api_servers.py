@@ -143,6 +143,8 @@ class ApiServer:
         self._audit_policy = audit_policy
         self.url = f"https://127.0.0.1:{free_port()}"
         self.kubeconfig = self._write_kubeconfig("admin", ("system:masters",))
+        # Shared, because a new connection takes more processor time than most requests.
+        self._admin = Api({"kubeconfig": str(self.kubeconfig)})
         self.audit_log = folder / "audit.jsonl"
         try:
             self._start(durable)
@@ -294,7 +296,7 @@ class ApiServer:
 
     def api(self, path: Path | None = None) -> Api:
         """Return the collection's API client for a kubeconfig, by default the admin's."""
-        return Api({"kubeconfig": str(path or self.kubeconfig)})
+        return Api({"kubeconfig": str(path)}) if path else self._admin
 
     def kubectl(self, *arguments: str, stdin: str = "", check: bool = True) -> str:
         """Run kubectl as admin and return its output, including stderr. Raises AssertionError on failure."""
