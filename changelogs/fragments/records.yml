@@ -1,3 +1,4 @@
 ---
 trivial:
   - Records - The users, packages and RBAC rules of a component are in its record.
+  - Explain - The controller writes the texts of ``host_info`` and ``service_path_info``, and hosts return only data.

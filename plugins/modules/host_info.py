@@ -85,7 +85,7 @@ unreadable:
   type: list
   elements: str
 text:
-  description: The description as text.
+  description: The description as text, which the controller writes.
   returned: always
   type: str
 """
@@ -238,9 +238,8 @@ def main() -> None:
     dual_stack = any(":" in network for network in options["cluster"].get("pod_cidrs", ()))
     facts = look(("-4", "-6") if dual_stack else ("-4",), options["expected"])
     answer = host_views.explain(facts, options["expected"], options["cluster"], options["name"], options["address"])
-    text = host_views.text(answer, options["name"], options["address"])
     lists = {key: answer.pop(key) for key in ("wrong", "unknown", "unreadable")}
-    module.exit_json(changed=False, host=answer, text=text, **lists)
+    module.exit_json(changed=False, host=answer, **lists)
 
 
 if __name__ == "__main__":

@@ -94,6 +94,11 @@ ways:
     fates:
       description: Chains and endpoints and other effects on a packet by sender (pod or host or outside).
       type: dict
+has_rules:
+  description: Whether kube-proxy has rules on this host, for any Service.
+  returned: always
+  type: bool
+  version_added: 0.4.0
 routes:
   description: The route from this host to each endpoint and its node.
   returned: always
@@ -114,14 +119,13 @@ unreadable:
   type: list
   elements: str
 text:
-  description: The description as text.
+  description: The description as text, which the controller writes.
   returned: always
   type: str
 """
 
 import os
 import socket
-from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -221,6 +225,7 @@ def main() -> None:
             "address": {"type": "str", "required": True},
             "dns_servers": {"type": "list", "elements": "str", "default": []},
             "cluster_domain": {"type": "str", "default": "cluster.local"},
+            # The action plugin uses these two.
             "policies_enforced": {"type": "bool", "default": True},
             "whole": {"type": "bool", "default": True},
         },
@@ -228,28 +233,7 @@ def main() -> None:
     )
     options = module.params
     host = service_paths.Host(options["node"], options["address"], options["nodes"])
-    facts, view = look(options), options["view"]
-    if view:
-        found = service_paths.entries(view, host, facts)
-        wrong = service_paths.differences(view, found, host, facts)
-        if options["whole"]:
-            text = service_paths.text(view, found, host, facts, wrong, options["policies_enforced"])
-        else:
-            text = service_paths.short_text(view, found, host, facts, wrong)
-    else:
-        namespace, _separator, name = options["service"].partition("/")
-        found, wrong = service_paths.entries_by_name(namespace, name, facts), []
-        words = service_paths.text_without_api if options["whole"] else service_paths.short_text_without_api
-        text = words(namespace, name, found, host, facts)
-    module.exit_json(
-        changed=False,
-        ways=[asdict(entry) for entry in found],
-        routes=facts.routes,
-        names=facts.names,
-        differences=wrong,
-        unreadable=facts.unreadable,
-        text=text,
-    )
+    module.exit_json(changed=False, **service_paths.findings(options["service"], options["view"], host, look(options)))
 
 
 if __name__ == "__main__":

@@ -10,18 +10,14 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
     at,
-    columns,
-    duration,
     number_of,
-    paragraph,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import (
-    SOURCES,
     Fate,
     Packet,
     Table,
@@ -178,7 +174,7 @@ def _rules_against_api(view: View, entry: Entry, source: str, fate: Fate, host: 
     if not view["prefers_near"]:
         for end in wanted:
             if has and end not in has:
-                pod = _pod_words(by_address[end[0]])
+                pod = pod_words(by_address[end[0]])
                 yield (
                     f"{host.name} forwards no packets for {entry.title} to {at(*end)} ({pod}), which is ready in the "
                     "API; kube-proxy is not up to date; see journalctl -u kube-proxy"
@@ -239,28 +235,6 @@ def _names_against_api(view: View, facts: Facts) -> Iterable[str]:
             yield f"{asked}: the answer is {said}, but the API has {', '.join(sorted(same_family)) or 'no address'}"
 
 
-def reasons_for_nobody(view: View) -> list[str]:
-    """Return why no endpoint is ready, empty if there is one."""
-    if view["external_name"] or any(endpoint["ready"] for endpoint in view["endpoints"]):
-        return []
-    if not view["selector"]:
-        return ["It has no selector, and its manually created EndpointSlices have no ready endpoints."]
-    chosen = ",".join(f"{key}={value}" for key, value in sorted(view["selector"].items()))
-    if not view["pods"]:
-        return [f"No endpoint: its selector {chosen} matches no pod in namespace {view['namespace']}."]
-    states = [f"{pod['name']} on {pod['node'] or 'no node yet'}: {pod['state']}" for pod in view["pods"]]
-    ready = sum(pod["ready"] for pod in view["pods"])
-    if ready:
-        return [
-            f"No endpoint, although {number_of(ready, 'pod')} with {chosen} are ready: does targetPort match their "
-            "ports?"
-        ]
-    return [f"No endpoint is ready. Pods with {chosen}:", *states]
-
-
-# --- Text -------------------------------------------------------------------------------------------------------------
-
-
 def state_of(endpoint: Mapping[str, Any]) -> str:
     """Return the state of an endpoint."""
     if endpoint["terminating"]:
@@ -268,166 +242,21 @@ def state_of(endpoint: Mapping[str, Any]) -> str:
     return "ready" if endpoint["ready"] else "not ready"
 
 
-def _pod_words(endpoint: Mapping[str, Any]) -> str:
+def pod_words(endpoint: Mapping[str, Any]) -> str:
+    """Return the pod and the node of an endpoint."""
     who = f"pod {endpoint['pod']}" if endpoint["pod"] else "no pod"
     return f"{who} on {endpoint['node']}" if endpoint["node"] else who
 
 
-def route_words(route: Mapping[str, str] | None) -> str:
-    """Return the route that a host uses for an address, as text."""
-    if not route:
-        return "route unknown"
-    if route.get("fault"):
-        return route["fault"]
-    via = f"via {route['gateway']} " if route.get("gateway") else "directly "
-    return f"{via}on {route.get('dev', '?')} (route {route.get('dst', '?')})"
-
-
-def fate_words(fate: Fate, endpoints: int) -> str:
-    """Return what the rules do with a sender's packets, as text. endpoints: the number of endpoints in the API."""
-    if not fate.endpoints and fate.verdict:
-        # kube-proxy rejects packets if no endpoint is ready, and drops them if policy Local finds none on this host.
-        elsewhere = fate.verdict == "dropped" and endpoints
-        return f"{fate.verdict}: no endpoint on this host" if elsewhere else f"{fate.verdict}: no endpoint is ready"
-    if not fate.endpoints:
-        return "unknown" if fate.unknown else "not translated: kube-proxy has no rule for it"
-    ends = fate.endpoints
-    if len(ends) == 1:
-        to = f"to {at(*ends[0])}"
-    elif len(ends) == endpoints:
-        to = f"to a random one of the {endpoints} endpoints"
-    else:
-        to = f"to a random one of {', '.join(at(*end) for end in ends)}"
-    return to + (", with this host's address (masquerade)" if fate.masqueraded else ", with its own address")
-
-
-def _head(view: View, host: Host) -> list[str]:
-    kind = "headless" if view["headless"] else view["type"]
-    lines = [f"Service {view['namespace']}/{view['name']} ({kind}) on {host.name}"]
-    if view["external_name"]:
-        lines += paragraph(
-            f"It is an alias: DNS returns the name {view['external_name']}. It has no kube-proxy rules and no "
-            "endpoints."
-        )
-    elif view["headless"]:
-        lines += paragraph("It has no address: DNS returns its endpoints, and kube-proxy has no rules for it.")
-    return lines
-
-
-def _entry_lines(entry: Entry, view: View) -> list[str]:
-    endpoints = len(view["endpoints"]) if view else 0
-    name = f" ({entry.port_name})" if entry.port_name else ""
-    lines = [f"  {entry.title}{name}"]
-    chains = list(dict.fromkeys(chain for fate in entry.fates.values() for chain in fate.chains))
-    shown = [chain for chain in chains if not chain.startswith("endpoint-")]
-    if shown:
-        lines.append(f"    by {shown[0]}")
-        lines += [f"    and {chain}" for chain in shown[1:]]
-    lines += columns(
-        ((f"from {SOURCES[source]}", fate_words(fate, endpoints)) for source, fate in entry.fates.items()), 4
-    )
-    some = next(iter(entry.fates.values()))
-    if some.affinity_seconds:
-        lines.append(f"    a client keeps its endpoint for {duration(some.affinity_seconds)} (session affinity)")
-    if some.only_from:
-        lines.append(f"    only from {', '.join(some.only_from)}; dropped from elsewhere")
-    return lines
-
-
-def _endpoint_lines(view: View, found: Sequence[Entry], facts: Facts) -> list[str]:
-    used = {end[0] for entry in found for fate in entry.fates.values() for end in fate.endpoints}
-    lines = []
-    for endpoint in view["endpoints"]:
-        ports = ",".join(str(port) for port in sorted(set(endpoint["ports"].values())))
-        rules = "" if not found else ", in the rules" if endpoint["address"] in used else ", not in the rules"
-        lines.append(f"  {endpoint['address']} port {ports or 'none'}: {state_of(endpoint)}{rules}")
-        lines.append(f"    {_pod_words(endpoint)}; {route_words(facts.routes.get(endpoint['address']))}")
-    return lines
-
-
-def _policy_lines(view: View, enforced: bool) -> list[str]:
-    if not view["pods"]:
-        return []
-    if not view["policies"]:
-        return ["Policies: no NetworkPolicy selects its pods; all traffic is allowed"]
-    note = "" if enforced else " (not enforced: plainkube_network_policy is false)"
-    lines = [f"Policies that select its pods{note}"]
-    for policy in view["policies"]:
-        for number, words in enumerate(policy["words"]):
-            lines += paragraph(words, first=f"{policy['name']}: " if number == 0 else " " * (len(policy["name"]) + 2))
-    return lines
-
-
-def _name_lines(view: View, facts: Facts) -> list[str]:
-    lines = []
-    for answer in facts.names:
-        said = answer.get("fault") or ", ".join(answer["addresses"]) or answer["code"]
-        if said == "NOERROR":
-            said = f"{view['external_name']}, without an address" if view["external_name"] else "no address"
-        lines.append(f"  {answer['name']} -> {said}")
-        lines.append(f"    asked {answer['server']}")
-    return ["Name", *lines] if lines else []
-
-
-def text(view: View, found: Sequence[Entry], host: Host, facts: Facts, wrong: Sequence[str], enforced: bool) -> str:
-    """Return the full explanation as text for a terminal."""
-    lines = _head(view, host)
-    if wrong or facts.unreadable:
-        lines += ["", "Problems"]
-        lines += [line for words in wrong for line in paragraph(words, first="! ")]
-        lines += [line for words in facts.unreadable for line in paragraph(words, first="? ")]
-    if facts.names:
-        lines += ["", *_name_lines(view, facts)]
-    if found:
-        lines += ["", "Entry points"]
-        for entry in found:
-            lines += _entry_lines(entry, view)
-    nobody = reasons_for_nobody(view)
-    if nobody:
-        lines += ["", "Endpoints", *(line for words in nobody for line in paragraph(words))]
-        lines += _endpoint_lines(view, found, facts)
-    elif view["endpoints"]:
-        lines += ["", "Endpoints", *_endpoint_lines(view, found, facts)]
-    policies = _policy_lines(view, enforced)
-    if policies:
-        lines += ["", *policies]
-    return "\n".join(lines)
-
-
-def text_without_api(namespace: str, name: str, found: Sequence[Entry], host: Host, facts: Facts) -> str:
-    """Return what the host's rules alone tell about a Service."""
-    lines = [f"Service {namespace}/{name}, according to the rules of {host.name} only", "", "Problems"]
-    lines += [line for words in facts.unreadable for line in paragraph(words, first="? ")]
-    if found:
-        lines += ["", "Entry points"]
-        for entry in found:
-            lines += _entry_lines(entry, {})
-    elif any(table.there for table in facts.tables.values()):
-        lines += [
-            "",
-            "kube-proxy has no chain for it on this host: it has no ready endpoints, or does not exist.",
-        ]
-    return "\n".join(lines)
-
-
-def short_text_without_api(namespace: str, name: str, found: Sequence[Entry], host: Host, facts: Facts) -> str:
-    """Return the same as one line, followed by what could not be read."""
-    ends = {end for entry in found for fate in entry.fates.values() for end in fate.endpoints}
-    places = ", ".join(sorted(at(*end) for end in ends)) or "no endpoint"
-    lines = [
-        f"{host.name}, according to its rules only: {namespace}/{name} has {number_of(len(found), 'entry point')}, to "
-        f"{places}"
-    ]
-    return "\n".join(lines + [line for words in facts.unreadable for line in paragraph(words, first="? ")])
-
-
-def short_text(view: View, found: Sequence[Entry], host: Host, facts: Facts, wrong: Sequence[str]) -> str:
-    """Return one line if this host agrees with the API, otherwise the differences."""
-    if wrong or facts.unreadable:
-        lines = [f"{host.name} differs from the API for {view['namespace']}/{view['name']}"]
-        lines += [line for words in wrong for line in paragraph(words, first="! ")]
-        lines += [line for words in facts.unreadable for line in paragraph(words, first="? ")]
-        return "\n".join(lines)
-    ends = {end[0] for entry in found for fate in entry.fates.values() for end in fate.endpoints}
-    counts = f"{number_of(len(found), 'entry point')}, {number_of(len(ends), 'endpoint')}"
-    return f"{host.name} agrees with the API: {counts}"
+def findings(service: str, view: View, host: Host, facts: Facts) -> dict[str, Any]:
+    """Return the result of the module service_path_info. service: namespace and name."""
+    namespace, _separator, name = service.partition("/")
+    found = entries(view, host, facts) if view else entries_by_name(namespace, name, facts)
+    return {
+        "ways": [asdict(entry) for entry in found],
+        "has_rules": any(table.there for table in facts.tables.values()),
+        "routes": facts.routes,
+        "names": facts.names,
+        "differences": differences(view, found, host, facts) if view else [],
+        "unreadable": facts.unreadable,
+    }

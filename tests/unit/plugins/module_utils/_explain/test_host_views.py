@@ -18,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_vi
     FilterTable,
     explain,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import host_text
 
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 PROXY = proxy_rules.Table(RECORDED)
@@ -111,7 +112,7 @@ def test_ssh_may_be_forwarded_from_another_port_or_started_by_systemd(port: int,
 def test_nothing_is_wrong_and_nothing_unknown_on_a_host_that_is_as_it_should_be() -> None:
     answer = explained()
     assert (answer["wrong"], answer["unknown"], answer["unreadable"]) == ([], [], [])
-    text = host_views.text(answer, "node1", "192.0.2.11")
+    text = host_text.text(answer, "node1", "192.0.2.11")
     for words in (
         "node1 (192.0.2.11) belongs to: nodes",
         "kubelet  active for 2 h  starts pods",
@@ -157,7 +158,7 @@ def test_nothing_is_wrong_and_nothing_unknown_on_a_host_that_is_as_it_should_be(
 def test_what_is_wrong_is_said(changes: dict[str, Any], says: str) -> None:
     answer = explained(**changes)
     assert any(says in line for line in answer["wrong"]), answer["wrong"]
-    assert "Problems" in host_views.text(answer, "node1", "192.0.2.11")
+    assert "Problems" in host_text.text(answer, "node1", "192.0.2.11")
 
 
 @pytest.mark.parametrize(
@@ -187,7 +188,7 @@ def test_what_is_wrong_is_said(changes: dict[str, Any], says: str) -> None:
 def test_what_is_not_known_is_somebody_else_s(changes: dict[str, Any], says: str) -> None:
     answer = explained(**changes)
     assert any(says in line for line in answer["unknown"]), answer["unknown"]
-    assert says.partition(" via")[0] in host_views.text(answer, "node1", "192.0.2.11")
+    assert says.partition(" via")[0] in host_text.text(answer, "node1", "192.0.2.11")
 
 
 def test_a_tunnel_s_port_is_the_kernel_s_own() -> None:
@@ -195,7 +196,7 @@ def test_a_tunnel_s_port_is_the_kernel_s_own() -> None:
     facts = Facts(**{**WELL.__dict__, "listeners": [*WELL.listeners, listener(8472, "", "0.0.0.0", "udp")]})
     answer = explain(facts, expected_on(cluster, "node1"), cluster, "node1", "192.0.2.11")
     assert answer["unknown"] == []
-    text = host_views.text(answer, "node1", "192.0.2.11")
+    text = host_text.text(answer, "node1", "192.0.2.11")
     assert "udp 0.0.0.0:8472" in text
     assert text.count("8472") == 1
 
@@ -221,7 +222,7 @@ def test_rules_of_kube_router_for_its_bridge_are_its_own() -> None:
 
 def test_a_half_broken_host_is_explained_as_far_as_it_can_be_read() -> None:
     answer = explained(tables=[], links=[], unreadable=["packet filter: nft: there is no nft on this host"])
-    text = host_views.text(answer, "node1", "192.0.2.11")
+    text = host_text.text(answer, "node1", "192.0.2.11")
     assert "? packet filter: nft: there is no nft on this host" in text
     assert "Units" in text
 

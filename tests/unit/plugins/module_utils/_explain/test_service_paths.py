@@ -14,6 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import pla
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import service_paths
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Table
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.service_paths import Facts, Host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import service_text
 
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 NODES = {"node1": "192.0.2.11", "node2": "192.0.2.12"}
@@ -66,17 +67,16 @@ def wrong(view: dict[str, Any], facts: Facts = FACTS) -> list[str]:
     return service_paths.differences(view, service_paths.entries(view, HOST, facts), HOST, facts)
 
 
-def explained(view: dict[str, Any], facts: Facts = FACTS) -> str:
-    found = service_paths.entries(view, HOST, facts)
-    return service_paths.text(view, found, HOST, facts, wrong(view, facts), True)
+def explained(view: dict[str, Any], facts: Facts = FACTS, whole: bool = True, service: str = "shop/web") -> str:
+    """Return the text that the controller writes after it has received the host's result as JSON."""
+    result = json.loads(json.dumps(service_paths.findings(service, view, HOST, facts)))
+    return service_text.text(service, view, HOST.name, result, whole)
 
 
 def test_a_host_that_agrees_has_nothing_to_say() -> None:
     assert wrong(WEB) == []
     assert wrong(NOBODY) == []
-    assert service_paths.short_text(WEB, service_paths.entries(WEB, HOST, FACTS), HOST, FACTS, []) == (
-        "node1 agrees with the API: 2 entry points, 2 endpoints"
-    )
+    assert explained(WEB, whole=False) == "node1 agrees with the API: 2 entry points, 2 endpoints"
 
 
 @pytest.mark.parametrize(
@@ -233,7 +233,7 @@ def test_what_could_not_be_read_is_said_first() -> None:
     text = explained(WEB, facts)
     assert text.index("? kube-proxy's rules: there is no nft") < text.index("Endpoints")
     assert "route unknown" in text
-    assert "differs from the API" in service_paths.short_text(WEB, [], HOST, facts, [])
+    assert "differs from the API" in explained(WEB, facts, whole=False)
 
 
 def test_rules_that_are_not_understood_are_no_agreement() -> None:
@@ -248,10 +248,10 @@ def test_rules_that_are_not_understood_are_no_agreement() -> None:
 def test_without_the_api_the_rules_are_searched_by_name() -> None:
     facts = Facts(FACTS.tables, unreadable=["the API: no answer"])
     found = service_paths.entries_by_name("shop", "web", facts)
-    text = service_paths.text_without_api("shop", "web", found, HOST, facts)
+    text = explained({}, facts)
     assert [entry.title for entry in found] == ["cluster IP 10.96.196.49:80 tcp", "node port 192.0.2.11:30080 tcp"]
     assert "to a random one of 10.244.0.4:8080, 10.244.1.4:8080" in text
     assert "? the API: no answer" in text
-    short = service_paths.short_text_without_api("shop", "web", found, HOST, facts)
+    short = explained({}, facts, whole=False)
     assert "shop/web has 2 entry points, to 10.244.0.4:8080, 10.244.1.4:8080" in short
-    assert "kube-proxy has no chain for it" in service_paths.text_without_api("shop", "x", [], HOST, facts)
+    assert "kube-proxy has no chain for it" in explained({}, facts, service="shop/x")

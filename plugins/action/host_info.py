@@ -1,0 +1,21 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action host_info: adds the text to the data that its module returns."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import host_text
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+
+
+class ActionModule(AnsweringAction):
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        arguments = self._task.args
+        result = self.on_host("host_info", arguments, task_vars)
+        if not result.get("failed"):
+            text = host_text.text({**result, **result["host"]}, arguments["name"], arguments["address"])
+            result["text"] = printable(text)
+        return result
