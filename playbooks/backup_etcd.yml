@@ -10,7 +10,5 @@
   gather_facts: false
   order: sorted
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Back up etcd and show the snapshot
       ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: now}

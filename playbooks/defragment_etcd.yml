@@ -24,9 +24,6 @@
       # Hashing a database of several gigabytes takes long.
       timeout: 30
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
-
     - name: Check that every etcd host is reachable
       ansible.builtin.ping:
 

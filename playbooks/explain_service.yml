@@ -11,8 +11,6 @@
   gather_facts: false
   order: sorted
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Trace the packets to the Service
       ansible.builtin.import_role: {name: plainkube.cluster.explain, tasks_from: service}
       vars:

@@ -15,7 +15,5 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Replace the member
       ansible.builtin.import_role: {name: plainkube.cluster.etcd, tasks_from: replace}

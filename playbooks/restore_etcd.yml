@@ -32,8 +32,6 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Restart the components that cache API objects
       ansible.builtin.systemd_service:
         name: "{{ item }}"

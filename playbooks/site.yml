@@ -84,8 +84,6 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Label the nodes and run CoreDNS
       ansible.builtin.import_role: {name: plainkube.cluster.dns, rolespec_validate: false}
 
@@ -96,8 +94,6 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Skip this play unless you install your own pod network
       ansible.builtin.meta: end_play
       when: plainkube_network != 'none'
@@ -111,8 +107,6 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     # If none is selected, both roles remove what they installed.
     - name: Install Traefik
       ansible.builtin.import_role: {name: plainkube.cluster.ingress_traefik, rolespec_validate: false}

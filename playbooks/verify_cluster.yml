@@ -31,7 +31,5 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Load the cluster's variables
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract}
     - name: Verify the edge
       ansible.builtin.import_role: {name: plainkube.cluster.edge, tasks_from: verify}

@@ -1,4 +1,7 @@
 ---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+
 - name: Check that the edge forwards traffic
   plainkube.cluster.health:
     checks: "{{ query('plainkube.cluster.components', 'verify') }}"

@@ -1,4 +1,7 @@
 ---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+
 - name: Check that the node to ask exists
   ansible.builtin.assert:
     that: explain_only_host in ['all'] + __explain_nodes

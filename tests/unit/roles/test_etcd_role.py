@@ -42,7 +42,7 @@ def test_a_run_that_leaves_hosts_out_ends_before_anything_changes(
         "ansible_play_hosts": playing,
         "ansible_check_mode": False,
     }
-    (first, *_others) = loader.load_from_file(str(ROLE / "tasks/replace.yml"), trusted_as_template=True)
+    (_variables, first, *_others) = loader.load_from_file(str(ROLE / "tasks/replace.yml"), trusted_as_template=True)
     templar = Templar(loader, variables=variables)
     conditions = first["ansible.builtin.assert"]["that"]
     assert all(templar.evaluate_conditional(condition) for condition in conditions) == (not words)
