@@ -1,5 +1,5 @@
 ---
-# Applies the quotas of tenants, from plainkube_tenants or a file: ansible-playbook playbooks/apply_quotas.yml -e tenancy_file=tenants.yml
+# Applies the quotas of tenants, from plainkube_tenants or a file: ansible-playbook playbooks/apply_quotas.yml -e quota_file=tenants.yml
 # It only connects to the API, not to the hosts. With --check --diff it shows what it would change.
 - name: Apply quotas
   hosts: all
@@ -10,4 +10,4 @@
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
     - name: Apply the tenants document
-      ansible.builtin.import_role: {name: plainkube.cluster.tenancy}
+      ansible.builtin.import_role: {name: plainkube.cluster.quota}

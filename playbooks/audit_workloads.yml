@@ -1,6 +1,7 @@
 ---
-# Checks the workloads in the cluster against the audit's rules: ansible-playbook playbooks/audit_workloads.yml -e audit_report_html=audit.html
-# It only connects to the API, not to the hosts, and changes nothing in the cluster. It fails if a new finding is as severe as audit_fail_on.
+# Checks the workloads in the cluster against the audit's rules:
+#   ansible-playbook playbooks/audit_workloads.yml -e workload_audit_report_html=audit.html
+# It only connects to the API, not to the hosts, and changes nothing in the cluster. It fails if a new finding is as severe as workload_audit_fail_on.
 - name: Audit the workloads
   hosts: all
   gather_facts: false
@@ -9,4 +10,4 @@
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
     - name: Audit every workload
-      ansible.builtin.import_role: {name: plainkube.cluster.audit}
+      ansible.builtin.import_role: {name: plainkube.cluster.workload_audit}

@@ -67,8 +67,8 @@
       ansible.builtin.import_role: {name: plainkube.cluster.api_proxy, rolespec_validate: false}
     # Before the kubelet configures pods to use it.
     - name: Install the node-local DNS cache
-      ansible.builtin.import_role: {name: plainkube.cluster.dns_cache, rolespec_validate: false}
-      when: plainkube_dns_cache
+      ansible.builtin.import_role: {name: plainkube.cluster.node_dns, rolespec_validate: false}
+      when: plainkube_node_dns
     - name: Run the kubelet
       ansible.builtin.import_role: {name: plainkube.cluster.node, rolespec_validate: false}
     - name: Run kube-proxy

@@ -21,7 +21,7 @@ bugfixes:
     ignored until then.
   - >-
     Tenants - A namespace that still has workloads or volume claims is never deleted, whatever
-    ``tenancy_delete_namespaces`` is. Before, a typing mistake in the tenants document could delete a namespace with
+    ``quota_delete_namespaces`` is. Before, a typing mistake in the tenants document could delete a namespace with
     its data.
   - >-
     Workload audit - ``audit_workloads.yml`` no longer fails on a new cluster because of the collection's own

@@ -48,7 +48,7 @@ HOST = {
     "programs": {"type": "list", "elements": "str", "default": []},
     "resolv_conf": {"type": "str", "default": "/etc/resolv.conf"},
     "dns_servers": {"type": "list", "elements": "str", "default": []},
-    "dns_cache_address": {"type": "str", "default": ""},
+    "node_dns_address": {"type": "str", "default": ""},
     "dns_service_ip": {"type": "str", "default": ""},
     "minimum_memory_mib": {"type": "int", "required": True},
     "minimum_disk_mib": {"type": "dict", "required": True},

@@ -33,7 +33,7 @@ EXAMPLES = r"""
     inventory: Production
     playbook: playbooks/audit_workloads.yml
     survey_enabled: true
-    survey_spec: "{{ lookup('plainkube.cluster.survey', 'audit_fail_on', 'audit_namespaces') }}"
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'workload_audit_fail_on', 'workload_audit_namespaces') }}"
 """
 
 RETURN = r"""

@@ -125,7 +125,7 @@ options:
         type: list
         elements: str
         default: []
-      dns_cache_address:
+      node_dns_address:
         description: Address of the node-local DNS cache, empty if there is none.
         type: str
         default: ""
@@ -505,7 +505,7 @@ def main() -> None:
         "listeners": listeners({port["port"] for port in host["ports"]}),
         "resolver_file": resolver,
         "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
-        "dns_cache_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
+        "node_dns_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
         "kubernetes_version": version_behind("/usr/local/bin/kubelet"),
         "versions": {
             # API servers are upgraded first. After an interrupted upgrade, the kubelets are older.

@@ -128,7 +128,7 @@ def ours(server: ApiServer, folder: Path, wanted: dict[str, Any]) -> dict[str, A
     """Return the figures of this collection's playbook."""
     file = folder / "tenants.yml"
     file.write_text(json.dumps(wanted))
-    options = ["-e", f"tenancy_file={file}", "-e", f"tenancy_kubeconfig={server.kubeconfig}"]
+    options = ["-e", f"quota_file={file}", "-e", f"quota_kubeconfig={server.kubeconfig}"]
     playbook = CHECKOUT / "playbooks" / "apply_quotas.yml"
     first, output = play(folder, playbook, *options)
     runs = [play(folder, playbook, *options) for _number in range(SECOND_RUNS)]

@@ -61,7 +61,7 @@ SOUND: Answer = {
     "listeners": [],
     "resolver_file": "/etc/resolv.conf",
     "name_servers": ["192.0.2.53"],
-    "dns_cache_is_ours": True,
+    "node_dns_is_ours": True,
     "etcd_peers": [],
     "cluster_nodes": {},
     "stopped_by_restore": False,

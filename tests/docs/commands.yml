@@ -158,17 +158,17 @@ last:
   # Tenants, audits and guard rails
   - shell: |-
       echo '{tenants: {demo: {profile: small, namespaces: [demo]}}, profiles: {small: {quotas: {pods: {hard: {pods: 20}}}}}}' > tenants.yml
-  - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e tenancy_file=tenants.yml --check --diff
-  - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e tenancy_file=tenants.yml
+  - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml --check --diff
+  - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml
   - ansible-playbook -i inventories/mine playbooks/apply_guard_rails.yml
   - {command: kubectl label namespace shop plainkube.io/guard-rails=warn, values: {shop: demo}, add: --overwrite}
   - command: >-
       kubectl annotate deployment/driver "audit.plainkube.io/privileged=until 2027-03-31: drives the tape library, goes with it"
     values: {deployment/driver: --overwrite --namespace demo deployment/demo}
   - >-
-    ansible-playbook -i <inventory> playbooks/audit_workloads.yml -e audit_baseline=audit-baseline.json
-    -e audit_write_baseline=true
-  - ansible-playbook -i <inventory> playbooks/audit_workloads.yml -e audit_baseline=audit-baseline.json
+    ansible-playbook -i <inventory> playbooks/audit_workloads.yml -e workload_audit_baseline=audit-baseline.json
+    -e workload_audit_write_baseline=true
+  - ansible-playbook -i <inventory> playbooks/audit_workloads.yml -e workload_audit_baseline=audit-baseline.json
 
   # etcd
   - command: journalctl -u etcd | grep -e 'slow fdatasync' -e 'apply request took too long' | tail

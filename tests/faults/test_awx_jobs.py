@@ -134,9 +134,11 @@ def test_the_other_templates_work_and_the_last_one_removes_the_cluster(jobs: Job
     lab = jobs.lab
     host = lab.members("control_plane")[0]
     jobs.run("playbooks/verify_cluster.yml", verify_workload="true")
-    jobs.run("playbooks/apply_quotas.yml", plainkube_tenants=TENANTS, tenancy_force="")
+    jobs.run("playbooks/apply_quotas.yml", plainkube_tenants=TENANTS, quota_force="")
     assert kubectl(lab, "get quota -n shop -o 'jsonpath={.items[*].spec.hard.pods}'") == "3"
-    audited = jobs.run("playbooks/audit_workloads.yml", audit_fail_on="never", audit_namespaces="kube-system\nshop\n")
+    audited = jobs.run(
+        "playbooks/audit_workloads.yml", workload_audit_fail_on="never", workload_audit_namespaces="kube-system\nshop\n"
+    )
     assert "looked_at" in audited.output
     explained = jobs.run("playbooks/explain_host.yml", host=host)
     assert "127.0.0.1:10248" in explained.output

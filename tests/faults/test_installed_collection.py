@@ -29,13 +29,13 @@ TENANTS = {
 }
 # Required role inputs, and a setting that lets the audit pass regardless of its findings.
 INPUTS: dict[str, dict[str, Any]] = {
-    "audit": {"audit_fail_on": "never"},
+    "workload_audit": {"workload_audit_fail_on": "never"},
     "etcd_restore": {"etcd_restore_confirm": INVENTORY, "etcd_restore_from_member": "alpha"},
     "reset": {"reset_confirm": INVENTORY},
-    "tenancy": {"tenancy_document": TENANTS},
+    "quota": {"quota_document": TENANTS},
 }
 # site.yml does not run these roles, so they may report changes. All others must report none.
-CHANGE = {"etcd_restore", "guard_rails", "reset", "tenancy"}
+CHANGE = {"etcd_restore", "guard_rails", "reset", "quota"}
 
 
 class Project:

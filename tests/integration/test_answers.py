@@ -71,10 +71,10 @@ def test_an_empty_answer_leaves_the_inventory_s_value_and_the_default(tmp_path: 
 
 
 def test_what_does_not_fit_is_named(tmp_path: Path) -> None:
-    seen, said = run(tmp_path, {"plainkube_pod_mtu": "long", "plainkube_dns_cache": "perhaps"})
+    seen, said = run(tmp_path, {"plainkube_pod_mtu": "long", "plainkube_node_dns": "perhaps"})
     assert seen == {}
     assert 'localhost: plainkube_pod_mtu: "long" is not a whole number' in said
-    assert 'localhost: plainkube_dns_cache: "perhaps" is not a boolean (true or false)' in said
+    assert 'localhost: plainkube_node_dns: "perhaps" is not a boolean (true or false)' in said
 
 
 def test_without_the_callback_a_changed_secret_and_an_empty_answer_are_refused(

@@ -26,7 +26,7 @@ def test_a_quota_refuses_the_pod_that_is_too_many(api: client.ApiClient, tmp_pat
         str(inventory()),
         "playbooks/apply_quotas.yml",
         "-e",
-        f"tenancy_file={document}",
+        f"quota_file={document}",
     ]
     done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -20,7 +20,7 @@ NOT_IN_AWX = (
     "*_baseline",
     "ansible_*",
     "etcd_migrate_*",
-    "tenancy_file",
+    "quota_file",
 )
 PAGE = (ROOT / "docs/awx.md").read_text(encoding="utf-8")
 

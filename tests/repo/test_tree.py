@@ -226,8 +226,12 @@ def test_a_project_imports_every_playbook_of_the_installed_collection(tarball: P
 
 
 def test_a_role_can_be_used_alone_with_its_inputs(tmp_path: Path) -> None:
-    inputs = {"audit_kubeconfig": str(tmp_path / "admin.conf"), "audit_cluster_name": "production"}
-    play = {"hosts": "localhost", "gather_facts": False, "roles": [{"role": "plainkube.cluster.audit", **inputs}]}
+    inputs = {"workload_audit_kubeconfig": str(tmp_path / "admin.conf"), "workload_audit_cluster_name": "production"}
+    play = {
+        "hosts": "localhost",
+        "gather_facts": False,
+        "roles": [{"role": "plainkube.cluster.workload_audit", **inputs}],
+    }
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
     answer = ran(str(BIN / "ansible-playbook"), "-i", "localhost,", "-c", "local", str(tmp_path / "play.yml"))
     assert "undefined" not in answer.stdout

@@ -5,7 +5,7 @@ all:
   vars:
     lab_name: vm
     # Tested in scenarios with containers.
-    plainkube_dns_cache: false
+    plainkube_node_dns: false
     verify_workload: false
     scenario_workload: false
     scenario_tests: [test_machine.py]

@@ -22,7 +22,7 @@ CONDITIONS: dict[str, str] = {
     "vxlan": "with flannel's `vxlan`",
     "wireguard": "with flannel's `wireguard`",
     "kube_router": "with network `kube_router`",
-    "dns_cache": "with `plainkube_dns_cache`",
+    "node_dns": "with `plainkube_node_dns`",
     "policies": "with network `kube_router` or `plainkube_network_policy`",
     "ingress": "for each instance in `plainkube_ingress_instances`",
     "edge": "for each service in `plainkube_edge_services`",
@@ -62,8 +62,8 @@ CLUSTER: dict[str, Any] = {
     "network": "bridge",
     "backend": "",
     "policies": False,
-    "dns_cache": False,
-    "dns_cache_address": "",
+    "node_dns": False,
+    "node_dns_address": "",
     "ingress": "",
     "ingress_instances": [],
     "edge_services": [],
@@ -135,7 +135,7 @@ def conditions(cluster: Cluster) -> set[str]:
         "vxlan": network == "flannel" and backend == "vxlan",
         "wireguard": network == "flannel" and backend == "wireguard",
         "policies": network == "kube_router" or (network != "none" and bool(meant["policies"])),
-        "dns_cache": bool(meant["dns_cache"]),
+        "node_dns": bool(meant["node_dns"]),
         "ingress": bool(meant["ingress_instances"]),
         "edge": bool(meant["edge_services"]),
         "edge_address": bool(meant["edge_address"]),
@@ -193,7 +193,7 @@ def _ports(cluster: Cluster, opening: Opening, host: str, own: str) -> Iterator[
     own: the host's address.
     """
     by_default = LOOPBACK if opening.sources == ("itself",) else own
-    address = {"": by_default, "{dns_cache}": cluster["dns_cache_address"]}.get(opening.address, opening.address)
+    address = {"": by_default, "{node_dns}": cluster["node_dns_address"]}.get(opening.address, opening.address)
     plain = {
         "{ssh}": cluster["ssh_port"],
         "{api}": cluster["api_port"],

@@ -141,7 +141,7 @@ def _backup_faults(shared: Variables) -> Iterator[Fault]:
 
 def _dns_faults(hosts: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
     """Yield wrong DNS settings, such as forwarding to the cluster's own DNS, which would forward the query back."""
-    circular = {str(shared.get("plainkube_dns_cache_address")): "the node-local DNS cache"}
+    circular = {str(shared.get("plainkube_node_dns_address")): "the node-local DNS cache"}
     services = IPV4.network(shared.get("plainkube_service_cidr"), strict=False)
     if services is not None:
         circular[str(services[10])] = "the cluster's own DNS service"

@@ -53,14 +53,14 @@ def _addresses(shared: Variables) -> dict[str, Any]:
     pods = list(filter(None, [shared["plainkube_pod_cidr"], shared["plainkube_pod_cidr_ipv6"]]))
     services = list(filter(None, [shared["plainkube_service_cidr"], shared["plainkube_service_cidr_ipv6"]]))
     dns = address_in(shared["plainkube_service_cidr"], 10)
-    cache = [shared["plainkube_dns_cache_address"]] if shared["plainkube_dns_cache"] else []
+    cache = [shared["plainkube_node_dns_address"]] if shared["plainkube_node_dns"] else []
     domains = [".svc", f".{shared['plainkube_cluster_domain']}"]
     return {
         "pod_cidrs": pods,
         "service_cidrs": services,
         "api_service_ip": address_in(shared["plainkube_service_cidr"], 1),
         "dns_service_ip": dns,
-        "dns_addresses": [*cache, dns] if shared["plainkube_dns_cache_fallback"] or not cache else cache,
+        "dns_addresses": [*cache, dns] if shared["plainkube_node_dns_fallback"] or not cache else cache,
         # Without the hosts' addresses: otherwise each new host would restart containerd on all others.
         "no_proxy": [*LOOPBACK, *pods, *services, *domains, *shared["plainkube_no_proxy"]],
     }

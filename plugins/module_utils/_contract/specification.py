@@ -34,6 +34,8 @@ SECRET_VARIABLES = frozenset(
 )
 # Roles decide on one host what all nodes do with these inputs.
 SHARED_INPUTS = ("network_kind", "network_policy_enabled")
+# How the names of variables began up to 0.3.0, and how they begin now.
+RENAMED = {"dns_cache_": "node_dns_", "plainkube_dns_cache": "plainkube_node_dns"}
 TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "str": ((str, int), "text"),
     "path": ((str,), "a path"),
@@ -85,6 +87,11 @@ def _unknown(known: Container[str], set_names: Mapping[str, Iterable[str]]) -> l
     return sorted(unknown.items())
 
 
+def _new_name(name: str) -> str:
+    """Return the present name of a variable that was renamed, or an empty string."""
+    return next((new + name.removeprefix(old) for old, new in RENAMED.items() if name.startswith(old)), "")
+
+
 def unknown_inputs(
     inputs: Mapping[str, Iterable[str]], set_names: Mapping[str, Iterable[str]]
 ) -> tuple[list[Fault], list[str]]:
@@ -101,7 +108,9 @@ def unknown_inputs(
             continue
         endings = [other.removeprefix(role) for other in known if other.startswith(f"{role}_")]
         near = nearest(name.removeprefix(role), sorted(endings))
-        if near:
+        if _new_name(name) in known:
+            remedy = f"Rename it to {_new_name(name)}."
+        elif near:
             remedy = f"Rename it to {role + near}."
         elif "_" in role:
             remedy = f"Remove it, or use an input from the README of the role {role}."
@@ -130,7 +139,7 @@ def spelling_faults(specification: Mapping[str, Any], set_names: Mapping[str, It
         if not name.startswith(PREFIX):
             continue
         near = nearest(name[len(PREFIX) :], [known[len(PREFIX) :] for known in specification])
-        near = PREFIX + near if near else ""
+        near = _new_name(name) if _new_name(name) in specification else near and PREFIX + near
         remedy = (
             f"Rename it to {near}." if near else "Remove it, or use a variable from the README of the role cluster."
         )

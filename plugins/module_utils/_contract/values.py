@@ -297,7 +297,7 @@ VALUE_CHECKS: dict[str, Callable[[Any], Iterator[Words]]] = {
     "plainkube_bgp_as_number": _bgp_as_number,
     "plainkube_bgp_peers": _bgp_peers,
     "plainkube_certificate_days": _certificate_days,
-    "plainkube_dns_cache_address": _cache_address,
+    "plainkube_node_dns_address": _cache_address,
     "plainkube_dns_servers": _dns_servers,
     "plainkube_dns_zones": _dns_zones,
     "plainkube_dns_hosts": _dns_hosts,

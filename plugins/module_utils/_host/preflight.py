@@ -264,11 +264,11 @@ def _networks(facts: Facts) -> Iterator[Words]:
         yield problem, f"Move its configuration out of {NETWORK_FOLDER}."
 
 
-def _dns_cache(facts: Facts) -> Iterator[Words]:
-    address = facts["asked"]["dns_cache_address"]
-    if address and address in facts["addresses"] and not facts["dns_cache_is_ours"]:
+def _node_dns(facts: Facts) -> Iterator[Words]:
+    address = facts["asked"]["node_dns_address"]
+    if address and address in facts["addresses"] and not facts["node_dns_is_ours"]:
         remedy = (
-            "Remove what uses it, such as another node-local DNS cache, or choose another plainkube_dns_cache_address. "
+            "Remove what uses it, such as another node-local DNS cache, or choose another plainkube_node_dns_address. "
             f"To find its interface: ip address show to {address}"
         )
         yield f"the address of the node-local DNS cache, {address}, is already in use on this host", remedy
@@ -279,7 +279,7 @@ def _circular_names(facts: Facts) -> Iterator[Words]:
     circular = [
         server
         for server in facts["name_servers"]
-        if server and server in (asked["dns_cache_address"], asked["dns_service_ip"])
+        if server and server in (asked["node_dns_address"], asked["dns_service_ip"])
     ]
     if circular and _is_node(asked):
         problem = (
@@ -302,7 +302,7 @@ FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _etcd_data,
     _remnants,
     _networks,
-    _dns_cache,
+    _node_dns,
     _circular_names,
 )
 

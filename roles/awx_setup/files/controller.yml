@@ -46,10 +46,10 @@ controller_credential_types:
       file:
         template: !unsafe "{{ kubeconfig }}"
       extra_vars:
-        audit_kubeconfig: !unsafe "{{ tower.filename }}"
+        workload_audit_kubeconfig: !unsafe "{{ tower.filename }}"
         guard_rails_kubeconfig: !unsafe "{{ tower.filename }}"
         ingress_audit_kubeconfig: !unsafe "{{ tower.filename }}"
-        tenancy_kubeconfig: !unsafe "{{ tower.filename }}"
+        quota_kubeconfig: !unsafe "{{ tower.filename }}"
 
 controller_credentials: "{{ awx_setup_credentials }}"
 
@@ -147,7 +147,7 @@ controller_templates:
     description: Apply the quotas of tenants
     playbook: "{{ awx_setup_playbooks }}/apply_quotas.yml"
     survey_enabled: true
-    survey_spec: "{{ lookup('plainkube.cluster.survey', 'tenancy_on_shrink', 'tenancy_force', 'tenancy_delete_namespaces') }}"
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'quota_on_shrink', 'quota_force', 'quota_delete_namespaces') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: apply guard rails"
     description: Apply the audit's rules as admission policies
@@ -159,7 +159,7 @@ controller_templates:
     description: Find workloads that break the audit's rules
     playbook: "{{ awx_setup_playbooks }}/audit_workloads.yml"
     survey_enabled: true
-    survey_spec: "{{ lookup('plainkube.cluster.survey', 'audit_fail_on', 'audit_namespaces', 'audit_exclude_namespaces') }}"
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'workload_audit_fail_on', 'workload_audit_namespaces', 'workload_audit_exclude_namespaces') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: audit Ingresses"
     description: Find problems of Ingresses, and what a migration to another controller changes

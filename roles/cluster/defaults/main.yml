@@ -69,9 +69,9 @@ plainkube_bgp_peers: []
 plainkube_bgp_tunnel: none
 
 # DNS: a cache on every node, and the servers for names outside the cluster
-plainkube_dns_cache: true
-plainkube_dns_cache_address: 169.254.20.10
-plainkube_dns_cache_fallback: true
+plainkube_node_dns: true
+plainkube_node_dns_address: 169.254.20.10
+plainkube_node_dns_fallback: true
 plainkube_dns_servers: []
 plainkube_dns_zones: {}
 plainkube_dns_hosts: {}

@@ -311,17 +311,17 @@ argument_specs:
         type: str
         choices: [none, other_segments, all]
         default: none
-      plainkube_dns_cache:
+      plainkube_node_dns:
         description:
           - Run a node-local DNS cache on every node, and configure new pods to use it. Existing pods keep their configuration.
         type: bool
         default: true
-      plainkube_dns_cache_address:
+      plainkube_node_dns_address:
         description:
           - Link-local address of the DNS cache on every node.
         type: str
         default: 169.254.20.10
-      plainkube_dns_cache_fallback:
+      plainkube_node_dns_fallback:
         description:
           - Add cluster DNS after the cache to the resolv.conf of pods, so that names are resolved while a cache is down.
           - >-

@@ -17,7 +17,7 @@ argument_specs:
       guard_rails_rules:
         type: list
         elements: dict
-        description: Changes to the built-in rules, and your own rules with a C(guard). Set it to C(audit_rules) to use the same rules as the audit.
+        description: Changes to the built-in rules, and your own rules with a C(guard). Set it to C(workload_audit_rules) to use the same rules as the audit.
         default: []
       guard_rails_force:
         type: bool

@@ -35,7 +35,7 @@ __preflight_host:
        + query('plainkube.cluster.components', 'programs') }}
   resolv_conf: "{{ preflight_resolv_conf }}"
   dns_servers: "{{ plainkube_dns_servers }}"
-  dns_cache_address: "{{ plainkube_dns_cache_address if plainkube_dns_cache and __preflight_is_node else '' }}"
+  node_dns_address: "{{ plainkube_node_dns_address if plainkube_node_dns and __preflight_is_node else '' }}"
   dns_service_ip: "{{ cluster_facts.dns_service_ip }}"
   minimum_memory_mib: "{{ __preflight_kinds | map('extract', preflight_minimum_memory_mib) | max }}"
   minimum_disk_mib: "{{ preflight_minimum_disk_mib | dict2items | rejectattr('key', 'in', __preflight_unused_folders) | items2dict }}"

@@ -510,12 +510,12 @@ def test_the_playbook_audits_any_cluster_and_fails_as_it_is_told(
     make(api_server, [team(namespace, image="example.org/shop")])
     variables = {
         "ansible_connection": "local",
-        "audit_kubeconfig": str(api_server.kubeconfig),
-        "audit_cluster_name": "staging",
-        "audit_namespaces": [namespace],
-        "audit_rules": [{"id": "image-tag-floating", "severity": "critical"}],
-        "audit_fail_on": "critical",
-        "audit_report_html": "audit.html",
+        "workload_audit_kubeconfig": str(api_server.kubeconfig),
+        "workload_audit_cluster_name": "staging",
+        "workload_audit_namespaces": [namespace],
+        "workload_audit_rules": [{"id": "image-tag-floating", "severity": "critical"}],
+        "workload_audit_fail_on": "critical",
+        "workload_audit_report_html": "audit.html",
     }
     command = [
         str(Path(sys.executable).parent / "ansible-playbook"),
@@ -533,7 +533,12 @@ def test_the_playbook_audits_any_cluster_and_fails_as_it_is_told(
     assert done.returncode == 2, done.stdout + done.stderr
     assert f"critical: image-tag-floating: Deployment {namespace}/shop" in done.stdout
     assert "<h1>staging</h1>" in (tmp_path / "audit.html").read_text()
-    variables["audit_fail_on"] = "never"
+    variables["workload_audit_fail_on"] = "never"
     done = run()
     assert done.returncode == 0, done.stdout + done.stderr
     assert "changed=0" in done.stdout
+    # The second one belongs to other software.
+    variables |= {"audit_kubeconfig": "other.conf", "audit_log_size": "8M"}
+    done = run()
+    assert done.returncode == 2, done.stdout + done.stderr
+    assert "Rename audit_kubeconfig to workload_audit_kubeconfig." in done.stdout

@@ -467,12 +467,12 @@ def test_the_playbook_takes_the_inventory_s_document_and_changes_nothing_twice(
     inventory = tmp_path / "hosts.yml"
     variables = {
         "plainkube_tenants": document("a"),
-        "tenancy_kubeconfig": str(server.kubeconfig),
-        "tenancy_deadline": 0,
+        "quota_kubeconfig": str(server.kubeconfig),
+        "quota_deadline": 0,
     }
     inventory.write_text(json.dumps({"all": {"hosts": {"one": None, "two": None}, "vars": variables}}))
 
-    def play(*options: str) -> str:
+    def play(*options: str, status: int = 0) -> str:
         command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", str(inventory), *options]
         done = subprocess.run(
             [*command, "playbooks/apply_quotas.yml"],
@@ -482,10 +482,11 @@ def test_the_playbook_takes_the_inventory_s_document_and_changes_nothing_twice(
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stdout + done.stderr
+        assert done.returncode == status, done.stdout + done.stderr
         return done.stdout
 
     before = snapshot(server)
+    assert "Rename tenancy_kubeconfig to quota_kubeconfig." in play("-e", "tenancy_kubeconfig=other.conf", status=2)
     assert re.search(r"one .*changed=1 .*failed=0", play("--check", "--diff"))
     assert snapshot(server) == before
     assert re.search(r"one .*changed=1 .*failed=0", play())

@@ -30,7 +30,7 @@ NETWORK |= {"node_cidr_size": 24, "node_cidr_size_ipv6": 0, "overhead": 0, "mtu"
 ASKED: dict[str, Any] = {
     **dict.fromkeys(("etcd", "control_plane", "worker"), True),
     **dict.fromkeys(("allow_cgroup_v1", "allow_swap", "expect_time_service"), False),
-    **dict.fromkeys(("dns_cache_address", "dns_service_ip", "address_ipv6", "kubernetes_version"), ""),
+    **dict.fromkeys(("node_dns_address", "dns_service_ip", "address_ipv6", "kubernetes_version"), ""),
     **{"etcd_data_dir": "/var/lib/etcd", "minimum_kernel": "5.13", "minimum_memory_mib": 1700},
     **{"maximum_clock_offset_seconds": 2.0, "fsync_p99_warning_milliseconds": 10.0},
     **{"programs": [], "minimum_disk_mib": {}, "dns_servers": []},

@@ -31,7 +31,7 @@ etcd_oom_score_adjust: 0
 etcd_open_files: 20000
 node_oom_score_adjust: 0
 kube_proxy_oom_score_adjust: 0
-dns_cache_oom_score_adjust: 0
+node_dns_oom_score_adjust: 0
 # The size of the conntrack table belongs to the machine.
 kube_proxy_conntrack: {maxPerCore: 0, min: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s}
 

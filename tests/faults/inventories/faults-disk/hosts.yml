@@ -4,7 +4,7 @@ all:
   vars:
     lab_name: faults-disk
     # Only etcd matters here.
-    plainkube_dns_cache: false
+    plainkube_node_dns: false
     verify_workload: false
   children:
     etcd:

@@ -119,8 +119,8 @@ def test_a_check_of_a_record_sees_the_inputs_of_its_role_in_any_task() -> None:
         templar = Templar(DataLoader(), variables=variables)
         return str(named_definitions(None, ["node-dns-corefile"], templar, variables)["node-dns-corefile"]["server"])
 
-    assert server(plainkube_dns_cache_address="169.254.0.1") == "169.254.0.1"
-    assert server(plainkube_dns_cache_address="169.254.0.1", dns_cache_address="169.254.0.2") == "169.254.0.2"
+    assert server(plainkube_node_dns_address="169.254.0.1") == "169.254.0.1"
+    assert server(plainkube_node_dns_address="169.254.0.1", node_dns_address="169.254.0.2") == "169.254.0.2"
 
 
 def test_health_sends_what_is_named() -> None:

@@ -46,7 +46,9 @@ def test_inputs_that_must_be_answered_are_marked() -> None:
     ]
 
 
-@pytest.mark.parametrize(("names", "required"), [(["audit_fail_no"], []), (["audit_fail_on"], ["audit_fail_no"])])
+@pytest.mark.parametrize(
+    ("names", "required"), [(["workload_audit_fail_no"], []), (["workload_audit_fail_on"], ["workload_audit_fail_no"])]
+)
 def test_what_is_no_input_is_named(names: list[str], required: list[str]) -> None:
-    with pytest.raises(SurveyError, match="audit_fail_no: not an input"):
+    with pytest.raises(SurveyError, match="workload_audit_fail_no: not an input"):
         survey_of(names, required, RoleInputs().option)

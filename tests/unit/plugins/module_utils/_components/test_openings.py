@@ -91,7 +91,7 @@ def test_a_firewall_is_told_for_every_host_in_words() -> None:
 
 def test_the_dns_cache_and_policies_are_for_the_host_alone() -> None:
     local = {
-        row["port"] for row in openings.openings({**CLUSTER, "dns_cache": True, "policies": True}, "c") if row["local"]
+        row["port"] for row in openings.openings({**CLUSTER, "node_dns": True, "policies": True}, "c") if row["local"]
     }
     assert {"53", "9253", "20244"} <= local
     assert not {"53", "20244"} & {row["port"] for row in openings.openings(CLUSTER, "c")}
@@ -100,8 +100,8 @@ def test_the_dns_cache_and_policies_are_for_the_host_alone() -> None:
 def test_every_port_of_a_host_is_kept_free_at_its_address_for_its_process() -> None:
     choices = {
         "policies": True,
-        "dns_cache": True,
-        "dns_cache_address": "169.254.20.10",
+        "node_dns": True,
+        "node_dns_address": "169.254.20.10",
         "ingress": "traefik",
         "ingress_instances": [
             {"name": "web", "http_port": 80, "https_port": 443, "ping_port": 82, "host_names": ["c"]}

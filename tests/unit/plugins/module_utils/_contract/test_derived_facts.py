@@ -51,7 +51,7 @@ def test_the_variables_of_a_single_host_can_affect_the_cluster() -> None:
     ],
 )
 def test_pods_always_have_a_name_server(cache: bool, fallback: bool, expected: list[str]) -> None:
-    assert facts(dns_cache=cache, dns_cache_fallback=fallback)["dns_addresses"] == expected
+    assert facts(node_dns=cache, node_dns_fallback=fallback)["dns_addresses"] == expected
 
 
 @pytest.mark.parametrize(

@@ -30,7 +30,7 @@ def test_a_misspelt_variable_is_likened_to_those_that_exist(
     assert (fault.host, fault.problem, fault.remedy) == (where, "unknown variable", remedy)
 
 
-@pytest.mark.parametrize(("name", "text"), [("plainkube_api_port", "6443"), ("plainkube_dns_cache", "true")])
+@pytest.mark.parametrize(("name", "text"), [("plainkube_api_port", "6443"), ("plainkube_node_dns", "true")])
 def test_numbers_and_choices_that_came_as_text_are_named_with_the_right_way(name: str, text: str) -> None:
     (fault,) = faults_of({name: text})
     assert (fault.variable, fault.value) == (name, f'"{text}"')
@@ -79,12 +79,15 @@ def test_inputs_of_roles_have_the_type_that_the_role_says(inputs: dict[str, Any]
     [
         ("control_plane_apiserver_extra_flags", "Rename it to control_plane_apiserver_extra_arguments."),
         ("node_max_pods", "unknown variable. Rename it to node_maximum_pods."),
+        ("dns_cache_entries", "Rename it to node_dns_entries."),
         ("etcd_backup_hour", "use an input from the README of the role etcd_backup."),
     ],
 )
 def test_unknown_inputs_of_roles_are_named_with_the_nearest_one(name: str, words: str) -> None:
     inputs = {
         "control_plane": ["control_plane_apiserver_extra_arguments", "control_plane_scheduler_extra_arguments"],
+        "dns": ["dns_cache_seconds"],
+        "node_dns": ["node_dns_entries"],
         "etcd": ["etcd_version"],
         "etcd_backup": ["etcd_backup_folder"],
         "node": ["node_maximum_pods"],
@@ -94,6 +97,12 @@ def test_unknown_inputs_of_roles_are_named_with_the_nearest_one(name: str, words
     assert (fault.host, fault.variable) == ("a", name)
     assert words in str(fault)
     assert warnings == []
+
+
+def test_an_old_name_of_the_contract_is_an_error_that_gives_the_new_one() -> None:
+    known: dict[str, Any] = {"plainkube_dns_hosts": {}, "plainkube_node_dns": {}}
+    (fault,) = specification.spelling_faults(known, {"a": ["plainkube_dns_cache"]})
+    assert "Rename it to plainkube_node_dns." in str(fault)
 
 
 def test_variables_that_may_be_of_something_else_are_warnings() -> None:

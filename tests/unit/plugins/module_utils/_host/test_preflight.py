@@ -37,7 +37,7 @@ ASKED: dict[str, Any] = {
     "kernel_modules": ["overlay", "nf_tables"],
     "programs": ["conntrack"],
     "resolv_conf": "/etc/resolv.conf",
-    "dns_cache_address": "169.254.20.10",
+    "node_dns_address": "169.254.20.10",
     "dns_service_ip": "10.96.0.10",
     "minimum_memory_mib": 1700,
     "minimum_disk_mib": {"/opt": 1000, "/var/lib/etcd": 2000},
@@ -85,7 +85,7 @@ SOUND: dict[str, Any] = {
     ],
     "resolver_file": "/etc/resolv.conf",
     "name_servers": ["192.0.2.53"],
-    "dns_cache_is_ours": False,
+    "node_dns_is_ours": False,
     "kubernetes_version": "1.37.1",
     "etcd_data": {
         "path": "/var/lib/etcd",
@@ -187,7 +187,7 @@ def test_an_installed_cluster_passes_in_silence() -> None:
         ({"clock.offset_seconds": 120.0}, ["119.9 s ahead"]),
         (
             {"addresses": ["192.0.2.11", "169.254.20.10"]},
-            ["169.254.20.10, is already in use", "plainkube_dns_cache_address"],
+            ["169.254.20.10, is already in use", "plainkube_node_dns_address"],
         ),
         ({"name_servers": ["192.0.2.53", "169.254.20.10"]}, ["169.254.20.10", "forward queries to itself"]),
         ({"name_servers": ["10.96.0.10"]}, ["10.96.0.10 in /etc/resolv.conf", "plainkube_dns_servers"]),

@@ -7,63 +7,63 @@ argument_specs:
       - Forwards names of the cluster to cluster DNS over TCP, and all other names directly to your name servers.
       - Configuration changes do not close the port.
     options:
-      dns_cache_address:
+      node_dns_address:
         type: str
         description:
           - Address of the cache. The same on each node.
-      dns_cache_cluster_dns:
+      node_dns_cluster_dns:
         type: str
         description:
           - Address of cluster DNS.
-      dns_cache_upstreams:
+      node_dns_upstreams:
         type: list
         elements: str
         description:
           - Upstream name servers for names outside of the cluster, as addresses or as a resolver file of the host.
-      dns_cache_zones:
+      node_dns_zones:
         type: dict
         description:
           - Zones with their own name servers, as a mapping of zones to lists of addresses.
-      dns_cache_hosts:
+      node_dns_hosts:
         type: dict
         description:
           - Names that the cache answers itself, as a mapping of names to lists of addresses.
-      dns_cache_entries:
+      node_dns_entries:
         type: int
         description:
           - Maximum number of cached answers for each zone, separately for names that exist and names that do not.
         default: 9984
-      dns_cache_cluster_seconds:
+      node_dns_cluster_seconds:
         type: int
         description:
           - Maximum number of seconds for which names of the cluster are cached.
         default: 30
-      dns_cache_outside_seconds:
+      node_dns_outside_seconds:
         type: int
         description:
           - Maximum number of seconds for which other names are cached. Never longer than their TTL.
         default: 300
-      dns_cache_denial_seconds:
+      node_dns_denial_seconds:
         type: int
         description:
           - Seconds for which the cache remembers that a name does not exist.
         default: 5
-      dns_cache_stale:
+      node_dns_stale:
         type: str
         description:
           - How long expired answers are still used if the upstream server does not answer.
         default: 1h
-      dns_cache_stale_wait:
+      node_dns_stale_wait:
         type: str
         description:
           - How long the cache waits for a fresh answer before it returns an expired one.
         default: 200ms
-      dns_cache_concurrent:
+      node_dns_concurrent:
         type: int
         description:
           - Maximum number of concurrent queries to the upstream name servers. More are refused.
         default: 1000
-      dns_cache_oom_score_adjust:
+      node_dns_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.

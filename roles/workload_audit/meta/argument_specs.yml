@@ -4,56 +4,56 @@ argument_specs:
     short_description: Audit the workloads of the cluster
     description:
       - Reads the cluster once and reports every object that breaks a rule. Changes nothing in the cluster.
-      - Fails after the reports are written if a new finding is at least as severe as O(audit_fail_on).
+      - Fails after the reports are written if a new finding is at least as severe as O(workload_audit_fail_on).
     options:
-      audit_kubeconfig:
+      workload_audit_kubeconfig:
         type: path
         description: Kubeconfig file on the controller. It can be for any cluster.
-      audit_cluster_name:
+      workload_audit_cluster_name:
         type: str
         description: Name of the cluster in reports.
-      audit_rules:
+      workload_audit_rules:
         type: list
         elements: dict
         description: Changes to the built-in rules, and your own rules, as for the module C(workload_audit).
         default: []
-      audit_exemptions:
+      workload_audit_exemptions:
         type: list
         elements: dict
         description: Exemptions for objects that cannot be annotated, each with C(rules), C(until) and C(reason).
         default: []
-      audit_namespaces:
+      workload_audit_namespaces:
         type: list
         elements: str
         description: Patterns for the namespaces to audit. By default, all.
         default: []
-      audit_exclude_namespaces:
+      workload_audit_exclude_namespaces:
         type: list
         elements: str
         description: Patterns for namespaces to exclude.
         default: []
-      audit_fail_on:
+      workload_audit_fail_on:
         type: str
         choices: [critical, high, medium, low, never]
         description: The lowest severity of a new finding with which the run fails.
         default: high
-      audit_baseline:
+      workload_audit_baseline:
         type: str
         description: File with known findings, which do not make the run fail. Empty for none.
         default: ""
-      audit_write_baseline:
+      workload_audit_write_baseline:
         type: bool
-        description: Write the current findings to O(audit_baseline).
+        description: Write the current findings to O(workload_audit_baseline).
         default: false
-      audit_report_html:
+      workload_audit_report_html:
         type: str
         description: File for an HTML report, one self-contained page. Empty for none.
         default: ""
-      audit_report_json:
+      workload_audit_report_json:
         type: str
         description: File for a JSON report. Empty for none.
         default: ""
-      audit_report_junit:
+      workload_audit_report_junit:
         type: str
         description: File for a JUnit XML report, for CI. Empty for none.
         default: ""

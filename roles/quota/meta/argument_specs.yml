@@ -6,44 +6,44 @@ argument_specs:
       - Applies quotas, LimitRanges and everything else that a tenants document defines for namespaces, from the controller, once per cluster.
       - In check mode, the API server validates every write without storing it.
     options:
-      tenancy_document:
+      quota_document:
         type: dict
-        description: The tenants document. Not read when O(tenancy_file) is set.
-      tenancy_file:
+        description: The tenants document. Not read when O(quota_file) is set.
+      quota_file:
         type: str
         description: The tenants document as a YAML or JSON file on the controller.
         default: ""
-      tenancy_kubeconfig:
+      quota_kubeconfig:
         type: path
         description:
           - Kubeconfig file. It can be for any cluster.
-      tenancy_on_shrink:
+      quota_on_shrink:
         type: str
         choices: [fail, report, force]
         description:
           - What to do if a quota would allow less than is already used. V(fail) writes nothing, V(report) skips such quotas, V(force) writes them.
         default: fail
-      tenancy_force:
+      quota_force:
         type: bool
         description:
           - Take over fields that other field managers own. Otherwise, the run reports them and writes nothing.
         default: false
-      tenancy_delete_namespaces:
+      quota_delete_namespaces:
         type: bool
         description:
           - Delete namespaces that were created for a tenant and are no longer in the document, with everything in them.
         default: false
-      tenancy_deadline:
+      quota_deadline:
         type: int
         description:
           - Seconds to wait until Kubernetes has calculated the usage and enforces new quotas.
         default: 30
-      tenancy_report_csv:
+      quota_report_csv:
         type: str
         description:
           - File on the controller for a CSV report with the result for each object.
         default: ""
-      tenancy_report_junit:
+      quota_report_junit:
         type: str
         description:
           - File on the controller for the same report as JUnit XML.

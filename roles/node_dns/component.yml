@@ -2,13 +2,13 @@
 node-dns:
   purpose: node-local DNS cache
   hosts: nodes
-  when: "{{ plainkube_dns_cache }}"
+  when: "{{ plainkube_node_dns }}"
   verify: [node-dns]
   ports:
-    - {port: 53, program: coredns, address: "{dns_cache}", only: dns_cache, purpose: DNS for the pods of this node}
-    - {port: 53, protocol: udp, program: coredns, address: "{dns_cache}", only: dns_cache, purpose: DNS for the pods of this node}
-    - {name: metrics, port: 9253, program: coredns, only: dns_cache, purpose: metrics of the DNS cache}
-    - {name: health, port: 9254, program: coredns, only: dns_cache, purpose: health of the DNS cache}
+    - {port: 53, program: coredns, address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
+    - {port: 53, protocol: udp, program: coredns, address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
+    - {name: metrics, port: 9253, program: coredns, only: node_dns, purpose: metrics of the DNS cache}
+    - {name: health, port: 9254, program: coredns, only: node_dns, purpose: health of the DNS cache}
   users:
     - {name: node-dns, purpose: node-local DNS cache}
   artifacts:
@@ -35,16 +35,16 @@ node-dns:
       unit: node-dns.service
     node-dns-corefile:
       type: dns
-      server: "{{ dns_cache_address }}"
+      server: "{{ node_dns_address }}"
       # If CoreDNS cannot use a new configuration, it keeps the old one. So the file contains a unique name that only the new one answers.
       name: .plainkube.invalid
       name_in: /etc/plainkube/Corefile
-      expect: "{{ dns_cache_address }}"
+      expect: "{{ node_dns_address }}"
       unit: node-dns.service
       hint: CoreDNS cannot use the current /etc/plainkube/Corefile. The reason is in its journal. Fix the file before the next restart
     node-dns:
       type: dns_chain
-      server: "{{ plainkube_dns_cache_address }}"
+      server: "{{ plainkube_node_dns_address }}"
       behind: "{{ cluster_facts.dns_service_ip }}"
       name: "kubernetes.default.svc.{{ plainkube_cluster_domain }}"
       expect: "{{ cluster_facts.api_service_ip }}"
@@ -53,5 +53,3 @@ node-dns:
       timeout: 5
       unit: node-dns.service
       hint: see "Names are not resolved" in docs/operations.md
-  explained:
-    interfaces: {nodelocaldns: address of the node-local DNS cache}

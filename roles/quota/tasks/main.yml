@@ -1,0 +1,38 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+
+# With an ignored tenancy_kubeconfig, the quotas would be applied to the wrong cluster.
+- name: Check that no variable has its old name
+  ansible.builtin.assert:
+    that: __quota_old_names | length == 0
+    fail_msg: "Rename {{ __quota_old_names | join(', ') }} to {{ __quota_old_names | map('replace', 'tenancy_', 'quota_') | join(', ') }}."
+    quiet: true
+  vars:
+    __quota_old_names: "{{ query('ansible.builtin.varnames', '^tenancy_(deadline|delete_|document|file|force|kubeconfig|on_shrink|report_)') }}"
+  run_once: true
+
+- name: Apply quotas
+  plainkube.cluster.quota:
+    kubeconfig: "{{ quota_kubeconfig }}"
+    tenants: "{{ omit if quota_file else quota_document }}"
+    tenants_file: "{{ quota_file or omit }}"
+    on_shrink: "{{ quota_on_shrink }}"
+    force: "{{ quota_force }}"
+    delete_namespaces: "{{ quota_delete_namespaces }}"
+    deadline: "{{ quota_deadline }}"
+    report_csv: "{{ quota_report_csv or omit }}"
+    report_junit: "{{ quota_report_junit or omit }}"
+  delegate_to: localhost
+  run_once: true
+  register: __quota_result
+  vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    ansible_become: false
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg:
+      counts: "{{ __quota_result.counts }}"
+      overcommit: "{{ __quota_result.overcommit }}"
+  run_once: true
