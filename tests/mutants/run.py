@@ -86,7 +86,7 @@ def prepare(guards: dict[str, list[str]]) -> None:
 def mutmut(*words: str, quiet: bool = True) -> str:
     """Run mutmut on the copy and return what it prints."""
     command = [sys.executable, "-m", "mutmut", *words]
-    done = subprocess.run(command, cwd=WORK, stdout=subprocess.PIPE if quiet else None, text=True, check=quiet)
+    done = subprocess.run(command, cwd=WORK, stdout=subprocess.PIPE if quiet else None, text=True, check=True)
     return done.stdout or ""
 
 

@@ -12,6 +12,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import authorities, cluster_identity, signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import Comparison, Host
@@ -50,7 +51,7 @@ def state(tmp_path: Path, original: Path) -> Path:
     return Path(shutil.copytree(original, tmp_path / "state"))
 
 
-TEMPLATE = Path(__file__).parents[4] / "roles/control_plane/templates/etc/kubernetes/encryption.yml.j2"
+TEMPLATE = ROLES / "control_plane/templates/etc/kubernetes/encryption.yml.j2"
 
 
 def host(name: str, state: Path, *paths: str, encryption: tuple[str, str] = ("", "")) -> Host:
