@@ -15,7 +15,7 @@ class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self._task.args
         result = self.on_host("host_info", arguments, task_vars)
-        if not result.get("failed"):
+        if "host" in result:
             text = host_text.text({**result, **result["host"]}, arguments["name"], arguments["address"])
             result["text"] = printable(text)
         return result

@@ -16,7 +16,7 @@ class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self._task.args
         result = self.on_host("service_path_info", arguments, task_vars)
-        if not result.get("failed"):
+        if "ways" in result:
             whole, enforced = (boolean(arguments.get(name, True)) for name in ("whole", "policies_enforced"))
             view = arguments.get("view") or {}
             text = service_text.text(arguments["service"], view, arguments["node"], result, whole, enforced)
