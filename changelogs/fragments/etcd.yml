@@ -14,6 +14,9 @@ minor_changes:
   - >-
     etcd - ``site.yml`` and ``verify_cluster.yml`` warn about a slow disk, frequent leader changes or a nearly full
     database, with the value and its limit.
+  - >-
+    Restore - Without a quorum, a restore finishes more than a minute sooner. API servers that still wait for etcd 15 seconds
+    after they were told to stop are killed.
 bugfixes:
   - >-
     Backups - A backup repository that existed before is never created again. If its disk is not mounted,

@@ -26,6 +26,7 @@ options:
     description:
       - V(claimed) assigns this host to O(run), so that earlier runs can no longer change it.
       - V(stopped) and V(started) stop and disable, or enable and start O(units). Does not wait for a start.
+        Units that are in O(writers) are killed if they have not stopped after 15 seconds.
       - V(proven) reads O(snapshot) and returns everything that prevents restoring it on this host. It changes nothing,
         and the member can be running.
       - V(staged) verifies it again, restores it next to the live data, and checks the copy. The member can be running.
@@ -341,7 +342,7 @@ class Restore:
         self.answer["changed"] = bool(host_io.at_work(self.params["units"]))
         if not self.module.check_mode:
             with self.alone():
-                host_io.stop(self.params["units"], self.params["deadline"])
+                host_io.stop(self.params["units"], self.params["writers"], self.params["deadline"])
 
     def state_started(self) -> None:
         self.answer["changed"] = len(host_io.at_work(self.params["units"])) < len(self.params["units"])

@@ -29,7 +29,11 @@ def test_the_restore_playbook_recovers_from_the_loss_of_two_members(lab: Lab, tm
     put(lab, "after-the-snapshot")
     for host in lost:
         destroy(lab, host)
+    timeouts = "journalctl --unit kube-apiserver | grep -c 'timed out. Killing' || true"
+    before = lab.each(lab.members("control_plane"), timeouts)
     # This includes the smoke test.
     restore(lab, etcd_restore_snapshot=str(snapshot))
     assert names(lab) == {"before-the-snapshot"}
     assert len(hashes(lab)) == 1
+    # Without a quorum, API servers do not stop. The restore must not wait until systemd gives up on them.
+    assert lab.each(lab.members("control_plane"), timeouts) == before

@@ -23,9 +23,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_jo
     what_next,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
 
 # "activating" includes a unit that waits for its next start after a crash: it may write, or open the data, at any time.
 AT_WORK = ("active", "activating", "deactivating", "reloading", "refreshing")
+
+# Without a quorum, an API server that is told to stop waits for etcd until systemd kills it. It has no data to lose.
+WRITERS_STOP_SECONDS = 15
 
 # For calls that only use the folders that all restores share.
 NO_TOKEN = "none"
@@ -58,12 +62,19 @@ def at_work(names: Sequence[str]) -> list[str]:
     return [name for name, unit in units_io.show(list(names)).items() if unit.active in AT_WORK]
 
 
-def stop(names: Sequence[str], deadline: float) -> None:
-    """Stop and disable units. Raises UnitError."""
+def stop(names: Sequence[str], writers: Sequence[str], deadline: float) -> None:
+    """Stop and disable units. Those among writers are killed if they take too long. Raises UnitError."""
     known = [name for name, unit in units_io.show(list(names)).items() if unit.load == "loaded"]
-    if known:
-        units_io.systemctl("disable", known)
-        units_io.systemctl("stop", known, deadline)
+    if not known:
+        return
+    units_io.systemctl("disable", known)
+    if stateless := [name for name in known if name in writers]:
+        # After a timeout, systemd still has the job, so it does not restart what is killed.
+        with contextlib.suppress(UnitError):
+            units_io.systemctl("stop", stateless, WRITERS_STOP_SECONDS)
+        if stuck := at_work(stateless):
+            units_io.kill(stuck)
+    units_io.systemctl("stop", known, deadline)
 
 
 def start(names: Sequence[str]) -> None:

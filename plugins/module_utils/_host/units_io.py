@@ -58,6 +58,11 @@ def systemctl(verb: str, names: list[str], timeout: float = 90, wait: bool = Tru
     _run(["systemctl", verb, *([] if wait else ["--no-block"]), "--", *names], timeout)
 
 
+def kill(names: list[str]) -> None:
+    """Send SIGKILL to all processes of units. Raises UnitError."""
+    _run(["systemctl", "kill", "--signal=KILL", "--", *names], 30)
+
+
 def daemon_reload() -> None:
     """Reload the unit files, and make sure that processes with the old ones are still recognised. Raises UnitError.
 

@@ -61,6 +61,9 @@ class Services:
             while pid and self.pid(unit) == pid and time.monotonic() < until:
                 time.sleep(0.05)
 
+    def kill(self, unit: str) -> None:
+        self.stop(unit, signal.SIGKILL)
+
     def enable(self, unit: str) -> None:
         (self.folder / f"{unit}.enabled").touch()
 
