@@ -36,7 +36,7 @@ ON_DEMAND = {
 NEEDED_BY_LABS = ("packages", "prepare")
 # Stages that run in parallel. The second of each pair needs no artifacts, and computes while the first one waits.
 # Their output is still shown in order.
-BESIDE = {"prepare": "unit", "integration": "repo"}
+BESIDE = {"prepare": "unit", "molecule:default": "repo"}
 
 # The last lines of a failed stage are repeated at the end of the run, where you look first.
 KEPT_LINES = 8
@@ -49,13 +49,14 @@ def stages() -> dict[str, list[str]]:
         "unit": ["pytest", "tests/unit"],
         # These tests mostly wait for servers, which the tests in one file share.
         "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "tests/integration"],
-        # One of its tests is ansible-lint, which takes as long as all the others together.
-        "repo": ["pytest", "--numprocesses=2", "tests/repo"],
         "faults": ["pytest", "tests/faults"],
     }
     commands = {name: [str(BIN / words[0]), *words[1:]] for name, words in plain.items()}
     for scenario in SCENARIOS:
         commands[f"molecule:{scenario}"] = [str(BIN / "molecule"), "test", "--scenario-name", scenario]
+    # Scenarios wait about half of the time. These tests have no time limits, so they can take what the scenarios leave.
+    # One of them is ansible-lint, which takes as long as all the others together.
+    commands["repo"] = ["nice", "-n", "19", str(BIN / "pytest"), "--numprocesses=2", "tests/repo"]
     return commands
 
 
