@@ -19,6 +19,9 @@ minor_changes:
     after they were told to stop are killed.
 bugfixes:
   - >-
+    Backups - For an SFTP repository, hosts of the RHEL family get the package ``openssh-clients``. Before, the run failed because
+    it asked for Debian's name.
+  - >-
     Backups - A backup repository that existed before is never created again. If its disk is not mounted,
     ``site.yml`` and the new alert EtcdBackupRepositoryMissing report that.
   - >-

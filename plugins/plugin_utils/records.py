@@ -55,12 +55,12 @@ def of_host(templar: Any, variables: Mapping[str, Any], *keys: str) -> Iterator[
 
 def packages(templar: Any, variables: Mapping[str, Any], family: str | None) -> list[str]:
     """Return the packages that a host's components need on a family of distributions, or on any family."""
+    lists = [known.template(record["packages"]) for record, known in of_host(templar, variables, "packages")]
+    families = sorted({listed for by_family in lists for listed in by_family})
+    if families and family not in (None, *families):
+        raise RecordError(f"the distribution family {family} is not supported: use {' or '.join(families)}")
     return [
-        name
-        for record, known in of_host(templar, variables, "packages")
-        for listed, names in known.template(record["packages"]).items()
-        if family in (None, listed)
-        for name in names
+        name for by_family in lists for listed, names in by_family.items() if family in (None, listed) for name in names
     ]
 
 

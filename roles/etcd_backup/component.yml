@@ -2,7 +2,7 @@
 etcd-backup-files:
   purpose: the program that backs up etcd, its configuration and its certificate
   hosts: etcd
-  packages: {Debian: "{{ __etcd_backup_packages }}", RedHat: "{{ __etcd_backup_packages }}"}
+  packages: "{{ __etcd_backup_packages }}"
   certificates:
     - name: etcd-backup
       purpose: "etcd-backup, as a client of etcd"

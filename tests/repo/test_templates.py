@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import init_plugin_loader
@@ -151,6 +152,11 @@ def test_a_host_gets_the_packages_of_its_own_components() -> None:
     assert packages("worker-1", plainkube_network_policy=False) == member
     assert packages("etcd-1", plainkube_backup_repository="/srv/backups") - member == {"restic"}
     assert {"iptables-nft", "iptables"} & packages("worker-1", "RedHat") == {"iptables-nft"}
+    sftp = {"plainkube_backup_repository": "sftp:backup@192.0.2.9:/etcd"}
+    assert {"openssh-client", "openssh-clients"} & packages("etcd-1", **sftp) == {"openssh-client"}
+    assert {"openssh-client", "openssh-clients"} & packages("etcd-1", "RedHat", **sftp) == {"openssh-clients"}
+    with pytest.raises(AnsibleError, match="family Suse is not supported: use Debian or RedHat"):
+        packages("worker-1", "Suse")
 
 
 @pytest.mark.parametrize(

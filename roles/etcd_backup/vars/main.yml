@@ -102,7 +102,10 @@ __etcd_backup_sftp_files:
   - {path: "{{ __etcd_backup_configuration_folder }}/ssh-key", content: "{{ etcd_backup_sftp_key | trim }}\n", mode: "0600", secret: true}
   - {path: "{{ __etcd_backup_configuration_folder }}/known-hosts", content: "{{ etcd_backup_sftp_known_hosts | trim }}\n", mode: "0600"}
 
-__etcd_backup_packages: "{{ ['restic'] + (['openssh-client'] if __etcd_backup_sftp else []) if __etcd_backup_has_repository else [] }}"
+__etcd_backup_restic: "{{ ['restic'] if __etcd_backup_has_repository else [] }}"
+__etcd_backup_packages:
+  Debian: "{{ __etcd_backup_restic + (['openssh-client'] if __etcd_backup_sftp else []) }}"
+  RedHat: "{{ __etcd_backup_restic + (['openssh-clients'] if __etcd_backup_sftp else []) }}"
 
 # The paths that the service may write to: its own folders, and these.
 __etcd_backup_written: >-
