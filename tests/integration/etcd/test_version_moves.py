@@ -35,6 +35,11 @@ class Writer:
         self._stop.set()
         self._thread.join()
 
+    def wait_for_writes(self) -> None:
+        """Wait until ten more writes have been acknowledged."""
+        wanted = len(self.acknowledged) + 10
+        wait_until(lambda: len(self.acknowledged) >= wanted, "the writer goes on")
+
     def _run(self) -> None:
         number = 0
         member = 0
@@ -68,7 +73,7 @@ def info(servers: EtcdServers) -> dict[str, Any]:
     return run_module("etcd_info", servers.arguments(timeout=10))
 
 
-def roll(servers: EtcdServers, version: str) -> None:
+def roll(servers: EtcdServers, version: str, writer: Writer | None = None) -> None:
     """Restart each member on a version as the role does: followers first, with a health check after each member."""
     leader = servers.leader()
     for member in [*(other for other in servers.members if other is not leader), leader]:
@@ -78,6 +83,8 @@ def roll(servers: EtcdServers, version: str) -> None:
         wait_until(servers.leader, "there is a leader")
         found = wait_until(lambda: agreed(servers), f"all agree after {member.name}")
         assert found["quorum"]["margin"] == 1
+        if writer:
+            writer.wait_for_writes()
     servers.version = version
 
 
@@ -114,10 +121,9 @@ def test_from_3_4_to_3_7_and_back_to_3_6_with_a_writer(old: EtcdServers) -> None
         assert (answer.get("move"), answer["changed"]) == (kind, kind == "down"), answer
         assert dry["changed"] == answer["changed"]
         with Writer(old) as writer:
-            roll(old, version)
+            roll(old, version, writer)
         # A request that hits the restarting member succeeds on another one.
         assert [said for key, said in writer.failed.items() if key not in writer.acknowledged] == []
-        assert len(writer.acknowledged) > 20
         missing = [key for key in writer.acknowledged if old.get(key) != b"written"]
         assert missing == []
         assert gate(old, version)["move"] == "none"
