@@ -472,6 +472,8 @@ class EtcdServers:
         context = None
         if self.pki:
             context = ssl.create_default_context(cafile=self.pki.ca["certificate"])
+            # Our certificates lack key identifiers, like those of many old clusters. Python 3.13 would refuse them.
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
             context.load_cert_chain(self.pki.client["certificate"], self.pki.client["key"])
         handlers: list[Any] = [urllib.request.ProxyHandler({})]
         if context:

@@ -8,6 +8,7 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 from base64 import b64encode
 from collections.abc import Iterator
 from pathlib import Path
@@ -140,14 +141,12 @@ def test_what_needs_others_comes_after_them_and_a_second_run_changes_nothing(pla
         assert (again["changed"], again["unchanged"]) == (False, 5)
 
 
-def test_a_run_leaves_no_key_in_the_temporary_folder(
-    playbook: Playbook, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    folder = tmp_path / "temporary"
-    folder.mkdir()
-    monkeypatch.setenv("TMPDIR", str(folder))
-    playbook.run(step(HOME, config("web", page="hello")), step(config("web", page="hello"), **CHECK))
-    assert [path for path in folder.rglob("*") if path.is_file()] == []
+def test_a_run_leaves_no_key_in_the_temporary_folder(playbook: Playbook, monkeypatch: pytest.MonkeyPatch) -> None:
+    # Not below tmp_path: newer versions of Ansible create a socket there, whose path must be short.
+    with tempfile.TemporaryDirectory() as folder:
+        monkeypatch.setenv("TMPDIR", folder)
+        playbook.run(step(HOME, config("web", page="hello")), step(config("web", page="hello"), **CHECK))
+        assert [path for path in Path(folder).rglob("*") if path.is_file()] == []
 
 
 def test_what_somebody_changed_with_kubectl_is_set_back_and_shown(playbook: Playbook) -> None:
