@@ -35,7 +35,11 @@ SECRET_VARIABLES = frozenset(
 # Roles decide on one host what all nodes do with these inputs.
 SHARED_INPUTS = ("network_kind", "network_policy_enabled")
 # How the names of variables began up to 0.3.0, and how they begin now.
-RENAMED = {"dns_cache_": "node_dns_", "plainkube_dns_cache": "plainkube_node_dns"}
+RENAMED = {
+    "dns_cache_": "node_dns_",
+    "etcd_restore_member": "etcd_replace_member",
+    "plainkube_dns_cache": "plainkube_node_dns",
+}
 TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "str": ((str, int), "text"),
     "path": ((str,), "a path"),

@@ -80,6 +80,8 @@ def test_inputs_of_roles_have_the_type_that_the_role_says(inputs: dict[str, Any]
         ("control_plane_apiserver_extra_flags", "Rename it to control_plane_apiserver_extra_arguments."),
         ("node_max_pods", "unknown variable. Rename it to node_maximum_pods."),
         ("dns_cache_entries", "Rename it to node_dns_entries."),
+        # The nearest name means the opposite: the member whose data replaces that of all others.
+        ("etcd_restore_member", "Rename it to etcd_replace_member."),
         ("etcd_backup_hour", "use an input from the README of the role etcd_backup."),
     ],
 )
@@ -88,8 +90,9 @@ def test_unknown_inputs_of_roles_are_named_with_the_nearest_one(name: str, words
         "control_plane": ["control_plane_apiserver_extra_arguments", "control_plane_scheduler_extra_arguments"],
         "dns": ["dns_cache_seconds"],
         "node_dns": ["node_dns_entries"],
-        "etcd": ["etcd_version"],
+        "etcd": ["etcd_version", "etcd_replace_member"],
         "etcd_backup": ["etcd_backup_folder"],
+        "etcd_restore": ["etcd_restore_from_member"],
         "node": ["node_maximum_pods"],
     }
     good = ["node_maximum_pods", "plainkube_zone", "nodes"]
