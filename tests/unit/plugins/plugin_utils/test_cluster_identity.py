@@ -121,6 +121,18 @@ def test_any_lost_file_is_taken_back_or_the_run_is_refused(state: Path, original
         assert found == Comparison()
 
 
+@pytest.mark.parametrize("key", ["missing", "damaged", "of another CA"])
+def test_a_lost_certificate_is_not_taken_back_without_its_key(state: Path, original: Path, key: str) -> None:
+    (state / "pki/etcd.crt").unlink()
+    (state / "pki/etcd.key").unlink()
+    if key != "missing":
+        (state / "pki/etcd.key").write_text("rubbish" if key == "damaged" else (state / "pki/cluster.key").read_text())
+    found = compare(state, [host("n1", original)])
+    assert found.certificates == {}
+    (fault,) = found.faults
+    assert "lacks pki/etcd.crt" in fault
+
+
 def test_a_lost_folder_stops_the_run_and_is_described(tmp_path: Path, original: Path) -> None:
     (fault,) = compare(tmp_path / "lost", [host("n1", original), Host("n2")], ["n3"]).faults
     assert f"The cluster 'lab' runs on n1, but the state folder {tmp_path}/lost is missing or empty." in fault

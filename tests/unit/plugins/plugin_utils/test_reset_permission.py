@@ -130,7 +130,11 @@ def test_without_a_state_folder_the_name_is_not_enough(tmp_path: Path) -> None:
             [host("n1", n1=True, n2=False, n3=True)],
             "Without n1, only 1 of etcd's 3 members would be healthy, and its quorum is 2",
         ),
+        ([host("n1", n1=True, n2=False, n3=True)], "would stop working. Repair n2 first. To remove the whole"),
         ([host("n1", n1=False, n2=True, n3=True)], ""),
+        # Either its certificates or its data show that a host is still a member.
+        ([host("n1", data="", n1=True, n2=False, n3=True)], "Without n1, only 1 of"),
+        ([host("n1", "", n1=True, n2=False, n3=True)], "Without n1, only 1 of"),
         (
             [host("n1", n1=True, n2=True, n3=True), host("n2", n1=True, n2=True, n3=True)],
             "Without n1, n2, only 1 of etcd's",
@@ -153,7 +157,7 @@ def test_without_a_state_folder_the_name_is_not_enough(tmp_path: Path) -> None:
         # A host that was already reset no longer affects the quorum.
         ([host("n1", "", data="", silent="no certificate")], ""),
         ([host("w1", "", data="")], ""),
-        ([host("n1", silent="timed out")], "so it is unknown whether n2, n3 would keep a quorum without n1"),
+        ([host("n1", silent="timed out")], "so it is unknown whether n2, n3 would keep a quorum without n1: timed out"),
         ([host(name, silent="timed out") for name in ETCD], ""),
     ],
 )
@@ -162,3 +166,9 @@ def test_the_members_that_stay_keep_their_quorum(hosts: list[Doomed], words: str
     assert words in fault
     assert bool(fault) == bool(words)
     assert quorum_fault(ETCD, hosts, unverified=list(ETCD)) == ""
+
+
+def test_a_member_under_another_name_is_known_by_its_address() -> None:
+    leaving = host("n1", n1=True, n2=False, n3=True)
+    renamed = [{**member, "name": f"old-{member['name']}"} for member in leaving.members]
+    assert "Without n1, only 1 of" in quorum_fault(ETCD, [replace(leaving, members=renamed)])

@@ -6,7 +6,9 @@ import multiprocessing
 import os
 import signal
 import time
+from contextlib import ExitStack
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.turns import TurnError, growing_turn, turn
@@ -123,3 +125,33 @@ def test_when_the_first_host_fails_no_other_begins(tmp_path: Path, fate: str, to
     log = run_growing(tmp_path, {"n2": "ready", "n3": "ready"})[1:]
     assert len(log) == 2
     assert all(line.startswith("refused") and f"because it failed on n1: {told}" in line for line in log)
+
+
+class Waits(Exception):
+    """A host has begun to wait for its turn."""
+
+
+def how_many_begin(folder: Path, most: int) -> int:
+    """Let hosts begin until one has to wait. Then let them succeed, and return their number."""
+    with ExitStack() as running:
+        for number in range(10):
+            try:
+                running.enter_context(growing_turn(str(folder), "nodes", "task", f"n{number}", most))
+            except Waits:
+                return number
+    raise AssertionError("no host had to wait")
+
+
+def test_batches_double_up_to_their_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(time, "sleep", Mock(side_effect=Waits))
+    assert [how_many_begin(tmp_path, 5) for _batch in range(6)] == [1, 1, 2, 4, 5, 5]
+
+
+@pytest.mark.parametrize(("fate", "told"), [("fails", "no kubelet."), ("killed", "it was interrupted.")])
+def test_a_refused_host_names_the_one_that_failed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, fate: str, told: str
+) -> None:
+    run_growing(tmp_path, {"n1": fate})
+    monkeypatch.setattr(time, "sleep", Mock(side_effect=Waits))
+    with pytest.raises(TurnError, match=f"because it failed on n1: {told}"):
+        how_many_begin(tmp_path, 5)

@@ -485,6 +485,12 @@ def test_a_copy_that_went_away_is_not_swapped_in() -> None:
         plan.swap_steps(JOURNAL, "t1", NOTHING)
 
 
+@pytest.mark.parametrize(("phase", "kept"), [(SWAPPED, False), (ROLLING_BACK, True)])
+def test_folders_that_somebody_moved_do_not_count_as_rolled_back(phase: str, kept: bool) -> None:
+    with pytest.raises(RestoreError, match="but only these of its folders exist: live"):
+        plan.rollback_steps(replace(JOURNAL, phase=phase, had_data=True), There(True, kept, kept, False))
+
+
 def test_a_finished_restore_is_not_taken_back() -> None:
     with pytest.raises(RestoreError, match="clients have seen its revisions, so the old data"):
         plan.rollback_steps(JOURNAL.at(FINISHED), There(True, False, True, False))
