@@ -27,6 +27,9 @@ options:
   family:
     description: For V(packages), the family of the distribution as Ansible names it. By default, all families.
     type: str
+  component:
+    description: For V(packages), a single component, whether or not it runs on the host.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -70,7 +73,7 @@ class LookupModule(LookupBase):
         if term == "rights":
             return records.rights(self._templar, variables)
         if term == "packages":
-            return records.packages(self._templar, variables, self.get_option("family"))
+            return records.packages(self._templar, variables, self.get_option("family"), self.get_option("component"))
         if term == "certificates":
             found = records.of_host(self._templar, variables, term, "explained")
             return [path for record, _known in found for path in purposes(record)[term]]

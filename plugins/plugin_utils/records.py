@@ -53,9 +53,13 @@ def of_host(templar: Any, variables: Mapping[str, Any], *keys: str) -> Iterator[
             yield record, known
 
 
-def packages(templar: Any, variables: Mapping[str, Any], family: str | None) -> list[str]:
-    """Return the packages that a host's components need on a family of distributions, or on any family."""
-    lists = [known.template(record["packages"]) for record, known in of_host(templar, variables, "packages")]
+def packages(templar: Any, variables: Mapping[str, Any], family: str | None, component: str | None) -> list[str]:
+    """Return the packages of one component or of all on a host, for a family of distributions or for any family."""
+    if component:
+        role = _role_of(component)
+        lists = [role.templar(templar, variables).template(role.records[component].get("packages", {}))]
+    else:
+        lists = [known.template(record["packages"]) for record, known in of_host(templar, variables, "packages")]
     families = sorted({listed for by_family in lists for listed in by_family})
     if families and family not in (None, *families):
         raise RecordError(f"the distribution family {family} is not supported: use {' or '.join(families)}")
@@ -81,6 +85,14 @@ def checks(templar: Any, variables: Mapping[str, Any]) -> dict[str, tuple[dict[s
         for _role, record, known in _with(["checks"], templar, variables)
         for name, definition in record["checks"].items()
     }
+
+
+def _role_of(component: str) -> Role:
+    """Return the role that has a component's record."""
+    for role in of_all_roles():
+        if component in role.records:
+            return role
+    raise RecordError(f"unknown component {component}: add it to the {FILE} of its role")
 
 
 def _with(keys: Sequence[str], templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[Role, Any, Any]]:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import subprocess
 import sys
 from functools import cache
 from pathlib import Path
@@ -157,6 +158,19 @@ def test_a_host_gets_the_packages_of_its_own_components() -> None:
     assert {"openssh-client", "openssh-clients"} & packages("etcd-1", "RedHat", **sftp) == {"openssh-clients"}
     with pytest.raises(AnsibleError, match="family Suse is not supported: use Debian or RedHat"):
         packages("worker-1", "Suse")
+
+
+def test_the_backup_role_alone_refuses_an_unknown_distribution(tmp_path: Path) -> None:
+    fetch = {"name": "plainkube.cluster.etcd_backup", "tasks_from": "restic"}
+    tasks = [
+        {"ansible.builtin.set_fact": {"os_family": "Suse", "cacheable": True}},
+        {"ansible.builtin.import_role": fetch, "vars": {"etcd_backup_repository": "/srv/backups"}},
+    ]
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    command = [str(Path(sys.executable).with_name("ansible-playbook")), "--check", str(tmp_path / "play.yml")]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode != 0
+    assert "family Suse is not supported: use Debian or RedHat" in done.stdout + done.stderr
 
 
 @pytest.mark.parametrize(

@@ -1,12 +1,6 @@
 ---
-# In site.yml, preflight has detected the distribution, and the role host has installed the packages.
-- name: Detect the distribution
-  ansible.builtin.setup:
-    gather_subset: ["!all", "!min", distribution, pkg_mgr]
-  when: "'os_family' not in ansible_facts"
-
+# In site.yml, the role host has already installed it. A host that only fetches a snapshot needs no other packages.
 - name: Install restic
-  ansible.builtin.package:
-    name: "{{ __etcd_backup_packages[ansible_facts['os_family']] }}"
-    state: present
-  when: __etcd_backup_packages[ansible_facts['os_family']] | difference(ansible_facts['installed_packages'] | default([])) | length > 0
+  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages}
+  vars:
+    __host_packages: "{{ query('plainkube.cluster.components', 'packages', family=ansible_facts['os_family'], component='etcd-backup-files') }}"
