@@ -15,7 +15,7 @@
 
     - name: List what each host installs
       ansible.builtin.set_fact:
-        describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'images') }}"
+        describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
 
     - name: Show what the inventory describes
       ansible.builtin.debug:

@@ -9,7 +9,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import objects, records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.object_set import ObjectSet, Outcome
@@ -18,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "default": ""},
+    "components": {"type": "list", "elements": "str", "default": []},
     "templates": {"type": "list", "elements": "str", "default": []},
     "definitions": {"type": "list", "elements": "raw", "default": []},
     "deadline": {"type": "int", "default": 0},
@@ -31,7 +32,8 @@ class ActionModule(AnsweringAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
-        things = [thing for name in arguments["templates"] for thing in self._rendered(name, task_vars)]
+        templates = [template for component in arguments["components"] for template in records.objects(component)]
+        things = [thing for name in templates + arguments["templates"] for thing in self._rendered(name, task_vars)]
         for number, given in enumerate(arguments["definitions"], start=1):
             things += objects.read(given, f"Definition {number}") if isinstance(given, str) else [given]
         wanted = objects.wanted(things, arguments["name"])

@@ -28,6 +28,11 @@ options:
       - Without it, objects are neither labelled nor deleted.
     type: str
     default: ""
+  components:
+    description: Components whose records (C(component.yml) in roles) list their templates under C(objects).
+    type: list
+    elements: str
+    default: []
   templates:
     description: Templates in the C(templates) folder of the calling role. Each renders one or more YAML documents.
     type: list
@@ -70,7 +75,12 @@ EXAMPLES = r"""
 - name: Run CoreDNS
   plainkube.cluster.objects:
     name: dns
-    templates: [objects/coredns.yml.j2]
+    components: [coredns]
+
+- name: Apply objects from your own role
+  plainkube.cluster.objects:
+    name: shop
+    templates: [shop.yml.j2]
 """
 
 RETURN = r"""

@@ -78,6 +78,12 @@ def rights(templar: Any, variables: Mapping[str, Any]) -> list[str]:
     ]
 
 
+def objects(component: str) -> list[str]:
+    """Return the paths of the templates with a component's API objects."""
+    role = _role_of(component)
+    return [str(role.folder / "templates" / template) for template in role.records[component].get("objects", ())]
+
+
 def checks(templar: Any, variables: Mapping[str, Any]) -> dict[str, tuple[dict[str, Any], Any]]:
     """Return the health checks of all records by name, each with a templar that has its role's variables."""
     return {

@@ -10,8 +10,10 @@ containerd:
     - {name: runc, version: "{{ cluster_versions.runc }}"}
     - {name: cni-plugins, version: "{{ cluster_versions['cni-plugins'] }}"}
     - {name: crictl, version: "{{ cluster_versions.crictl }}"}
-  # A separate task imports them when containerd runs.
-  images: "{{ container_runtime_images }}"
+  images:
+    - {name: pause, version: "{{ cluster_versions.pause }}"}
+  # The images of all components. A separate task imports them when containerd runs.
+  archives: "{{ container_runtime_images }}"
   files: "{{ __container_runtime_files + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files) }}"
   units:
     - name: containerd.service

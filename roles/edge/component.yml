@@ -38,6 +38,7 @@ edge-backends:
   purpose: updates haproxy's backends from the Kubernetes API
   hosts: edge
   verify: [edge-backends]
+  objects: [objects/edge-backends.yml.j2]
   certificates:
     - name: edge-backends
       purpose: edge-backends, as a client of the API

@@ -4,6 +4,7 @@ ingress:
   hosts: ingress
   when: "{{ plainkube_ingress != 'none' }}"
   verify: [ingress]
+  objects: [objects/ingress.yml.j2]
   ports:
     - {port: "{ingress_http}", program: "", from: [clients, edge], address: 0.0.0.0, only: ingress, purpose: "HTTP, forwarded to the ingress pod"}
     - {port: "{ingress_https}", program: "", from: [clients, edge], address: 0.0.0.0, only: ingress, purpose: "HTTPS, forwarded to the ingress pod"}

@@ -1,4 +1,12 @@
 ---
+traefik:
+  purpose: Traefik as the ingress controller
+  hosts: ingress
+  when: "{{ plainkube_ingress == 'traefik' }}"
+  images:
+    - {name: traefik, version: "{{ cluster_versions.traefik }}"}
+  objects: [objects/traefik.yml.j2]
+
 gateway-api:
   purpose: the CRDs of the Gateway API, which one host downloads for the cluster
   hosts: first_control_plane

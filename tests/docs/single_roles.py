@@ -18,7 +18,7 @@ ELSEWHERE = {
         "tests/integration/test_awx.py::test_one_command_sets_awx_up_and_the_next_one_changes_nothing",
     ),
     "ingress_controller": (
-        "is a part of two other roles, and refuses to run without their templates",
+        "is a part of two other roles, and refuses to run without them",
         "tests/repo/test_single_roles.py::test_a_role_that_cannot_run_alone_refuses",
     ),
 }

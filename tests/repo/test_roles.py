@@ -201,7 +201,8 @@ def records() -> dict[str, dict[str, Any]]:
 
 def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
     keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained"}
-    keys |= {"artifacts", "images", "packages", "programs", "users", "rights", "certificates", "files", "units"}
+    keys |= {"artifacts", "images", "archives", "packages", "programs", "users", "certificates", "files", "units"}
+    keys |= {"rights", "objects"}
     for name, record in records().items():
         assert record["purpose"], name
         assert record["hosts"] in ("hosts", "first_control_plane", *GROUPS), name
@@ -219,6 +220,13 @@ def test_what_a_component_is_verified_by_exists() -> None:
     assert {check for checks in lists for check in checks} <= known
 
 
+def test_the_api_objects_of_every_component_are_in_its_record() -> None:
+    lists = [record.get(key, ()) for record in records().values() for key in ("rights", "objects")]
+    listed = {Path(template).name for templates in lists for template in templates}
+    # The labels of nodes come from the inventory, and belong to no component.
+    assert {path.name for path in ROOT.glob("roles/*/templates/objects/*.j2")} ^ listed == {"node-labels.yml.j2"}
+
+
 # This image is not built here, so it has no archive.
 FROM_A_REGISTRY = {"ingress_nginx_image"}
 
@@ -227,9 +235,7 @@ def test_images_are_named_as_in_the_catalogue() -> None:
     """Archives are imported under the catalogue's reference. Any other reference would cause a registry pull."""
     catalogue = loaded(ROOT / "plugins" / "data" / "catalogue.yml")["artifacts"]
     images = {entry["names"][0] for entry in catalogue if entry["kind"] == "image"}
-    runtime = loaded(ROOT / "roles" / "container_runtime" / "vars" / "main.yml")
-    archived = runtime["__container_runtime_archived_images"] + runtime["__container_runtime_archived_ingress_images"]
-    assert {image["name"] for image in archived} == images
+    assert {image["name"] for record in records().values() for image in record.get("images", ())} == images
     defaults = {name: value for role in ROLES for name, value in defaults_of(role).items()}
     used = {value for name, value in defaults.items() if name.endswith("_image") and name not in FROM_A_REGISTRY}
     assert {value.rsplit(",", 1)[0] for value in used} == {

@@ -61,6 +61,6 @@ def test_a_role_that_cannot_run_alone_refuses(tmp_path: Path) -> None:
     roles = ("ingress_controller", "node", "kube_router")
     plays = [{"hosts": "alpha", "gather_facts": False, "roles": [f"plainkube.cluster.{role}"]} for role in roles]
     said = validated(plays, tmp_path, plainkube_network="kube_router")
-    assert "missing required arguments: ingress_controller_templates" in said
+    assert "missing required arguments: ingress_controller_labels, ingress_controller_name" in said
     assert "run the role plainkube.cluster.preflight before it in the same play" in said
     assert "run the role network instead of kube_router" in said

@@ -34,6 +34,8 @@ FACTS = {
     "resolver_file": "/etc/resolv.conf",
     "name_servers": ["192.0.2.53"],
 }
+# Inputs without a default, which the calling role provides.
+REQUIRED = {"ingress_controller_name": "traefik", "ingress_controller_labels": {"app.kubernetes.io/name": "traefik"}}
 
 
 def role_of(template: Path) -> str:
@@ -52,7 +54,7 @@ def inventory_variables(name: str) -> tuple[DataLoader, dict[str, dict[str, Any]
     inventory = InventoryManager(loader=loader, sources=[str(ROOT / "inventories" / name)])
     manager = VariableManager(loader=loader, inventory=inventory)
     hostvars = HostVars(inventory=inventory, variable_manager=manager, loader=loader)
-    extra = {"hostvars": hostvars, "ansible_facts": FACTS, "ansible_check_mode": True}
+    extra = {"hostvars": hostvars, "ansible_facts": FACTS, "ansible_check_mode": True, **REQUIRED}
     return loader, {host.name: {**manager.get_vars(host=host), **extra} for host in inventory.get_hosts()}
 
 
@@ -158,6 +160,28 @@ def test_a_host_gets_the_packages_of_its_own_components() -> None:
     assert {"openssh-client", "openssh-clients"} & packages("etcd-1", "RedHat", **sftp) == {"openssh-clients"}
     with pytest.raises(AnsibleError, match="family Suse is not supported: use Debian or RedHat"):
         packages("worker-1", "Suse")
+
+
+def test_a_host_imports_the_images_of_its_own_components() -> None:
+    def archives(host: str, **variables: Any) -> set[str]:
+        return {image["name"] for image in from_records("'archives'", host, **variables)}
+
+    everywhere = {"pause", "coredns", "agnhost"}
+    given: dict[str, Any] = {"plainkube_image_source": "archive", "cluster_kinds": ["nodes"]}
+    assert archives("worker-1", **given) == everywhere
+    given["cluster_kinds"] = ["nodes", "ingress"]
+    assert archives("worker-1", **given, plainkube_ingress="traefik") == {*everywhere, "traefik"}
+    assert archives("worker-1", **given, plainkube_ingress="nginx") == everywhere
+    assert archives("worker-1", plainkube_image_source="registry") == set()
+    assert archives("etcd-1", plainkube_image_source="archive") == set()
+
+
+def test_the_crds_of_nginx_are_among_the_artifacts_only_if_they_are_used() -> None:
+    def artifacts(**variables: Any) -> set[str]:
+        given = {"cluster_kinds": ["first_control_plane"], "ingress_nginx_instances": [{"name": "public"}], **variables}
+        return {artifact["name"] for artifact in from_records("'artifacts'", "worker-1", **given)}
+
+    assert artifacts(ingress_nginx_custom_resources=True) - artifacts() == {"nginx-ingress"}
 
 
 def test_the_backup_role_alone_refuses_an_unknown_distribution(tmp_path: Path) -> None:

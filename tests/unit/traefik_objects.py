@@ -40,6 +40,7 @@ def rendered(
         "cluster_ingress_namespace": "plainkube-ingress",
         "ingress_controller_name": "traefik",
         "ingress_controller_instances": found,
+        "ingress_controller_labels": variables["__ingress_traefik_labels"],
         "ingress_traefik_instances": found,
         **(inputs or {}),
     }

@@ -22,7 +22,6 @@ cluster_kinds: "{{ cluster_facts.topology.kinds[inventory_hostname] | default([]
 cluster_is_control_plane: "{{ 'control_plane' in cluster_kinds }}"
 cluster_is_worker: "{{ 'workers' in cluster_kinds }}"
 cluster_is_etcd: "{{ 'etcd' in cluster_kinds }}"
-cluster_is_ingress: "{{ 'ingress' in cluster_kinds }}"
 cluster_is_edge: "{{ 'edge' in cluster_kinds }}"
 
 # What this edge host forwards, with all values derived from the inventory.

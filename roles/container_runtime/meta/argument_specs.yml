@@ -24,7 +24,7 @@ argument_specs:
       container_runtime_images:
         type: list
         elements: dict
-        description: Images to import from archives, as names and versions of the catalogue.
+        description: Images to import from archives, as names and versions of the catalogue. By default, those of the host's components.
         options:
           name:
             type: str

@@ -6,4 +6,5 @@
 - name: Label the nodes and run CoreDNS
   plainkube.cluster.objects:
     name: dns
-    templates: [objects/node-labels.yml.j2, objects/coredns.yml.j2]
+    components: [coredns]
+    templates: [objects/node-labels.yml.j2]

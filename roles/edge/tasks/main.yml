@@ -36,7 +36,7 @@
 - name: Apply the RBAC rules of edge-backends
   plainkube.cluster.objects:
     name: edge
-    templates: [objects/edge-backends.yml.j2]
+    components: [edge-backends]
   when: inventory_hostname == __edge_first_host
 
 - name: Install packages of the distribution

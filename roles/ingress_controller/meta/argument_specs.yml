@@ -4,25 +4,23 @@ argument_specs:
     short_description: What all ingress controllers have in common
     description:
       - Applies the objects of an ingress controller, removes instances that are no longer wanted, and waits until the pods on all ingress hosts are up to date.
-      - The roles C(ingress_traefik) and C(ingress_nginx) use it with their own templates. Run one of these instead of this role.
+      - The roles C(ingress_traefik) and C(ingress_nginx) use it with their own settings. Run one of these instead of this role.
     options:
       ingress_controller_name:
         type: str
         choices: [traefik, nginx]
+        required: true
         description: >-
-          The ingress controller. Its permissions come from the ClusterRoles C(plainkube:ingress-NAME) and C(plainkube:ingress-NAME-namespace).
+          The ingress controller, by the name of its record.
+          Its permissions come from the ClusterRoles C(plainkube:ingress-NAME) and C(plainkube:ingress-NAME-namespace).
       ingress_controller_instances:
         type: list
         elements: dict
         description: The instances, as in C(cluster_facts.ingress_instances). With an empty list, everything is removed.
       ingress_controller_labels:
         type: dict
-        description: Labels of all objects of an instance, in addition to its name.
-      ingress_controller_templates:
-        type: list
-        elements: str
         required: true
-        description: Templates of the calling role, with additional objects that only this controller needs.
+        description: Labels of all objects of an instance, in addition to its name.
       ingress_controller_termination_seconds:
         type: int
         description: Termination grace period of the pods, in seconds.

@@ -5,6 +5,6 @@
 - name: Run or remove the ingress controller {{ ingress_controller_name }}
   plainkube.cluster.objects:
     name: "ingress-{{ ingress_controller_name }}"
-    templates: "{{ (['objects/ingress.yml.j2'] + ingress_controller_templates) if ingress_controller_instances else [] }}"
+    components: "{{ ['ingress', ingress_controller_name] if ingress_controller_instances else [] }}"
     replaces: "{{ __ingress_controller_replaced }}"
     deadline: "{{ __ingress_controller_deadline }}"

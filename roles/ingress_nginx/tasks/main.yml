@@ -5,8 +5,7 @@
 - name: Install the CRDs of NGINX Ingress Controller
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/definitions.yml"
   when:
-    - ingress_nginx_custom_resources
-    - ingress_nginx_instances | length > 0
+    - __ingress_nginx_has_definitions
     - not ansible_check_mode
 
 - name: Run NGINX on the ingress hosts
@@ -15,5 +14,4 @@
     ingress_controller_name: nginx
     ingress_controller_instances: "{{ ingress_nginx_instances }}"
     ingress_controller_labels: "{{ __ingress_nginx_labels }}"
-    ingress_controller_templates: [objects/nginx.yml.j2]
     ingress_controller_termination_seconds: "{{ __ingress_nginx_termination_seconds }}"

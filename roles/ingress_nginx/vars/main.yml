@@ -3,6 +3,7 @@ __ingress_nginx_labels:
   app.kubernetes.io/name: nginx-ingress
   app.kubernetes.io/managed-by: plainkube
 
+__ingress_nginx_has_definitions: "{{ ingress_nginx_custom_resources and ingress_nginx_instances | length > 0 }}"
 __ingress_nginx_store: /opt/plainkube
 __ingress_nginx_artifacts:
   - {name: nginx-ingress, version: "{{ ingress_nginx_version }}"}

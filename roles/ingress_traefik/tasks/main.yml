@@ -16,5 +16,4 @@
     ingress_controller_name: traefik
     ingress_controller_instances: "{{ ingress_traefik_instances }}"
     ingress_controller_labels: "{{ __ingress_traefik_labels }}"
-    ingress_controller_templates: [objects/traefik.yml.j2]
     ingress_controller_termination_seconds: "{{ __ingress_traefik_termination_seconds }}"

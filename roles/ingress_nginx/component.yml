@@ -1,0 +1,13 @@
+---
+# Its image has no archive, so it always comes from a registry.
+nginx:
+  purpose: NGINX as the ingress controller
+  hosts: ingress
+  when: "{{ plainkube_ingress == 'nginx' }}"
+  objects: [objects/nginx.yml.j2]
+
+nginx-definitions:
+  purpose: the CRDs of NGINX Ingress Controller, which one host downloads for the cluster
+  hosts: first_control_plane
+  when: "{{ __ingress_nginx_has_definitions }}"
+  artifacts: "{{ __ingress_nginx_artifacts }}"

@@ -1,0 +1,6 @@
+---
+smoke-test:
+  purpose: short-lived pods that test DNS, Services and the pod network
+  hosts: nodes
+  images:
+    - {name: agnhost, version: "{{ cluster_versions.agnhost }}"}
