@@ -8,7 +8,8 @@ breaking_changes:
     ``ansible-playbook``, and no longer in that of the playbook. Check the paths in your jobs.
   - >-
     Playbooks - Their names have underscores instead of hyphens, such as ``playbooks/verify_cluster.yml``. Update
-    your commands and job templates. You can now import each of them from the installed collection, such as
+    your commands and job templates: an old name is an error that gives the new one.
+    You can now import each of them from the installed collection, such as
     ``plainkube.cluster.verify_cluster``.
   - >-
     Variables - A misspelt or removed variable of a role is an error, and was ignored before. Use the name that the

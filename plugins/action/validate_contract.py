@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     version_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
@@ -153,7 +153,7 @@ class ActionModule(ActionBase):
 
     def _roles(self) -> list[str]:
         """Return the roles that have their own inputs: all but "cluster", which has those of the contract."""
-        return sorted(folder.name for folder in ROLES.iterdir() if folder.name != "cluster")
+        return [role for role in role_names() if role != "cluster"]
 
     def _role_input_faults(
         self, task_vars: Mapping[str, Any], hosts: Mapping[str, dict[str, Any]], given: Mapping[str, dict[str, Any]]

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answers import role_of
 
 
@@ -15,7 +15,7 @@ class RoleInputs:
     """Finds inputs by name. Reads specifications only when they are needed."""
 
     def __init__(self) -> None:
-        self.roles = sorted(folder.name for folder in ROLES.iterdir() if folder.is_dir())
+        self.roles = role_names()
         self.specifications: dict[str, dict[str, Any]] = {}
 
     def option(self, name: str) -> dict[str, Any] | None:

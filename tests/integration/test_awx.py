@@ -68,7 +68,8 @@ def way(awx: Awx, workflow: str) -> list[str]:
 
 
 def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path) -> None:
-    awx = Awx({str(path.relative_to(ROOT)) for path in (ROOT / "playbooks").glob("*.yml")})
+    # AWX does not offer the old names, which have hyphens.
+    awx = Awx({str(path.relative_to(ROOT)) for path in (ROOT / "playbooks").glob("*.yml") if "-" not in path.name})
     port = free_port()
     server = serve(awx, port)
     try:

@@ -38,12 +38,13 @@ def test_sample_inventories_leave_the_user_to_the_machine_credential() -> None:
     assert [str(path) for path in samples if "ansible_user" in yaml.safe_load(path.read_text(encoding="utf-8"))] == []
 
 
-def test_awx_offers_every_playbook() -> None:
+def test_awx_offers_every_playbook_but_not_its_old_name() -> None:
     """AWX accepts only files with such a line. It does not recognize ansible.builtin.import_playbook."""
     recognized = re.compile(r"^\s*-?\s*(hosts|import_playbook):", flags=re.MULTILINE)
     playbooks = list((ROOT / "playbooks").glob("*.yml"))
-    assert playbooks
-    assert [path.name for path in playbooks if not recognized.search(path.read_text(encoding="utf-8"))] == []
+    offered = [path for path in playbooks if recognized.search(path.read_text(encoding="utf-8"))]
+    assert offered
+    assert offered == [path for path in playbooks if "-" not in path.name]
 
 
 def test_a_project_of_one_s_own_gets_the_settings_of_the_checkout() -> None:

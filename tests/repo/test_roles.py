@@ -13,9 +13,10 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import all_openings, expected_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 
 ROOT = Path(__file__).resolve().parents[2]
-ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir())
+ROLES = role_names()
 PLAYBOOKS = [*sorted((ROOT / "playbooks").glob("*.yml")), ROOT / "site.yml"]
 # Keywords and modules that hide what a task did.
 BANNED_KEYS = {"ignore_errors", "ignore_unreachable"}

@@ -15,9 +15,10 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 from single_roles import ALONE, ELSEWHERE, ROOT, documented, play
 
-ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir())
+ROLES = role_names()
 # It has hosts in all groups, and nothing here connects to them.
 INVENTORY = "tests/faults/inventories/faults-documentation"
 # Facts that preflight would have gathered.

@@ -19,7 +19,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 INVENTORIES = sorted(path.parent.name for path in (ROOT / "inventories").glob("*/hosts.yml"))
-PLAYBOOKS = sorted(path.name for path in (ROOT / "playbooks").glob("*.yml"))
+PLAYBOOKS = sorted(path.name for path in (ROOT / "playbooks").glob("*.yml") if "-" not in path.name)
 SAMPLES = [name for name in INVENTORIES if name != "lab"]
 NOT_OURS = {
     ".venv",
@@ -215,7 +215,8 @@ def test_a_project_imports_every_playbook_of_the_installed_collection(tarball: P
     install = [str(BIN / "ansible-galaxy"), "collection", "install", "--no-deps", "-p", str(place), str(tarball)]
     answer = ran(*install, environment=environment, folder=tmp_path)
     assert answer.returncode == 0, answer.stderr
-    names = sorted(path.stem for path in (place / "ansible_collections/plainkube/cluster/playbooks").glob("*.yml"))
+    installed = (place / "ansible_collections/plainkube/cluster/playbooks").glob("*.yml")
+    names = sorted(path.stem for path in installed if "-" not in path.name)
     assert len(names) > 10
     plays = [{"import_playbook": f"plainkube.cluster.{name}"} for name in names]
     (tmp_path / "all.yml").write_text(yaml.safe_dump(plays))

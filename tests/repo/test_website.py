@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 from website.build import ROOT, navigation, paths
 
 
 def test_the_navigation_has_every_page_once() -> None:
-    pages = [str(page.relative_to(ROOT)) for folder in ("docs", "roles") for page in (ROOT / folder).rglob("*.md")]
+    folders = ["docs", *(f"roles/{role}" for role in role_names())]
+    pages = [str(page.relative_to(ROOT)) for folder in folders for page in (ROOT / folder).rglob("*.md")]
     assert sorted(paths(navigation())) == sorted(["README.md", *pages])

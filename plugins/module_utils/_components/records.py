@@ -17,6 +17,11 @@ with contextlib.suppress(ImportError):
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 
 
+def role_names() -> list[str]:
+    """Return the names of the roles, without old names, which have no specification and only fail."""
+    return sorted(path.parents[1].name for path in ROLES.glob("*/meta/argument_specs.yml"))
+
+
 @functools.cache
 def records() -> dict[str, dict[str, Any]]:
     """Return the records of all components by name."""
