@@ -114,6 +114,8 @@ def connect(name: str) -> Host:
     options = [word for word in facts["arguments"].split() if word != "-o"]
     lines = [f"Host {name}", f"HostName {facts['connection']}", f"Port {facts['port']}", f"User {facts['user']}"]
     lines += [f"IdentityFile {facts['key']}", *(option.replace("=", " ", 1) for option in options)]
+    # testinfra sets ControlMaster and ControlPersist, which have no effect without a path.
+    lines += [f"ControlPath {file}.socket"]
     file.write_text("\n".join(lines) + "\n")
     return testinfra.get_host(f"ssh://{name}?ssh_config={file}&controlpersist=60")
 

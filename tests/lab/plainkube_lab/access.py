@@ -125,6 +125,8 @@ def ssh_config(nodes: tuple[Node, ...], key: Path, known_hosts: Path) -> str:
         f'  UserKnownHostsFile "{known_hosts}"',
         "  GlobalKnownHostsFile none",
         "  StrictHostKeyChecking yes",
+        # OpenSSH's default, a post-quantum key exchange, takes most of the time of a short command.
+        "  KexAlgorithms curve25519-sha256",
         "  BatchMode yes",
         "  ConnectTimeout 5",
         "  ServerAliveInterval 5",
