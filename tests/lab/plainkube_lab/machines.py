@@ -25,12 +25,15 @@ def qemu_arguments(node: Node, image: Path, folder: Path, machine_id: str) -> li
         "root=/dev/vda rw console=ttyS0 net.ifnames=0",
         # Emulated CPUs can stall for a long time on a busy machine, so suppress the warnings.
         "rcupdate.rcu_cpu_stall_suppress=1 nowatchdog",
+        # Emulated CPUs do not speculate, so these mitigations would only cost time.
+        "mitigations=off",
         # systemd reads these before any service runs.
         f"systemd.hostname={node.name} systemd.machine_id={machine_id}",
     ]
     return [
         "qemu-system-x86_64", "-name", f"plainkube-{node.lab}-{node.name}",
-        "-nodefaults", "-accel", "tcg,thread=multi", "-cpu", "max", "-smp", str(node.cpus), "-m", str(node.memory),
+        # Programs use the vector instructions of newer CPUs if they find them, and those are slow to emulate.
+        "-nodefaults", "-accel", "tcg,thread=multi", "-cpu", "Nehalem", "-smp", str(node.cpus), "-m", str(node.memory),
         "-kernel", str(image / "vmlinuz"), "-initrd", str(image / "initrd.img"), "-append", " ".join(kernel),
         # A lab's disk need not survive a crash of this machine.
         "-drive", f"file={folder / 'disk.qcow2'},if=virtio,format=qcow2,cache=unsafe",
