@@ -15,6 +15,7 @@ from typing import Any
 import ansible
 import pytest
 from awx_server import TOKEN, Awx, serve
+from playbook_files import playbooks
 from quick_python import quick_python
 from server_ports import free_port
 
@@ -68,8 +69,7 @@ def way(awx: Awx, workflow: str) -> list[str]:
 
 
 def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path) -> None:
-    # AWX does not offer the old names, which have hyphens.
-    awx = Awx({str(path.relative_to(ROOT)) for path in (ROOT / "playbooks").glob("*.yml") if "-" not in path.name})
+    awx = Awx({str(path.relative_to(ROOT)) for path in playbooks(ROOT)})
     port = free_port()
     server = serve(awx, port)
     try:

@@ -10,6 +10,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import yaml
+from playbook_files import playbooks
 
 ROOT = Path(__file__).resolve().parents[2]
 # Documented for the command line only: files and credentials on the controller, and external clusters.
@@ -41,10 +42,10 @@ def test_sample_inventories_leave_the_user_to_the_machine_credential() -> None:
 def test_awx_offers_every_playbook_but_not_its_old_name() -> None:
     """AWX accepts only files with such a line. It does not recognize ansible.builtin.import_playbook."""
     recognized = re.compile(r"^\s*-?\s*(hosts|import_playbook):", flags=re.MULTILINE)
-    playbooks = list((ROOT / "playbooks").glob("*.yml"))
-    offered = [path for path in playbooks if recognized.search(path.read_text(encoding="utf-8"))]
+    files = sorted(ROOT.glob("playbooks/*.yml"))
+    offered = [path for path in files if recognized.search(path.read_text(encoding="utf-8"))]
     assert offered
-    assert offered == [path for path in playbooks if "-" not in path.name]
+    assert offered == playbooks(ROOT)
 
 
 def test_a_project_of_one_s_own_gets_the_settings_of_the_checkout() -> None:

@@ -15,11 +15,12 @@ from pathlib import Path
 
 import pytest
 import yaml
+from playbook_files import playbooks
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 INVENTORIES = sorted(path.parent.name for path in (ROOT / "inventories").glob("*/hosts.yml"))
-PLAYBOOKS = sorted(path.name for path in (ROOT / "playbooks").glob("*.yml") if "-" not in path.name)
+PLAYBOOKS = [path.name for path in playbooks(ROOT)]
 SAMPLES = [name for name in INVENTORIES if name != "lab"]
 NOT_OURS = {
     ".venv",
@@ -215,8 +216,7 @@ def test_a_project_imports_every_playbook_of_the_installed_collection(tarball: P
     install = [str(BIN / "ansible-galaxy"), "collection", "install", "--no-deps", "-p", str(place), str(tarball)]
     answer = ran(*install, environment=environment, folder=tmp_path)
     assert answer.returncode == 0, answer.stderr
-    installed = (place / "ansible_collections/plainkube/cluster/playbooks").glob("*.yml")
-    names = sorted(path.stem for path in installed if "-" not in path.name)
+    names = [path.stem for path in playbooks(place / "ansible_collections/plainkube/cluster")]
     assert len(names) > 10
     plays = [{"import_playbook": f"plainkube.cluster.{name}"} for name in names]
     (tmp_path / "all.yml").write_text(yaml.safe_dump(plays))

@@ -1,0 +1,12 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Finding the playbooks that users run."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+
+def playbooks(collection: Path) -> list[Path]:
+    """Return a collection's playbooks, without the old names, which have hyphens and only fail."""
+    return sorted(path for path in collection.glob("playbooks/*.yml") if "-" not in path.name)
