@@ -22,6 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload im
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     ARGUMENTS,
     Order,
+    certificates_to_read_again,
     covers,
     order_of,
 )
@@ -79,7 +80,7 @@ class ActionModule(AnsweringAction):
         if to_defer and self._on_host(("all_pass", self._definitions(to_defer))) == [True]:
             return {"changed": False, "deferred": True, "changes": [], "units": []}
         last_look.forget(self._host)
-        return {**answer, "deferred": False, "units": self._change(change, facts["order"])}
+        return {**answer, "deferred": False, "units": self._change(change, order_of(record), facts)}
 
     def _record(self) -> dict[str, list[Any]]:
         """Return the rendered and validated record, with its artifacts as described in the catalogue."""
@@ -125,7 +126,7 @@ class ActionModule(AnsweringAction):
     def _definitions(self, names: list[str]) -> dict[str, Any]:
         return named_definitions(None, names, self._templar, self._task_vars)
 
-    def _change(self, change: ComponentChange, looked_at: dict[str, Any]) -> list[dict[str, Any]]:
+    def _change(self, change: ComponentChange, own: Order, facts: dict[str, Any]) -> list[dict[str, Any]]:
         """Prepare the change, apply it when it is this host's turn, and look again. Return what the units needed."""
         first, public_keys = self._preparation(change), []
         # Certificates are signed on the controller. Installing new versions would make the turn longer.
@@ -146,11 +147,12 @@ class ActionModule(AnsweringAction):
             "wait": self._arguments["wait"],
         }
         steps = [("prepare", first)] if first else []
+        again = {**facts["order"], "certificates": certificates_to_read_again(facts, own)}
         with self._turn() if change.interrupts else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
-            steps += [("switch", order), ("create_missing_keys", looked_at["certificates"]), ("look", looked_at)]
+            steps += [("switch", order), ("create_missing_keys", again["certificates"]), ("look", again)]
             *_prepared, units, _created, found = self._on_host(*steps)
-        self._kept(looked_at, found)
+        self._kept(facts["order"], {**found, "certificates": {**facts["certificates"], **found["certificates"]}})
         # The host only knows change times of files. The reasons that this run has planned are clearer.
         return [{**unit, "reasons": change.interrupts.get(unit["name"], unit["reasons"])} for unit in units]
 

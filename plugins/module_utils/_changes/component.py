@@ -101,6 +101,16 @@ def covers(facts: Mapping[str, Any], order: Order) -> bool:
     )
 
 
+def certificates_to_read_again(facts: Mapping[str, Any], changed: Order) -> list[dict[str, Any]]:
+    """Return the certificates whose facts a change outdates: its own, and those that get their first key with it.
+
+    Reading a key starts openssl, and a control-plane host has more than a dozen keys.
+    """
+    own = {_key(item) for item in changed.certificates}
+    keyless = {path for path, found in facts["certificates"].items() if not (found["key"] or found["new_key"])}
+    return [item for item in facts["order"]["certificates"] if _key(item) in own | keyless]
+
+
 @dataclass(frozen=True)
 class FileChange:
     """A path that differs from its desired state."""

@@ -97,14 +97,17 @@ def get(url: str, definition: Definition) -> tuple[int, str]:
             if definition.get(key):
                 # Open the files first: errors of the TLS library do not name the file.
                 open(definition[key], "rb").close()
-        context = ssl.create_default_context(cafile=definition.get("ca") or None)
-        # The default since Python 3.13 rejects certificates of the components that are checked here.
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if definition.get("insecure"):
             if parts.hostname not in (*LOOPBACK, definition.get("own_address")):
                 raise ValueError("insecure is only allowed for servers on this host")
+            # A default context would load the system's CAs, which takes longer than the request.
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             context.check_hostname = False
             context.verify_mode = ssl.CERT_NONE
+        else:
+            context = ssl.create_default_context(cafile=definition.get("ca") or None)
+            # The default since Python 3.13 rejects certificates of the components that are checked here.
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if definition.get("certificate"):
             context.load_cert_chain(definition["certificate"], definition.get("key") or None)
     port = parts.port or (443 if secure else 80)

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     Order,
+    certificates_to_read_again,
     covers,
     file_changes,
     order_of,
@@ -37,6 +38,18 @@ def test_an_order_names_places_and_nothing_else() -> None:
 def test_two_orders_ask_for_each_thing_once() -> None:
     order = order_of(RECORD)
     assert order.and_also(order) == order
+
+
+def test_after_a_change_only_its_own_keys_and_missing_ones_are_read_again() -> None:
+    found = {
+        "/k.crt": {"key": "digest", "new_key": None},
+        "/installed.crt": {"key": "digest", "new_key": None},
+        "/unsigned.crt": {"key": None, "new_key": "public key"},
+        "/missing.crt": {"key": None, "new_key": None},
+    }
+    facts = {"certificates": found, "order": {"certificates": [{"certificate": path} for path in found]}}
+    again = certificates_to_read_again(facts, order_of(RECORD))
+    assert [item["certificate"] for item in again] == ["/k.crt", "/missing.crt"]
 
 
 def test_facts_cover_an_order_or_another_look_is_needed() -> None:
