@@ -47,6 +47,7 @@ UNITS = [
 ALL = os.environ.get("FAULTS") == "all"
 # Timeout in seconds for a run of site.yml, long enough for a busy machine.
 RUN_AT_MOST = 1800
+LOST_LEASE = re.compile(r"failed to renew lease.*deadline exceeded", re.IGNORECASE)
 RECAP = re.compile(r"^(\S+)\s+: ok=\d+\s+changed=(\d+)", re.MULTILINE)
 
 
@@ -184,6 +185,18 @@ class Lab:
                     times = [microseconds(values[name]) for name in ("ActiveExitTimestamp", "ActiveEnterTimestamp")]
                     found[host, values["Id"]] = Process(int(values["MainPID"]), *times)
         return found
+
+    def former_leaders(self, processes: Mapping[tuple[str, str], Process]) -> set[tuple[str, str]]:
+        """Return the host and unit of those processes that have ended because they could not renew their lease.
+
+        The active controller manager and scheduler do that if their API server takes more than 10 s to restart.
+        """
+        return {
+            (host, unit)
+            for (host, unit), process in processes.items()
+            if unit in ("kube-controller-manager.service", "kube-scheduler.service")
+            and LOST_LEASE.search(self.ssh(host, f"journalctl --quiet --lines=100 _PID={process.pid}"))
+        }
 
     def stop_node(self, host: str) -> None:
         """Shut down a host gracefully."""

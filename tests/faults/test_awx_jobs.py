@@ -76,7 +76,7 @@ def test_a_changed_answer_rolls_over_the_api_servers(jobs: Jobs) -> None:
         run = jobs.run("site.yml", control_plane_apiserver_extra_arguments="event-ttl: 2h")
         found = findings()
     after = lab.processes()
-    changed = restarted(before, after)
+    changed = restarted(before, after) - lab.former_leaders(before)
     assert changed == {(host, "kube-apiserver.service") for host in lab.members("control_plane")}, run.output[-6000:]
     assert at_once(after[key] for key in changed) == []
     assert found["failed"] == [], found

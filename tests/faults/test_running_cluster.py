@@ -88,7 +88,7 @@ def test_a_changed_setting_restarts_what_it_is_for_and_one_host_at_a_time(lab: L
             run = lab.converge(extra=extra)
             found = findings()
         after = lab.processes()
-        changed = restarted(before, after)
+        changed = restarted(before, after) - lab.former_leaders(before)
         groups = {"etcd.service": "etcd", "kube-apiserver.service": "control_plane"}
         assert changed == {(host, unit) for unit in units for host in lab.members(groups[unit])}, extra
         for unit in units:

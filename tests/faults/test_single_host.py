@@ -159,7 +159,7 @@ def test_a_change_killed_between_its_files_and_the_restart_is_finished_by_the_ne
     assert_whole(single, extra)
     after = single.processes()
     assert single.ssh(HOST, flag).strip() == "1"
-    assert restarted(before, after) == {(HOST, "kube-apiserver.service")}
+    assert restarted(before, after) - single.former_leaders(before) == {(HOST, "kube-apiserver.service")}
 
 
 def test_a_host_that_loses_power_in_the_middle_of_a_change_starts_as_before(single: Lab) -> None:
