@@ -8,7 +8,9 @@ import ast
 import re
 from pathlib import Path
 
+import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import all_openings
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.ingress_instances import PING_PORT
 
 ROOT = Path(__file__).resolve().parents[2]
 SOURCES = ("playbooks", "plugins", "roles", "tools")
@@ -39,17 +41,32 @@ def statements(path: Path) -> str:
     return "\n".join(str(node.value) for node in constants)
 
 
-def test_the_number_of_a_port_is_only_in_the_record_of_its_component() -> None:
-    ports = {opening.port for opening in all_openings() if opening.port.isdecimal()} - {DNS}
-    assert len(ports) > 10
-    number = re.compile(rf"(?<![\w.])(?:{'|'.join(sorted(ports))})(?![\w.])")
+def files_that_name(ports: set[str]) -> dict[str, list[str]]:
+    """Return the source files whose statements contain any of these numbers, with the numbers found."""
+    number = re.compile(rf"(?<![\w.])(?:{'|'.join(sorted(ports))})(?!\w|\.\d)")
     found = {}
     # Markdown pages and role argument specs count as documentation.
     documents = (".md", ".pyc"), ("component.yml", "argument_specs.yml")
     for path in (path for folder in SOURCES for path in (ROOT / folder).rglob("*") if path.is_file()):
         if path.suffix in documents[0] or path.name in documents[1]:
             continue
-        if number.search(path.read_text(encoding="utf-8")):
-            found[str(path.relative_to(ROOT))] = number.findall(statements(path))
-    assert {path: named for path, named in found.items() if named and path not in EXCEPTIONS} == {}
-    assert [path for path in EXCEPTIONS if not found.get(path)] == [], "these need no exception"
+        if number.search(path.read_text(encoding="utf-8")) and (named := number.findall(statements(path))):
+            found[str(path.relative_to(ROOT))] = named
+    return found
+
+
+def test_the_number_of_a_port_is_only_in_the_record_of_its_component() -> None:
+    ports = {opening.port for opening in all_openings() if opening.port.isdecimal()} - {DNS}
+    assert len(ports) > 10
+    found = files_that_name(ports)
+    assert {path: named for path, named in found.items() if path not in EXCEPTIONS} == {}
+    assert [path for path in EXCEPTIONS if path not in found] == [], "these need no exception"
+
+
+def test_the_default_of_a_port_that_users_can_change_is_in_one_place() -> None:
+    defaults = "roles/cluster/defaults/main.yml"
+    api = str(yaml.safe_load((ROOT / defaults).read_text(encoding="utf-8"))["plainkube_api_port"])
+    assert files_that_name({api, str(PING_PORT)}) == {
+        defaults: [api],
+        "plugins/module_utils/_contract/ingress_instances.py": [str(PING_PORT)],
+    }

@@ -250,7 +250,7 @@ def test_everything_that_roles_run_is_explained() -> None:
     # A service started by a timer is listed under the timer's name.
     names = {path.name.removesuffix(".j2").replace("@.service", ".timer") for path in templates}
     units = {name for name in names if name.replace(".service", ".timer") not in names - {name}}
-    assert units - {*expected_on({}, "")["units"]} == set()
+    assert units - {*expected_on({"api_port": 6443}, "")["units"]} == set()
 
 
 def test_every_port_in_a_role_is_in_the_list_of_ports() -> None:

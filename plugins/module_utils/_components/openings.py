@@ -52,10 +52,9 @@ class Opening:
 
 EVERY_ADDRESS = "0.0.0.0"
 
-# The settings of a cluster that determine its ports, with their defaults.
+# The settings of a cluster that determine its ports, with their defaults. api_port must be given too.
 CLUSTER: dict[str, Any] = {
     "topology": {},
-    "api_port": 6443,
     "ssh_port": 22,
     "pod_cidrs": ["10.244.0.0/16"],
     "node_ports": "30000-32767",
@@ -250,42 +249,43 @@ def firewall(cluster: Cluster) -> dict[str, list[str]]:
 
 PORT_WORDS = {
     "{ssh}": "22, or `ansible_port`",
-    "{api}": "`plainkube_api_port` (6443)",
+    "{api}": "`plainkube_api_port` ({api_port})",
     "{node_ports}": "30000-32767",
     "{pods}": "addresses of `plainkube_pod_cidr`, and of `plainkube_pod_cidr_ipv6`",
-    "{ingress_http}": "`http_port` (80)",
-    "{ingress_https}": "`https_port` (443)",
-    "{ingress_ping}": "`ping_port` (8082)",
+    "{ingress_http}": "`http_port` ({http_port})",
+    "{ingress_https}": "`https_port` ({https_port})",
+    "{ingress_ping}": "`ping_port` ({ping_port})",
     "{edge}": "`port`",
 }
 
 
-def page_tables() -> list[str]:
-    """Return the tables of the firewall page, in Markdown."""
+def page_tables(defaults: Mapping[str, int]) -> list[str]:
+    """Return the tables of the firewall page, in Markdown. defaults: the port numbers that PORT_WORDS refers to."""
     lines: list[str] = []
     for place in ("hosts", *GROUPS):
         open_rows = [item for item in all_openings() if item.hosts == place and item.sources != ("itself",)]
         if open_rows:
-            lines += ["", f"## To {PLACES[place]}", "", *_page_table(open_rows)]
+            lines += ["", f"## To {PLACES[place]}", "", *_page_table(open_rows, defaults)]
     lines += [
         "",
         "## Local ports",
         "",
         "Do not open these ports. They listen on addresses that only the host itself can reach.",
         "",
-        *_page_table([item for item in all_openings() if item.sources == ("itself",)]),
+        *_page_table([item for item in all_openings() if item.sources == ("itself",)], defaults),
     ]
     return lines
 
 
-def _page_table(rows: Sequence[Opening]) -> list[str]:
+def _page_table(rows: Sequence[Opening], defaults: Mapping[str, int]) -> list[str]:
     rows = sorted(rows, key=lambda row: ([*PLACES].index(row.hosts), row.port.zfill(5), row.protocol))
     local = rows[0].sources == ("itself",)
     head = "| On" if local else "| From"
     lines = [f"{head} | Protocol | Port | Listens | Purpose | Condition |", "|---|---|---|---|---|---|"]
     for row in rows:
         first = PLACES[row.hosts] if local else ", ".join(PLACES[source] for source in row.sources)
-        port = PORT_WORDS.get(row.port, row.port) or ("random" if row.program == "containerd" else "-")
+        port = PORT_WORDS.get(row.port, row.port).format_map(defaults)
+        port = port or ("random" if row.program == "containerd" else "-")
         listens = f"`{row.program}`" if row.program else "the kernel"
         lines.append(
             f"| {first} | {row.protocol} | {port} | {listens} | {row.purpose} | {CONDITIONS[row.only] or 'always'} |"

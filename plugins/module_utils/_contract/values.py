@@ -67,16 +67,13 @@ def _cluster_domain(value: str) -> Iterator[Words]:
 
 
 def _api_port(value: int) -> Iterator[Words]:
+    remedy = "Choose another port, or remove the variable to use the default."
     if not 1024 <= value <= 65535:
-        yield (
-            str(value),
-            "is not a port from 1024 to 65535",
-            "The API server does not run as root and cannot use lower ports. The usual port is 6443.",
-        )
+        yield str(value), "is not a port from 1024 to 65535", f"The API server does not run as root. {remedy}"
     elif value in NODE_PORTS:
-        yield str(value), "is in the range of node ports (30000-32767)", "Choose another port. The usual one is 6443."
+        yield str(value), "is in the range of node ports (30000-32767)", remedy
     elif value in taken_ports():
-        yield str(value), f"is already used by {taken_ports()[value]}", "Choose another port. The usual one is 6443."
+        yield str(value), f"is already used by {taken_ports()[value]}", remedy
 
 
 def _api_names(values: Sequence[str]) -> Iterator[Words]:

@@ -19,8 +19,10 @@ CLUSTER: dict[str, Any] = {
         "nodes": [HOSTS["a"], HOSTS["c"], HOSTS["d"]],
         "ingress": [HOSTS["c"], HOSTS["d"]],
         "edge": [HOSTS["e"]],
-    }
+    },
+    "api_port": 6443,
 }
+DEFAULT_PORTS = {"api_port": 6443, "http_port": 80, "https_port": 443, "ping_port": 8082}
 
 
 def open_ports(host: str, **choices: Any) -> set[str]:
@@ -149,7 +151,7 @@ def test_preflight_refuses_other_installers_units_but_no_packages_and_networks()
 
 
 def test_the_page_has_every_row() -> None:
-    page = "\n".join(openings.page_tables())
+    page = "\n".join(openings.page_tables(DEFAULT_PORTS))
     assert all(opening.purpose in page for opening in openings.all_openings())
     assert all(f"## To {places.PLACES[place]}" in page for place in places.GROUPS)
     assert "{" not in page
@@ -183,7 +185,7 @@ def test_a_component_is_known_everywhere_by_its_record_alone(tmp_path: Path, mon
         assert expected["units"] == {"probe.service": "asks whether others are there"}
         assert [(row["port"], row["local"]) for row in expected["ports"]] == [("9999", False), ("9998", True)]
         assert openings.firewall(CLUSTER)["d"] == ["tcp 9999 from nodes: others ask"]
-        assert "| nodes | tcp | 9999 | `probe` | others ask | always |" in openings.page_tables()
+        assert "| nodes | tcp | 9999 | `probe` | others ask | always |" in openings.page_tables(DEFAULT_PORTS)
         assert expected["tables"] == {"probe": ["probe", "counts packets"]}
         assert expected["interfaces"] == {"probe*": ["probe", "way to others"]}
         assert expected["certificates"] == {"/etc/probe.crt": ["probe", "probe, as a server"]}

@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils import host_text
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 PROXY = proxy_rules.Table(RECORDED)
 NODES = [{"name": "node1", "address": "192.0.2.11"}, {"name": "node2", "address": "192.0.2.12"}]
-CLUSTER = {"topology": {"etcd": [], "control_plane": [], "nodes": NODES, "ingress": [], "edge": []}}
+CLUSTER = {"topology": {"etcd": [], "control_plane": [], "nodes": NODES, "ingress": [], "edge": []}, "api_port": 6443}
 NOW = 1_800_000_000.0
 DAY = 86400
 
