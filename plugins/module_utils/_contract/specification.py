@@ -36,6 +36,7 @@ SECRET_VARIABLES = frozenset(
 SHARED_INPUTS = ("network_kind", "network_policy_enabled")
 # How the names of variables began up to 0.3.0, and how they begin now.
 RENAMED = {
+    "api_proxy_port": "plainkube_api_port",
     "dns_cache_": "node_dns_",
     "etcd_restore_member": "etcd_replace_member",
     "plainkube_dns_cache": "plainkube_node_dns",
@@ -112,7 +113,7 @@ def unknown_inputs(
             continue
         endings = [other.removeprefix(role) for other in known if other.startswith(f"{role}_")]
         near = nearest(name.removeprefix(role), sorted(endings))
-        if _new_name(name) in known:
+        if name in RENAMED or _new_name(name) in known:
             remedy = f"Rename it to {_new_name(name)}."
         elif near:
             remedy = f"Rename it to {role + near}."

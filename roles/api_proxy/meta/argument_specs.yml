@@ -3,12 +3,10 @@ argument_specs:
   main:
     short_description: HAProxy on loopback, the local load balancer for the API servers
     description:
-      - The kubelet, kube-proxy and the pod network connect to C(127.0.0.1). haproxy forwards each connection to an API server that is ready.
+      - The kubelet, kube-proxy and the pod network connect to C(plainkube_api_port) on C(127.0.0.1).
+        haproxy forwards each connection to an API server that is ready.
       - A change of the API servers needs only a reload, which keeps open connections.
     options:
-      api_proxy_port:
-        type: int
-        description: Port on 127.0.0.1.
       api_proxy_servers:
         type: list
         elements: dict

@@ -58,15 +58,14 @@ class Proxy:
     """A node's haproxy in front of two API servers."""
 
     def __init__(self, folder: Path, identities: Identities) -> None:
-        api_port, self.port, self.identities = free_port(), free_port(), identities
-        self.servers = [ApiServer(f"127.0.1.{number}", api_port, identities) for number in (1, 2)]
+        self.port, self.identities = free_port(), identities
+        self.servers = [ApiServer(f"127.0.1.{number}", self.port, identities) for number in (1, 2)]
         text = jinja2.Environment(trim_blocks=True).from_string(TEMPLATE.read_text(encoding="utf-8"))
         configuration = text.render(
-            api_proxy_port=self.port,
             api_proxy_check_interval="500ms",
             api_proxy_maximum_connections=100,
             api_proxy_servers=[{"name": server.address, "address": server.address} for server in self.servers],
-            plainkube_api_port=api_port,
+            plainkube_api_port=self.port,
         )
         for place, here in (
             ("/etc/kubernetes/pki/ca.crt", str(identities.ca)),
