@@ -39,7 +39,7 @@ def table(changes: Sequence[Mapping[str, Any]], check_mode: bool, hosts: Sequenc
     if not changes:
         return [f"Nothing {'would change' if check_mode else 'changed'} on {', '.join(hosts) or 'any host'}."]
     lines: list[str] = []
-    for host in dict.fromkeys(change["host"] for change in changes):
+    for host in sorted({change["host"] for change in changes}):
         own = [change for change in changes if change["host"] == host]
         lines += [host, *columns([*_processes(own, check_mode), *_others(own, check_mode)])]
     return lines

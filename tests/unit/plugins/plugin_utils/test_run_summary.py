@@ -43,6 +43,11 @@ def test_a_host_is_named_once_and_long_lists_are_cut() -> None:
     assert lines[2] == "  changed  Install packages"
 
 
+def test_hosts_are_listed_by_name_and_not_in_the_order_of_their_answers() -> None:
+    changes = [change_of(host, "Install packages", {}) for host in ("alpha", "gamma", "beta")]
+    assert table(changes, False, [])[::2] == ["alpha", "beta", "gamma"]
+
+
 def test_nothing_is_something_to_say_too() -> None:
     assert table([], True, ["alpha", "beta"]) == ["Nothing would change on alpha, beta."]
 

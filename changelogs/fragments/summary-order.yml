@@ -1,0 +1,3 @@
+---
+trivial:
+  - The summary of a run lists hosts by name.
