@@ -238,6 +238,16 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     changes_nothing(cluster.run(instance()))
 
 
+def test_a_setting_that_was_changed_with_kubectl_is_set_back(cluster: Cluster) -> None:
+    cluster.run(instance())
+    wanted = cluster.config()
+    patch = json.dumps({"data": {"worker-connections": "512"}})
+    cluster.server.kubectl("patch", "configmap", "nginx", f"--namespace={NAMESPACE}", f"--patch={patch}")
+    assert cluster.config() != wanted
+    cluster.run(instance())
+    assert cluster.config() == wanted
+
+
 def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) -> None:
     for name in ("tls.crt", "tls.key"):
         (tmp_path / name).write_text(f"{name} of nobody")
