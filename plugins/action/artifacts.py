@@ -4,10 +4,9 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
-from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
     ARGUMENT_SPEC,
     ArtifactFaults,
@@ -19,6 +18,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     report,
     source_fault,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts_io import (
+    install,
+    look,
+    machine,
+    unavailable,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
     ARCHITECTURES,
     describe,
@@ -26,8 +31,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     resolve,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import pack
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.artifact_supply import (
     catalogue_for,
     orders,
@@ -37,23 +42,18 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.artifact_supply 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
 
 
-class ActionModule(ActionBase):
+class ActionModule(AnsweringAction):
     """Reads the host's state in one round trip. If something is missing, a second one installs it."""
 
-    _supports_check_mode = True
-    _supports_async = False
-
-    def run(self, tmp: Any = None, task_vars: Any = None) -> dict[str, Any]:
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Return what changed, or the faults."""
-        result: dict[str, Any] = super().run(tmp, task_vars)
-        self._task_vars = task_vars or {}
+        self._task_vars = task_vars
         try:
-            result.update(self._run(self._arguments()))
-        except ArtifactFaults as error:
-            result.update(failed=True, msg=f"artifacts: {error}", faults=error.faults)
+            result = self._run(self._arguments())
         except PlainkubeError as error:
-            result.update(failed=True, msg=f"artifacts: {error}", faults=[str(error)])
-        last_look.forget_if_changed(result, self._task_vars)
+            faults = error.faults if isinstance(error, ArtifactFaults) else [str(error)]
+            result = {"failed": True, "msg": f"artifacts: {error}", "faults": faults}
+        last_look.forget_if_changed(result, task_vars)
         return result
 
     def _arguments(self) -> dict[str, Any]:
@@ -67,22 +67,24 @@ class ActionModule(ActionBase):
         items = [describe(catalogue, name, version) for name, version in pairs]
 
         root = arguments["root"]
-        found = self._on_host(arguments, {"half": "look", "items": items})
-        arch = ARCHITECTURES.get(found["machine"], "")
+        hardware, states = self.call(self._task_vars, partial(machine), partial(look, root, items))
+        arch = ARCHITECTURES.get(hardware, "")
         if not arch:
             raise ArtifactsError(
-                f"the host's architecture is {found['machine']}, but there are artifacts only for x86_64 and aarch64"
+                f"the host's architecture is {hardware}, but there are artifacts only for x86_64 and aarch64"
             )
-        plans = [compare(root, item, state, arch) for item, state in zip(items, found["states"])]
+        plans = [compare(root, item, state, arch) for item, state in zip(items, states)]
         refuse([fault for plan in plans for fault in plan["faults"]])
 
         artifacts = [resolve(catalogue, name, version, arch) for name, version in pairs]
         if arguments["state"] == "available":
-            self._see_available(arguments, items, supplies(arguments, plans, artifacts))
+            self._see_available(items, supplies(arguments, plans, artifacts))
             return {"changed": False, "artifacts": [], "architecture": arch}
         changed = any(is_change(plan) for plan in plans)
         if changed and not self._task.check_mode:
-            self._act(arguments, items, supplies(arguments, plans, artifacts), artifacts)
+            # Files that only the controller has are copied to the host first.
+            wanted = orders(self, items, supplies(arguments, plans, artifacts), artifacts)
+            refuse(*self.call(self._task_vars, partial(install, root, wanted, arch)))
         return {
             "changed": changed,
             "artifacts": report(items, plans),
@@ -90,28 +92,11 @@ class ActionModule(ActionBase):
             "diff": diff_of(items, plans),
         }
 
-    def _see_available(self, arguments: dict[str, Any], items: list[Any], found: list[dict[str, Any]]) -> None:
+    def _see_available(self, items: list[Any], found: list[dict[str, Any]]) -> None:
         """Check that the files which the host itself would read or download are available."""
         asked = [{**item, **supplied} for item, supplied in zip(items, found) if {"path", "url"} & set(supplied)]
         if asked:
-            refuse(self._on_host(arguments, {"half": "see", "items": asked})["faults"])
-
-    def _act(
-        self, arguments: dict[str, Any], items: list[Any], found: list[dict[str, Any]], artifacts: list[Any]
-    ) -> None:
-        """Copy files from the controller if needed, and let the host install everything."""
-        order = {"half": "act", "items": orders(self, items, found, artifacts), "architecture": artifacts[0].arch}
-        refuse(self._on_host(arguments, order)["faults"])
-
-    def _on_host(self, arguments: dict[str, Any], order: dict[str, Any]) -> dict[str, Any]:
-        """Run the module and return its result. Fails with its message."""
-        module_args = {"items": arguments["items"], "root": arguments["root"], "payload": pack(order)}
-        answer: dict[str, Any] = self._execute_module(
-            module_name="plainkube.cluster.artifacts", module_args=module_args, task_vars=self._task_vars
-        )
-        if answer.get("failed") or answer.get("unreachable"):
-            raise AnsibleActionFail(answer.get("msg", "artifacts: the module failed on the host"), result=answer)
-        return answer
+            refuse(*self.call(self._task_vars, partial(unavailable, asked)))
 
 
 def _faults_of_names(catalogue: dict[str, Any], pairs: list[tuple[str, str]]) -> list[str | None]:

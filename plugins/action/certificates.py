@@ -4,13 +4,18 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import pack
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
     LEAF_ARGUMENTS,
-    CertificateError,
     leaves,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import (
+    install,
+    look,
+    make_key,
+    set_attributes,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
@@ -30,8 +35,8 @@ class ActionModule(AnsweringAction):
         state_dir = argument_or_variable(
             arguments["state_dir"], "plainkube_state_dir", "state_dir", self._templar, task_vars
         )
-        answers = self._on_host(
-            [("look", {"certificate": leaf.certificate, "key": leaf.key}) for leaf in wanted], task_vars
+        answers = self.call(
+            task_vars, *(partial(look, {"certificate": leaf.certificate, "key": leaf.key}) for leaf in wanted)
         )
         certificates = LeafCertificates(
             wanted, answers, state_dir, task_vars["inventory_hostname"], self._task.check_mode
@@ -44,21 +49,11 @@ class ActionModule(AnsweringAction):
 
     def _change(self, certificates: LeafCertificates, task_vars: dict[str, Any]) -> None:
         keys = certificates.missing_keys()
-        answers = self._on_host(
-            [("make_key", item) for item in keys]
-            + [("set_attributes", item) for item in certificates.attribute_orders()],
+        answers = self.call(
             task_vars,
+            *(partial(make_key, item) for item in keys),
+            *(partial(set_attributes, item) for item in certificates.attribute_orders()),
         )
         signed = certificates.signed(answers[: len(keys)])
         if signed:
-            self._on_host([("install", item) for item in signed], task_vars)
-
-    def _on_host(self, work: list[tuple[str, dict[str, Any]]], task_vars: dict[str, Any]) -> list[dict[str, Any]]:
-        """Run these steps on the host in one round trip."""
-        answer = self.on_host("certificates", {"payload": pack(work)}, task_vars)
-        if answer.get("failed"):
-            raise CertificateError(
-                answer.get("module_stderr") or answer.get("msg") or "the module failed without a message"
-            )
-        results: list[dict[str, Any]] = answer["results"]
-        return results
+            self.call(task_vars, *(partial(install, item) for item in signed))

@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from dataclasses import asdict
+from functools import partial
 from typing import Any
 
 from ansible import constants as C
-from ansible.errors import AnsibleActionFail
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
     describe,
@@ -18,15 +18,18 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     resolve,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import pack
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
-    ARGUMENTS,
     Order,
     certificates_to_read_again,
     covers,
     order_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, look
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import enter
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, leaves
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ITEM_ARGUMENTS, wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import (
@@ -42,6 +45,14 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import render
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.turns import growing_turn, turn
 
+ARGUMENTS = {
+    "name": {"type": "list", "elements": "str", "required": True},
+    "take_turns": {"type": "str"},
+    "at_once": {"type": "str", "choices": ["one", "growing"], "default": "one"},
+    "defer": {"type": "list", "elements": "str", "default": []},
+    "deadline": {"type": "int", "default": 120},
+    "wait": {"type": "bool", "default": True},
+}
 RECORD_ARGUMENTS = {
     "artifacts": {"type": "list", "elements": "dict"},
     "certificates": {"type": "list", "elements": "dict", "options": {**LEAF_ARGUMENTS, "purpose": {"type": "str"}}},
@@ -61,7 +72,8 @@ class ActionModule(AnsweringAction):
         self._component = " and ".join(self._arguments["name"])
         record = self._record()
         wanted = leaves(record["certificates"])
-        facts = self._facts(order_of(record))
+        own = order_of(record)
+        facts = self._facts(own)
         about = {
             "component": self._component,
             "host": self._host,
@@ -72,15 +84,15 @@ class ActionModule(AnsweringAction):
         answer = {"changed": change.changed, "changes": change.changes()}
         if self._task.diff and change.changed:
             paths = change.readable_paths()
-            answer["diff"] = change.diffs(*(self._on_host(("contents", paths)) if paths else [{}]))
+            answer["diff"] = change.diffs(*(self._on_host(partial(contents, paths)) if paths else [{}]))
         units = [plan.result() for plan in change.plans]
         if self._task.check_mode or not (change.changed or change.pending):
             return {**answer, "deferred": False, "units": units}
         to_defer = self._arguments["defer"] if change.interrupts else []
-        if to_defer and self._on_host(("all_pass", self._definitions(to_defer))) == [True]:
+        if to_defer and self._on_host(partial(all_pass, self._definitions(to_defer))) == [True]:
             return {"changed": False, "deferred": True, "changes": [], "units": []}
         last_look.forget(self._host)
-        return {**answer, "deferred": False, "units": self._change(change, order_of(record), facts)}
+        return {**answer, "deferred": False, "units": self._change(change, own, facts)}
 
     def _record(self) -> dict[str, list[Any]]:
         """Return the rendered and validated record, with its artifacts as described in the catalogue."""
@@ -110,7 +122,7 @@ class ActionModule(AnsweringAction):
                 for item in whole["artifacts"]
                 if not fault_of(self._catalogue, item["name"], item["version"])
             ]
-            facts = self._kept(whole, *self._on_host(("look", whole)))
+            facts = self._kept(whole, *self._on_host(partial(look, whole)))
         return facts
 
     def _kept(self, order: dict[str, Any], found: dict[str, Any]) -> dict[str, Any]:
@@ -131,7 +143,7 @@ class ActionModule(AnsweringAction):
         first, public_keys = self._preparation(change), []
         # Certificates are signed on the controller. Installing new versions would make the turn longer.
         if first and (first["keys"] or change.interrupts):
-            [public_keys] = self._on_host(("prepare", first))
+            [public_keys] = self._on_host(partial(prepare, first))
             first = None
         names = [name for unit in wanted_units(change.units) for name in unit.checks]
         order = {
@@ -146,11 +158,11 @@ class ActionModule(AnsweringAction):
             "deadline": self._arguments["deadline"],
             "wait": self._arguments["wait"],
         }
-        steps = [("prepare", first)] if first else []
+        steps: list[partial[Any]] = [partial(prepare, first)] if first else []
         again = {**facts["order"], "certificates": certificates_to_read_again(facts, own)}
         with self._turn() if change.interrupts else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
-            steps += [("switch", order), ("create_missing_keys", again["certificates"]), ("look", again)]
+            steps += [partial(switch, order), partial(create_missing_keys, again["certificates"]), partial(look, again)]
             *_prepared, units, _created, found = self._on_host(*steps)
         self._kept(facts["order"], {**found, "certificates": {**facts["certificates"], **found["certificates"]}})
         # The host only knows change times of files. The reasons that this run has planned are clearer.
@@ -185,20 +197,12 @@ class ActionModule(AnsweringAction):
             with turn(C.DEFAULT_LOCAL_TMP, lock, self._task._uuid, self._host):
                 yield
 
-    def _on_host(self, *steps: tuple[str, Any]) -> list[Any]:
-        """Run steps on the host, one after the other, and return their answers."""
-        run = None
-        if not self._task.check_mode:
-            run = this_run.presented(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)
-        arguments = {"name": self._arguments["name"], "payload": pack([steps, run])}
-        found = self.on_host("component", arguments, self._task_vars)
-        if found.get("unreachable"):
-            raise AnsibleActionFail(found.get("msg", "the host does not answer"), result=found)
-        if found.get("failed"):
-            raise PlainkubeError(
-                str(found.get("msg") or found.get("module_stderr") or "the module failed without a message")
-            )
-        if run and run["begins"]:
+    def _on_host(self, *calls: partial[Any]) -> list[Any]:
+        """Call functions on the host and return their answers. Unless in check mode, this run registers there first."""
+        if self._task.check_mode:
+            return self.call(self._task_vars, *calls)
+        run = this_run.presented(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)
+        _entered, *answers = self.call(self._task_vars, partial(enter, run), *calls)
+        if run["begins"]:
             this_run.has_entered(C.DEFAULT_LOCAL_TMP, self._host)
-        answers: list[Any] = found["answers"]
         return answers

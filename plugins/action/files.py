@@ -4,13 +4,15 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import pack
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, completed
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import apply
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import render
 
 ARGUMENTS = {"items": {"type": "list", "elements": "dict", "required": True}}
@@ -25,9 +27,10 @@ class ActionModule(AnsweringAction):
         render(self, items, task_vars)
         if not items:
             return {"changed": False, "files": []}
-        # The payload contains the items with rendered templates.
-        answer = self.on_host("files", {"items": [], "payload": pack(items)}, task_vars)
+        answer: dict[str, Any]
+        try:
+            [answer] = self.call(task_vars, partial(apply, items, self._task.check_mode, self._task.diff))
+        except HostError as error:
+            answer = {"failed": True, "msg": str(error), "faults": error.faults}
         last_look.forget_if_changed(answer, task_vars)
-        # It contains nothing of interest.
-        answer.pop("invocation", None)
         return answer

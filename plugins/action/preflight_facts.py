@@ -1,10 +1,11 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action preflight_facts: runs its module and measures the offset of the host's clock."""
+"""Action preflight_facts: inspects a host and measures the offset of its clock."""
 
 from __future__ import annotations
 
 import time
+from functools import partial
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, compare, is_change
@@ -15,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import clock_offset
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight_io import inspect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
@@ -74,19 +76,19 @@ class ActionModule(AnsweringAction):
         arguments = {**validated(self._task.args, ARGUMENTS), **known}
         arguments["artifacts"] = items = self._described(arguments["artifacts"], task_vars)
         sent = time.time()
-        answer = self.on_host("preflight_facts", arguments, task_vars)
-        received = time.time()
-        if "facts" in answer:
-            states = answer.pop("artifacts")
-            architecture = ARCHITECTURES.get(answer["facts"]["architecture"], "")
-            answer["ansible_facts"]["installed_artifacts"] = [
-                {"name": item["name"], "version": item["version"]}
-                for item, state in zip(items, states, strict=True)
-                if not is_change(compare(ROOT, item, state, architecture))
-            ]
-            answer["facts"]["asked"] = arguments["host"]
-            answer["facts"]["clock"] = clock_offset(sent, answer["began"], answer["ended"], received)
-        return answer
+        [found] = self.call(task_vars, partial(inspect, arguments, self._task.check_mode))
+        clock = clock_offset(sent, found["began"], found["ended"], time.time())
+        architecture = ARCHITECTURES.get(found["facts"]["architecture"], "")
+        installed = [
+            {"name": item["name"], "version": item["version"]}
+            for item, state in zip(items, found["artifacts"], strict=True)
+            if not is_change(compare(ROOT, item, state, architecture))
+        ]
+        return {
+            "changed": False,
+            "facts": {**found["facts"], "asked": arguments["host"], "clock": clock},
+            "ansible_facts": {**found["ansible_facts"], "installed_artifacts": installed},
+        }
 
     def _described(self, items: list[dict[str, str]], task_vars: dict[str, Any]) -> list[dict[str, Any]]:
         """Return artifacts as in the catalogue, without unknown ones, which a later task reports."""

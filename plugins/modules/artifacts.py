@@ -70,9 +70,6 @@ options:
     type: str
     choices: [installed, available]
     default: installed
-  payload:
-    description: Data from the action plugin. Ignored in tasks.
-    type: str
 notes:
   - Hosts download through the proxy in the variable C(plainkube_http_proxy), or without it through the one in the
     task's C(environment).
@@ -135,36 +132,3 @@ faults:
   elements: str
   returned: failure
 """
-
-import os
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ARGUMENT_SPEC
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts_io import act, look, unavailable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import unpack
-
-
-def main() -> None:
-    """Run the step that the action plugin requests."""
-    module = AnsibleModule(
-        argument_spec={**ARGUMENT_SPEC, "payload": {"type": "str", "no_log": True}}, supports_check_mode=True
-    )
-    if not module.params["payload"]:
-        module.fail_json(msg="plainkube.cluster.artifacts needs its action plugin: use it in a task")
-    order = unpack(module.params["payload"])
-    root, items = module.params["root"], order["items"]
-    if order["half"] == "look":
-        module.exit_json(changed=False, machine=os.uname().machine, states=look(root, items))
-    if order["half"] == "see":
-        module.exit_json(changed=False, faults=unavailable(items))
-    os.umask(0o022)  # installed files are for all users of the host, whatever the umask of the session is
-    try:
-        faults = act(root, items, order["architecture"])
-    except (PlainkubeError, OSError) as error:
-        faults = [f"{root}: {error}"]
-    module.exit_json(changed=True, faults=faults)
-
-
-if __name__ == "__main__":
-    main()

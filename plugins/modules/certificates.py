@@ -100,9 +100,6 @@ options:
     description: >-
       The state folder of the cluster on the controller. By default, the variable C(plainkube_state_dir) is used.
     type: str
-  payload:
-    description: Data from the action plugin. Do not set it in a task.
-    type: str
 seealso:
   - module: plainkube.cluster.authorities
 """
@@ -146,41 +143,3 @@ certificates:
   sample:
     - {name: etcd-server, changed: true, reasons: [SANs differ], not_after: "2027-10-30T11:55:00Z"}
 """
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import unpack
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import Host
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "items": {"type": "list", "elements": "dict", "options": LEAF_ARGUMENTS},
-            "state_dir": {"type": "str"},
-            "payload": {"type": "str", "no_log": True},
-        },
-        supports_check_mode=True,
-    )
-    if module.params["payload"] is None:
-        module.fail_json(msg="plainkube.cluster.certificates needs its action plugin: use it in a task")
-    host = Host()
-    steps = {
-        "look": host.look,
-        "make_key": host.make_key,
-        "install": host.install,
-        "set_attributes": host.set_attributes,
-    }
-    try:
-        # The results are in the order of the steps, and contain no secrets.
-        results = [steps[step](item) for step, item in unpack(module.params["payload"])]
-    except PlainkubeError as error:
-        module.fail_json(msg=str(error))
-    except OSError as error:
-        module.fail_json(msg=f"{error.filename}: {error.strerror}")
-    module.exit_json(changed=False, results=results)
-
-
-if __name__ == "__main__":
-    main()

@@ -57,9 +57,6 @@ options:
     description: Whether to wait until units that were not running are ready. If not, a later task has to.
     type: bool
     default: true
-  payload:
-    description: Data from the action plugin. Do not set it in a task.
-    type: str
 attributes:
   check_mode:
     support: full
@@ -109,46 +106,3 @@ units:
   type: list
   elements: dict
 """
-
-from collections.abc import Callable
-from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import unpack
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, look
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import enter
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import Host
-
-STEPS: dict[str, Callable[[Any], Any]] = {
-    "look": look,
-    "contents": contents,
-    "all_pass": all_pass,
-    "prepare": prepare,
-    "switch": switch,
-    "create_missing_keys": Host().create_missing_keys,
-}
-
-
-def main() -> None:
-    """Run the steps that the action plugin requests, and return an answer for each."""
-    module = AnsibleModule(
-        argument_spec={**ARGUMENTS, "payload": {"type": "str", "no_log": True}}, supports_check_mode=True
-    )
-    if not module.params["payload"]:
-        module.fail_json(msg="plainkube.cluster.component needs its action plugin: use it in a role of the collection")
-    steps, run = unpack(module.params["payload"])
-    try:
-        if run:
-            enter(run)
-        answers = [STEPS[step](order) for step, order in steps]
-    except (PlainkubeError, OSError) as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=False, answers=answers)
-
-
-if __name__ == "__main__":
-    main()

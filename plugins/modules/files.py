@@ -66,9 +66,6 @@ options:
           - Command that must succeed before the file is replaced. V(%s) stands for the path of the new file, which has
             the same base name, in a private folder. Runs without a shell, and not in check mode.
         type: str
-  payload:
-    description: Data from the action plugin. Do not set it in a task.
-    type: str
 attributes:
   check_mode:
     support: full
@@ -109,43 +106,3 @@ files:
       elements: str
       sample: [content, "mode 0644 -> 0600"]
 """
-
-from typing import Any
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import unpack
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import act, look_at_all
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "items": {"type": "list", "elements": "dict", "required": True},
-            "payload": {"type": "str", "no_log": True},
-        },
-        supports_check_mode=True,
-    )
-    if not module.params["payload"]:
-        module.fail_json(
-            msg="plainkube.cluster.files needs its action plugin, which renders the templates: use it in a task"
-        )
-    try:
-        changes = look_at_all(unpack(module.params["payload"]), module.check_mode)
-        if not module.check_mode:
-            act(changes)
-    except FilesError as error:
-        module.fail_json(msg=str(error), faults=error.faults)
-    rows = []
-    for change in changes:
-        why = change.reasons + (["leftover temporary file"] if change.leftover else [])
-        rows.append({"path": change.wanted.path, "changed": bool(why), "reasons": why})
-    result: dict[str, Any] = {"changed": any(row["changed"] for row in rows), "files": rows}
-    if module._diff:
-        result["diff"] = [files.diff(change.wanted, change.found) for change in changes if change.reasons]
-    module.exit_json(**result)
-
-
-if __name__ == "__main__":
-    main()

@@ -6,11 +6,13 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Iterable
+from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError, packed
 
 
 class Faults(AnsibleAction):
@@ -34,10 +36,13 @@ class AnsweringAction(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
+        self._discovered: dict[str, Any] = {}
         try:
             result.update(self.answer(task_vars or {}))
         except PlainkubeError as error:
             raise AnsibleActionFail(str(error)) from error
+        if self._discovered:
+            result["ansible_facts"] = {**self._discovered, **result.get("ansible_facts", {})}
         # Ansible shows the message of a failed task as it is.
         if result.get("failed") and "msg" in result:
             result["msg"] = printable(str(result["msg"]))
@@ -49,3 +54,13 @@ class AnsweringAction(ActionBase):
             module_name=f"plainkube.cluster.{module}", module_args=arguments, task_vars=task_vars
         )
         return answer
+
+    def call(self, task_vars: dict[str, Any], *calls: partial[Any]) -> list[Any]:
+        """Call functions of module_utils on the host in one round trip, and return their answers. Raises HostError."""
+        result = self.on_host("_call", {"payload": packed(calls)}, task_vars)
+        # Where Ansible has found Python. Otherwise it would search again for each task.
+        self._discovered |= result.get("ansible_facts", {})
+        if "answers" not in result:
+            raise HostError(result)
+        answers: list[Any] = result["answers"]
+        return answers

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Simulated hosts that return canned module results to the controller.
+"""Simulated hosts that return canned answers to the controller.
 
 A replayed host is healthy and has all packages and artifacts, so no mirror is needed. It records the files,
 certificates and units that the controller installs and reports them afterwards, so the next run has nothing to do.
@@ -10,13 +10,12 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title, wanted_links
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import unpack
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import unit_plans
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, identity
@@ -25,7 +24,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 
 Answer = dict[str, Any]
-COLLECTION = "plainkube.cluster."
 MACHINE = "x86_64"
 # Every process started long after the last change of its files.
 MOMENT = {"realtime": 1_000_000, "monotonic": 1_000_000}
@@ -102,35 +100,28 @@ class Host:
         temporary.write_text(json.dumps(vars(self)))
         temporary.replace(path)
 
-    def answer(self, module: str, arguments: Mapping[str, Any]) -> Answer:
-        """Return a module's result on this host."""
-        if module == f"{COLLECTION}component":
-            asked, _run = unpack(arguments["payload"])
-            steps: dict[str, Callable[[Any], Any]] = {
-                "look": self._look,
-                "prepare": self._prepare,
-                "create_missing_keys": self._create_missing_keys,
-                "switch": self._switch,
-                "all_pass": lambda _order: False,
-            }
-            return {"changed": False, "answers": [steps[step](order) for step, order in asked]}
-        if module == f"{COLLECTION}certificates":
-            steps = {
-                "look": lambda item: self._certificate(item["certificate"]),
-                "make_key": self._make_key,
-                "install": self._install_certificate,
-            }
-            return {"changed": False, "results": [steps[step](item) for step, item in unpack(arguments["payload"])]}
-        if module == f"{COLLECTION}artifacts":
-            states = [_artifact(item) for item in unpack(arguments["payload"])["items"]]
-            return {"changed": False, "machine": MACHINE, "states": states}
-        if module == f"{COLLECTION}preflight_facts":
-            return self._preflight_facts(arguments)
-        if module == f"{COLLECTION}health":
-            return {"changed": False, "healthy": True, "failures": [], "results": []}
-        raise KeyError(f"replayed hosts have no answer to {module}: add it to {Path(__file__).name}")
+    def answer(self, function: str, arguments: Sequence[Any]) -> Any:
+        """Return what a function of module_utils, such as facts_io.look, would return on this host."""
+        functions: dict[str, Callable[..., Any]] = {
+            "preflight_io.inspect": self._preflight_facts,
+            "runs_io.enter": lambda _run: None,
+            "facts_io.look": self._look,
+            "switch_io.prepare": self._prepare,
+            "switch_io.switch": self._switch,
+            "units_run.all_pass": lambda _definitions: False,
+            "certificates_io.look": lambda item: self._certificate(item["certificate"]),
+            "certificates_io.make_key": self._make_key,
+            "certificates_io.install": self._install_certificate,
+            "certificates_io.create_missing_keys": self._create_missing_keys,
+            "artifacts_io.machine": lambda: MACHINE,
+            "artifacts_io.look": lambda _root, items: [_artifact(item) for item in items],
+            "health_io.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
+        }
+        if function not in functions:
+            raise KeyError(f"replayed hosts have no answer to {function}: add it to {Path(__file__).name}")
+        return functions[function](*arguments)
 
-    def _preflight_facts(self, arguments: Mapping[str, Any]) -> Answer:
+    def _preflight_facts(self, arguments: Mapping[str, Any], _check_mode: bool) -> Answer:
         now, host = time.time(), arguments["host"]
         found = identity.identity(lambda path: self.texts.get(path, ""))
         facts = {
@@ -159,7 +150,6 @@ class Host:
             "existing_users": [user["name"] for user in users()],
         }
         return {
-            "changed": False,
             "facts": facts,
             "ansible_facts": known,
             "artifacts": [_artifact(item) for item in arguments["artifacts"]],
@@ -167,7 +157,7 @@ class Host:
             "ended": now,
         }
 
-    # Steps requested by the component and artifacts plugins
+    # Components
 
     def _look(self, order: Mapping[str, Any]) -> Answer:
         paths = [item["certificate"] for item in order["certificates"]]
@@ -269,11 +259,10 @@ def _file_facts(found: files.Found) -> Answer:
     return facts
 
 
-def answer(folder: Path, address: str, module: str, arguments: Mapping[str, Any]) -> Answer:
-    """Return a module's result on the host with this address, and save any changes to the host."""
+def answers(folder: Path, address: str, calls: Sequence[tuple[str, Sequence[Any]]]) -> list[Any]:
+    """Return the answers to calls on the host with this address, and save any changes to the host."""
     path = folder / f"{address}.json"
     host = Host.load(path)
-    said = host.answer(module, arguments)
-    if said.get("changed") or module in (f"{COLLECTION}component", f"{COLLECTION}certificates"):
-        host.save(path)
+    said = [host.answer(function, arguments) for function, arguments in calls]
+    host.save(path)
     return said

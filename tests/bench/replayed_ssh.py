@@ -8,35 +8,34 @@ replaced, by replayed_hosts.py. Modules that run on the controller itself run as
 
 from __future__ import annotations
 
-import ast
+import base64
 import json
 import re
 import sys
+import zlib
 from pathlib import Path
 from typing import Any
 
-# ansible-core appends the name and the arguments of a module to the program that it sends.
-PARTS = {name: re.compile(rb"^" + name.encode() + rb"=(.*),$", re.MULTILINE) for name in ("module_fqn", "params")}
+PAYLOAD = re.compile(rb'^ARGUMENTS = .*?"payload": "([^"]+)"', re.MULTILINE)
 
 
-def question(program: bytes) -> tuple[str, dict[str, Any]]:
-    """Return the name and the arguments of a module that is sent to a host."""
-    end = program.rindex(b"\n    _ansiballz_main(\n")
-    name, arguments = (ast.literal_eval(PARTS[part].search(program, end)[1].decode()) for part in PARTS)  # type: ignore[index]
-    short = re.sub(r"^ansible_collections\.|^ansible\.modules\.|plugins\.modules\.", "", name)
-    return short, json.loads(arguments)["ANSIBLE_MODULE_ARGS"]
+def calls_in(program: bytes) -> list[tuple[str, list[Any]]]:
+    """Return the functions that the program for a host calls, each with its arguments."""
+    found = PAYLOAD.search(program)
+    if not found:
+        raise RuntimeError("replayed hosts only answer calls of functions, and run no other modules or commands")
+    calls = json.loads(zlib.decompress(base64.b64decode(found[1])))["calls"]
+    return [(f"{module.rpartition('.')[2]}.{name}", arguments) for module, name, arguments in calls]
 
 
 def stand_in(folder: Path) -> None:
     """Patch the connection method that runs ssh, for all workers of this process."""
     # Ansible must have found its collections before anything imports one of them.
     from ansible.plugins.connection import ssh
-    from replayed_hosts import answer
+    from replayed_hosts import answers
 
     def replay(self: Any, cmd: Any, in_data: Any, sudoable: bool = True, checkrc: bool = True) -> Any:
-        if not in_data:
-            raise RuntimeError(f"{self.host}: replayed hosts run only modules, but not the command {cmd[-1]!r}")
-        return 0, json.dumps(answer(folder, self.host, *question(in_data))).encode(), b""
+        return 0, json.dumps({"answers": answers(folder, self.host, calls_in(in_data or b""))}).encode(), b""
 
     ssh.Connection._bare_run = replay
 

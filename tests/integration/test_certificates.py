@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import Host
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from quick_python import quick_python
 
 REPOSITORY = Path(__file__).parents[2]
@@ -278,7 +278,7 @@ def test_lifetime_of_minutes_is_renewed_in_time(ready: Lab) -> None:
 
 
 def test_first_certificate_belongs_to_the_key_that_is_already_there(ready: Lab) -> None:
-    Host().create_missing_keys(ready.items)
+    create_missing_keys(ready.items)
     public = {name: openssl("pkey", "-in", f"{key}.plainkube-pending", "-pubout") for name, key in ready.key_paths()}
     assert ready.changes(with_authorities=False) == {
         name: ["certificate missing", "key missing"] for name in ("etcd-server", "etcd-client", "kubelet")
@@ -287,7 +287,7 @@ def test_first_certificate_belongs_to_the_key_that_is_already_there(ready: Lab) 
     assert all(key.stat().st_mode & 0o777 == 0o600 for _name, key in ready.key_paths())
     # Certificates and keys that exist are left alone.
     before = ready.files()
-    Host().create_missing_keys(ready.items)
+    create_missing_keys(ready.items)
     assert ready.files() == before
     assert ready.changes(with_authorities=False) == {}
 

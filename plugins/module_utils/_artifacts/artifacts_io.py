@@ -56,6 +56,11 @@ EXECUTABLE, PLAIN, FOLDER = 0o755, 0o644, 0o755
 # Look
 
 
+def machine() -> str:
+    """Return the host's architecture, as the kernel names it."""
+    return os.uname().machine
+
+
 def look(root: str, items: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return each item's manifest, damaged files, links and leftovers, and whether its image is loaded. Read-only."""
     loaded = loaded_images() if any(item["reference"] for item in items) else None
@@ -152,6 +157,15 @@ def _ctr(arguments: list[str], timeout: float) -> str:
 
 
 # Act
+
+
+def install(root: str, items: list[dict[str, Any]], arch: str) -> list[str]:
+    """Install items for all users of the host, whatever the umask of the session is. Return all faults."""
+    os.umask(0o022)
+    try:
+        return act(root, items, arch)
+    except (PlainkubeError, OSError) as error:
+        return [f"{root}: {error}"]
 
 
 def act(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool = False) -> list[str]:

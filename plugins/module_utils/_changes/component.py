@@ -24,16 +24,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
     make_plan,
 )
 
-# Arguments of the action plugin and its module.
-ARGUMENTS = {
-    "name": {"type": "list", "elements": "str", "required": True},
-    "take_turns": {"type": "str"},
-    "at_once": {"type": "str", "choices": ["one", "growing"], "default": "one"},
-    "defer": {"type": "list", "elements": "str", "default": []},
-    "deadline": {"type": "int", "default": 120},
-    "wait": {"type": "bool", "default": True},
-}
-
 # The parts of a record that describe the state of a host.
 LISTS = ("artifacts", "certificates", "files", "units")
 

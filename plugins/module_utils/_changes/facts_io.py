@@ -14,21 +14,19 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import Host
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
 
 
 def look(order: dict[str, Any]) -> dict[str, Any]:
     """Return the state of everything in the order (component.Order). Read-only."""
-    keys = Host()
     return {
-        "machine": os.uname().machine,
+        "machine": artifacts_io.machine(),
         "artifacts": {
             title(item): state
             for item, state in zip(order["artifacts"], artifacts_io.look(ROOT, order["artifacts"]), strict=True)
         },
-        "certificates": {item["certificate"]: keys.look(item) for item in order["certificates"]},
+        "certificates": {item["certificate"]: certificates_io.look(item) for item in order["certificates"]},
         "files": {item["path"]: _file(item) for item in order["files"]},
         "units": _units(order["units"]),
         "unfinished": undo.unfinished(),

@@ -18,8 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_r
     look,
     pass_gate,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import Host
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, Plan, wanted_units
 
 
@@ -36,8 +35,7 @@ def prepare(order: dict[str, Any]) -> list[dict[str, Any]]:
     Path(ROOT).mkdir(mode=0o755, parents=True, exist_ok=True)
     if order["artifacts"]:
         refuse(artifacts_io.act(ROOT, order["artifacts"], order["architecture"], only_beside=True))
-    keys = Host()
-    return [keys.make_key(item) for item in order["keys"]]
+    return [certificates_io.make_key(item) for item in order["keys"]]
 
 
 def switch(order: dict[str, Any]) -> list[dict[str, Any]]:
@@ -97,11 +95,10 @@ class Switch:
 
     def _change(self, changes: list[files_io.Change]) -> list[Plan]:
         files_io.act(changes)
-        keys = Host()
         for item in self.order["certificates"]:
-            keys.install(item)
+            certificates_io.install(item)
         for item in self.order["attributes"]:
-            keys.set_attributes(item)
+            certificates_io.set_attributes(item)
         artifacts_io.set_links(self.order["links"])
         known = [OWN_FILES + unit.name for unit in self.wanted]
         if any(change.wanted.path.startswith(OWN_FILES) and change.wanted.path not in known for change in changes):

@@ -47,13 +47,6 @@ LONGEST_PAUSE = 1.0
 CERTAIN_AFTER = 3
 ANSWER_BYTES_AT_MOST = 8 * 1024 * 1024
 
-# Arguments of the health plugin, for the module and its action plugin.
-ARGUMENTS = {
-    "checks": {"type": "list", "elements": "str", "required": True},
-    "deadline": {"type": "int", "default": 60},
-    "definitions": {"type": "dict"},
-}
-
 
 class CheckError(PlainkubeError):
     """A check is unknown or its definition has faults."""

@@ -29,110 +29,115 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 PENDING_SUFFIX = ".plainkube-pending"
 
 
-class Host:
-    """The files of one host. Only the public part of a private key leaves this class."""
+def look(item: dict[str, Any]) -> dict[str, Any]:
+    """Return the present state of an item."""
+    certificate = None
+    with contextlib.suppress(FileNotFoundError):
+        certificate = Path(item["certificate"]).read_bytes().decode("ascii", "replace")
+    key_file = attributes(item["key"])
+    pending = _pending(item["key"])
+    # A first certificate can be signed for a key that is already there, whichever run has created it.
+    new_key = None if certificate or key_file else public_key(pending)
+    leftovers = [pending + TEMPORARY_SUFFIX, _pending(item["certificate"]), *([] if new_key else [pending])]
+    return {
+        "certificate": certificate,
+        "certificate_file": attributes(item["certificate"]),
+        "key": public_digest(item["key"]) if key_file else None,
+        "key_file": key_file,
+        "new_key": new_key,
+        "interrupted": any(os.path.lexists(path) for path in leftovers),
+    }
 
-    def look(self, item: dict[str, Any]) -> dict[str, Any]:
-        """Return the present state of an item."""
-        certificate = None
-        with contextlib.suppress(FileNotFoundError):
-            certificate = Path(item["certificate"]).read_bytes().decode("ascii", "replace")
-        key_file = attributes(item["key"])
-        pending = _pending(item["key"])
-        # A first certificate can be signed for a key that is already there, whichever run has created it.
-        new_key = None if certificate or key_file else self.public_key(pending)
-        leftovers = [pending + TEMPORARY_SUFFIX, _pending(item["certificate"]), *([] if new_key else [pending])]
-        return {
-            "certificate": certificate,
-            "certificate_file": attributes(item["certificate"]),
-            "key": self.public_digest(item["key"]) if key_file else None,
-            "key_file": key_file,
-            "new_key": new_key,
-            "interrupted": any(os.path.lexists(path) for path in leftovers),
-        }
 
-    def make_key(self, item: dict[str, Any]) -> dict[str, Any]:
-        """Create a new key next to the present one and return its public key."""
-        # A missing user has to be reported before anything changes.
-        identity(item)
-        return {"public_key": self._create_key(item)}
+def make_key(item: dict[str, Any]) -> dict[str, Any]:
+    """Create a new key next to the present one and return its public key."""
+    # A missing user has to be reported before anything changes.
+    identity(item)
+    return {"public_key": _create_key(item)}
 
-    def create_missing_keys(self, items: list[dict[str, Any]]) -> None:
-        """Create a key for each certificate that does not exist yet.
 
-        The next look() returns their public keys, so that the controller can sign certificates without asking again.
-        """
-        for item in items:
-            if not any(os.path.lexists(path) for path in (item["certificate"], item["key"], _pending(item["key"]))):
-                self._create_key(item)
+def create_missing_keys(items: list[dict[str, Any]]) -> None:
+    """Create a key for each certificate that does not exist yet.
 
-    def _create_key(self, item: dict[str, Any]) -> str:
-        for path in (item["key"], item["certificate"]):
-            make_folders(Path(path).parent)
-        key = self.openssl(["genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"], item["certificate"])
-        write_atomically(_pending(item["key"]), key, 0o600)
-        return self.openssl(["pkey", "-pubout"], item["certificate"], key).decode("ascii")
+    The next look() returns their public keys, so that the controller can sign certificates without asking again.
+    """
+    for item in items:
+        if not any(os.path.lexists(path) for path in (item["certificate"], item["key"], _pending(item["key"]))):
+            _create_key(item)
 
-    def install(self, item: dict[str, Any]) -> dict[str, Any]:
-        """Move the signed certificate and its pending key into place, one directly after the other."""
-        uid, gid = identity(item)
-        key, certificate = item["key"], item["certificate"]
-        if self.public_digest(_pending(key)) != item["public_digest"]:
-            raise CertificateError(
-                f"certificate {item['name']}: {_pending(key)} is not the key that this run created. "
-                "Another run may be active on this host: wait until it has ended, then run again"
-            )
-        os.chown(_pending(key), uid, gid)
-        Path(_pending(key)).chmod(item["mode"])
-        write_atomically(_pending(certificate), item["pem"].encode("ascii"), CERTIFICATE_MODE, uid, gid)
-        # If the process is killed between these two, the next run finds a key that does not match.
-        Path(_pending(key)).rename(key)
-        Path(_pending(certificate)).rename(certificate)
-        for folder in sorted({str(Path(key).parent), str(Path(certificate).parent)}):
-            sync_folder(folder)
-        return {}
 
-    def set_attributes(self, item: dict[str, Any]) -> dict[str, Any]:
-        """Correct mode and owner of files that are not replaced."""
-        uid, gid = identity(item)
-        for path, mode in ((item["key"], item["mode"]), (item["certificate"], CERTIFICATE_MODE)):
-            os.chown(path, uid, gid)
-            Path(path).chmod(mode)
-        return {}
+def _create_key(item: dict[str, Any]) -> str:
+    for path in (item["key"], item["certificate"]):
+        make_folders(Path(path).parent)
+    key = _openssl(["genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"], item["certificate"])
+    write_atomically(_pending(item["key"]), key, 0o600)
+    return _openssl(["pkey", "-pubout"], item["certificate"], key).decode("ascii")
 
-    def public_digest(self, path: str) -> str | None:
-        """Return the SHA-256 of the public key that belongs to the key at path, or None if that is not a key."""
-        status, public, _errors = self.run(["pkey", "-in", path, "-pubout", "-outform", "DER"])
-        return hashlib.sha256(public).hexdigest() if status == 0 else None
 
-    def public_key(self, path: str) -> str | None:
-        """Return the public key that belongs to the key at path, or None if that is not a key."""
-        status, public, _errors = self.run(["pkey", "-in", path, "-pubout"]) if Path(path).exists() else (1, b"", b"")
-        return public.decode("ascii") if status == 0 else None
+def install(item: dict[str, Any]) -> dict[str, Any]:
+    """Move the signed certificate and its pending key into place, one directly after the other."""
+    uid, gid = identity(item)
+    key, certificate = item["key"], item["certificate"]
+    if public_digest(_pending(key)) != item["public_digest"]:
+        raise CertificateError(
+            f"certificate {item['name']}: {_pending(key)} is not the key that this run created. "
+            "Another run may be active on this host: wait until it has ended, then run again"
+        )
+    os.chown(_pending(key), uid, gid)
+    Path(_pending(key)).chmod(item["mode"])
+    write_atomically(_pending(certificate), item["pem"].encode("ascii"), CERTIFICATE_MODE, uid, gid)
+    # If the process is killed between these two, the next run finds a key that does not match.
+    Path(_pending(key)).rename(key)
+    Path(_pending(certificate)).rename(certificate)
+    for folder in sorted({str(Path(key).parent), str(Path(certificate).parent)}):
+        sync_folder(folder)
+    return {}
 
-    def openssl(self, arguments: list[str], name: str, data: bytes | None = None) -> bytes:
-        status, output, errors = self.run(arguments, data)
-        if status != 0:
-            reason = errors.decode("utf-8", "replace").strip()
-            raise CertificateError(f"certificate {name}: openssl {arguments[0]} failed: {reason}")
-        return output
 
-    @staticmethod
-    def run(arguments: list[str], data: bytes | None = None) -> tuple[int, bytes, bytes]:
-        """Return the exit code, output and errors of openssl. data is its standard input."""
-        try:
-            done = subprocess.run(
-                ["openssl", *arguments],
-                input=data or b"",
-                capture_output=True,
-                check=False,
-                env={**os.environ, "LC_ALL": "C", "PATH": commands.PATH},
-            )
-        except FileNotFoundError:
-            raise CertificateError(
-                "openssl is not installed on this host, but is needed for private keys: install the package openssl"
-            ) from None
-        return done.returncode, done.stdout, done.stderr
+def set_attributes(item: dict[str, Any]) -> dict[str, Any]:
+    """Correct mode and owner of files that are not replaced."""
+    uid, gid = identity(item)
+    for path, mode in ((item["key"], item["mode"]), (item["certificate"], CERTIFICATE_MODE)):
+        os.chown(path, uid, gid)
+        Path(path).chmod(mode)
+    return {}
+
+
+def public_digest(path: str) -> str | None:
+    """Return the SHA-256 of the public key that belongs to the key at path, or None if that is not a key."""
+    status, public, _errors = _run(["pkey", "-in", path, "-pubout", "-outform", "DER"])
+    return hashlib.sha256(public).hexdigest() if status == 0 else None
+
+
+def public_key(path: str) -> str | None:
+    """Return the public key that belongs to the key at path, or None if that is not a key."""
+    status, public, _errors = _run(["pkey", "-in", path, "-pubout"]) if Path(path).exists() else (1, b"", b"")
+    return public.decode("ascii") if status == 0 else None
+
+
+def _openssl(arguments: list[str], name: str, data: bytes | None = None) -> bytes:
+    status, output, errors = _run(arguments, data)
+    if status != 0:
+        reason = errors.decode("utf-8", "replace").strip()
+        raise CertificateError(f"certificate {name}: openssl {arguments[0]} failed: {reason}")
+    return output
+
+
+def _run(arguments: list[str], data: bytes | None = None) -> tuple[int, bytes, bytes]:
+    """Return the exit code, output and errors of openssl. data is its standard input."""
+    try:
+        done = subprocess.run(
+            ["openssl", *arguments],
+            input=data or b"",
+            capture_output=True,
+            check=False,
+            env={**os.environ, "LC_ALL": "C", "PATH": commands.PATH},
+        )
+    except FileNotFoundError:
+        raise CertificateError(
+            "openssl is not installed on this host, but is needed for private keys: install the package openssl"
+        ) from None
+    return done.returncode, done.stdout, done.stderr
 
 
 def _pending(path: str) -> str:

@@ -45,7 +45,7 @@ class Change:
 
 
 def wanted_of(item: dict[str, Any]) -> Wanted:
-    """Return an item of the payload, with user and group IDs if this host knows the names."""
+    """Return an item, with user and group IDs if this host knows the names."""
     if item["state"] == files.ABSENT:
         return Wanted(path=item["path"], state=files.ABSENT)
     content = item.get("content")
@@ -275,3 +275,18 @@ def make_new(present: Sequence[Change], made: list[str]) -> None:
         else:
             continue
         made.append(path)
+
+
+def apply(items: list[dict[str, Any]], check_mode: bool, with_diff: bool) -> dict[str, Any]:
+    """Change what differs, unless in check mode, and return the result of the task. Raises FilesError."""
+    changes = look_at_all(items, check_mode)
+    if not check_mode:
+        act(changes)
+    rows = []
+    for change in changes:
+        why = change.reasons + (["leftover temporary file"] if change.leftover else [])
+        rows.append({"path": change.wanted.path, "changed": bool(why), "reasons": why})
+    result: dict[str, Any] = {"changed": any(row["changed"] for row in rows), "files": rows}
+    if with_diff:
+        result["diff"] = [files.diff(change.wanted, change.found) for change in changes if change.reasons]
+    return result

@@ -4,27 +4,27 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.payload import pack
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import order_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import look
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import evaluate
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ITEM_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import authorities
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import packed
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
-from replayed_hosts import COLLECTION, Host, answer
-from replayed_ssh import question
+from replayed_hosts import Host, answers
+from replayed_ssh import calls_in
 
-COMPONENT = f"{COLLECTION}component"
 NETWORK: dict[str, Any] = {"kind": "bridge", "backend": "vxlan", "pod_cidr": "10.244.0.0/16", "pod_cidr_ipv6": ""}
 NETWORK |= {"node_cidr_size": 24, "node_cidr_size_ipv6": 0, "overhead": 0, "mtu": 0}
 ASKED: dict[str, Any] = {
@@ -48,9 +48,9 @@ def state(tmp_path: Path) -> Path:
     return tmp_path / "state"
 
 
-def ask(folder: Path, name: str, step: str, order: Any) -> Any:
-    """Run a step of the component's module on a host."""
-    return answer(folder, HOSTS[name], COMPONENT, {"payload": pack([[(step, order)], None])})["answers"][0]
+def ask(folder: Path, name: str, function: str, *arguments: Any) -> Any:
+    """Return a host's answer to one call."""
+    return answers(folder, HOSTS[name], [(function, arguments)])[0]
 
 
 def plan(folder: Path, state: Path, name: str) -> ComponentChange:
@@ -72,7 +72,7 @@ def plan(folder: Path, state: Path, name: str) -> ComponentChange:
         "units": [unit],
     }
     order = order_of({**record, "certificates": [{"certificate": leaf.certificate, "key": leaf.key}]})
-    facts = ask(folder, name, "look", {name: getattr(order, name) for name in order.__dataclass_fields__})
+    facts = ask(folder, name, "facts_io.look", {name: getattr(order, name) for name in order.__dataclass_fields__})
     about = {"component": "proxy", "host": name, "state_dir": str(state), "check_mode": False}
     return ComponentChange(record, [leaf], facts, about)
 
@@ -86,13 +86,13 @@ def installed(tmp_path: Path, state: Path) -> Path:
         Host(name, address).save(folder / f"{address}.json")
         change = plan(folder, state, name)
         assert [found["what"] for found in change.changes()] == ["certificate proxy", "/etc/proxy.yml"]
-        keys = ask(folder, name, "prepare", {"artifacts": [], "keys": change.certificates.key_orders()})
+        keys = ask(folder, name, "switch_io.prepare", {"artifacts": [], "keys": change.certificates.key_orders()})
         order = {
             "files": [found.item for found in change.files],
             "certificates": change.certificates.signed(keys),
             "units": change.units,
         }
-        assert [unit["action"] for unit in ask(folder, name, "switch", order)] == ["start"]
+        assert [unit["action"] for unit in ask(folder, name, "switch_io.switch", order)] == ["start"]
     return folder
 
 
@@ -128,7 +128,7 @@ def test_preflight_finds_sound_hosts_that_differ(installed: Path) -> None:
     for name, address in HOSTS.items():
         asked = {**ASKED, "address": address, "etcd_members": []}
         arguments = {"host": asked, "packages": ["nftables"], "artifacts": []}
-        said = answer(installed, address, f"{COLLECTION}preflight_facts", arguments)
+        said = ask(installed, name, "preflight_io.inspect", arguments, False)
         clock = {"offset_seconds": 0.0, "uncertainty_seconds": 0.0}
         facts[name] = {**said["facts"], "asked": asked, "clock": clock}
     report = evaluate(facts)
@@ -136,18 +136,11 @@ def test_preflight_finds_sound_hosts_that_differ(installed: Path) -> None:
 
 
 def test_a_missing_answer_is_named(installed: Path) -> None:
-    with pytest.raises(KeyError, match="no answer to setup"):
-        answer(installed, HOSTS["one"], "setup", {})
+    with pytest.raises(KeyError, match=r"no answer to files_io\.apply"):
+        ask(installed, "one", "files_io.apply")
 
 
-@pytest.mark.parametrize(
-    ("sent", "name"),
-    [
-        ("ansible.modules.command", "command"),
-        ("ansible_collections.plainkube.cluster.plugins.modules.component", COMPONENT),
-    ],
-)
-def test_a_module_is_read_from_the_program_that_ansible_sends(sent: str, name: str) -> None:
-    arguments = json.dumps({"ANSIBLE_MODULE_ARGS": {"argv": ["echo", "it's\n"]}})
-    program = f"def main(): pass\n    _ansiballz_main(\nmodule_fqn={sent!r},\nparams={arguments!r},\nzip_data='x',\n)\n"
-    assert question(program.encode()) == (name, {"argv": ["echo", "it's\n"]})
+def test_calls_are_read_from_the_program_that_ansible_sends() -> None:
+    payload = packed([partial(look, {"files": []})])
+    program = f'import sys\nARGUMENTS = r"""{{"payload": "{payload}"}}"""\n'
+    assert calls_in(program.encode()) == [("facts_io.look", [{"files": []}])]

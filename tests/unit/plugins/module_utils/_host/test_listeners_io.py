@@ -7,7 +7,7 @@ import socket
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.modules import preflight_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import listeners_io
 
 
 @pytest.fixture
@@ -27,6 +27,6 @@ def test_a_listener_is_known_though_its_process_closes_files_meanwhile(
             raise FileNotFoundError(path)
         return target
 
-    monkeypatch.setattr(preflight_facts.os, "readlink", readlink)
-    (found,) = preflight_facts.listeners({port})
+    monkeypatch.setattr(listeners_io.os, "readlink", readlink)
+    (found,) = listeners_io.listeners({port})
     assert (found["pid"], found["address"]) == (os.getpid(), "127.0.0.1")

@@ -1,0 +1,101 @@
+#!/usr/bin/python
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _call
+short_description: Call functions of this collection on a host, for its action plugins
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal. Do not use it in a task.
+  - Receives the calls together with the files of C(module_utils) that they need, and leaves nothing on the host.
+  - It is a JSONARGS module. With C(AnsibleModule), a host would compile Ansible's own library for each call, which
+    takes longer than most of these functions.
+options:
+  payload:
+    description: Sources and calls, from C(plugin_utils/host_calls.py).
+    type: str
+    required: true
+attributes:
+  check_mode:
+    support: full
+    description: In check mode, action plugins only call functions that change nothing.
+  diff_mode:
+    support: none
+    description: Action plugins create the diffs.
+"""
+
+EXAMPLES = r"""
+# Only action plugins use this module.
+"""
+
+RETURN = r"""
+answers:
+  description: What each function has returned.
+  returned: success
+  type: list
+  elements: raw
+faults:
+  description: All faults, if the error has a list of them.
+  returned: on failure
+  type: list
+  elements: str
+"""
+
+import sys
+
+# Python would import files from the working directory, which may belong to another user than the one that it runs as.
+sys.path[:] = filter(None, sys.path)
+
+import base64
+import json
+import zlib
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+from typing import Any
+
+# Ansible inserts the arguments here.
+ARGUMENTS = r"""<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"""
+ERRORS = "ansible_collections.plainkube.cluster.plugins.module_utils._base.errors"
+
+
+class Importer:
+    """Imports modules from their source text, by name."""
+
+    def __init__(self, sources: dict[str, str]) -> None:
+        self.sources = sources
+
+    def find_spec(self, name: str, *_where: Any) -> ModuleSpec | None:
+        return ModuleSpec(name, self, is_package=True) if name in self.sources else None  # type: ignore[arg-type]
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        """Leave it to Python."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        path = module.__name__.replace(".", "/") + ".py"
+        exec(compile(self.sources[module.__name__], path, "exec", dont_inherit=True), vars(module))
+
+
+def result_of(calls: list[Any]) -> dict[str, Any]:
+    """Return the answers of all calls, or the error that ended them. A bug ends with a traceback instead."""
+    expected = import_module(ERRORS).PlainkubeError
+    try:
+        return {"answers": [getattr(import_module(module), name)(*arguments) for module, name, arguments in calls]}
+    except expected as error:
+        return {"failed": True, "msg": str(error), "faults": getattr(error, "faults", [])}
+    except OSError as error:
+        return {"failed": True, "msg": f"{error.filename}: {error.strerror}" if error.filename else str(error)}
+
+
+def main() -> None:
+    payload = json.loads(zlib.decompress(base64.b64decode(json.loads(ARGUMENTS)["payload"])))
+    sys.meta_path.insert(0, Importer(payload["sources"]))
+    sys.stdout.write(json.dumps(result_of(payload["calls"])))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,43 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A host gets every file of module_utils that a call needs, and no others."""
+
+from __future__ import annotations
+
+import ast
+from functools import cache
+from importlib import import_module
+from inspect import getsource
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import FOLDER, PACKAGE, sources_of
+
+MODULES = [f"{PACKAGE}.{path.parent.name}.{path.stem}" for path in sorted(FOLDER.glob("*/[a-z]*.py"))]
+
+
+@cache
+def imports_of(name: str) -> frozenset[str]:
+    """Return the modules of module_utils that a module imports, according to Python's parser."""
+    found = set()
+    for node in ast.walk(ast.parse(getsource(import_module(name)))):
+        if isinstance(node, ast.Import):
+            found |= {alias.name for alias in node.names}
+        elif isinstance(node, ast.ImportFrom):
+            assert not node.level, f"{name}: relative imports do not work on hosts"
+            found |= {node.module or "", *(f"{node.module}.{alias.name}" for alias in node.names)}
+    return frozenset(found.intersection(MODULES))
+
+
+def test_the_sources_are_those_that_python_would_import() -> None:
+    assert len(MODULES) > 100
+    for name in MODULES:
+        needed = {name}
+        while more := {imported for module in needed for imported in imports_of(module)} - needed:
+            needed |= more
+        assert {module for module, text in sources_of([name]).items() if text} == needed
+
+
+def test_the_packages_above_a_module_are_empty() -> None:
+    sources = sources_of([f"{PACKAGE}._base.errors"])
+    assert "class PlainkubeError" in sources.pop(f"{PACKAGE}._base.errors")
+    parts = f"{PACKAGE}._base".split(".")
+    assert sources == {".".join(parts[: number + 1]): "" for number in range(len(parts))}
