@@ -30,6 +30,7 @@ SCRIPTS = sorted(
         ("ruff", "check", ".", *SCRIPTS),
         ("ruff", "format", "--check", ".", *SCRIPTS),
         ("mypy", "plugins"),
+        ("vermin", "--target=3.9-", "--violations", "--no-tips", "plugins/module_utils", "plugins/modules", "roles"),
         ("yamllint", "--strict", "."),
         ("ansible-lint", "--offline", "--strict"),
         ("python", "tests/sanity/run.py", "--quick"),

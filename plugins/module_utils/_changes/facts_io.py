@@ -23,8 +23,7 @@ def look(order: dict[str, Any]) -> dict[str, Any]:
     return {
         "machine": artifacts_io.machine(),
         "artifacts": {
-            title(item): state
-            for item, state in zip(order["artifacts"], artifacts_io.look(ROOT, order["artifacts"]), strict=True)
+            title(item): state for item, state in zip(order["artifacts"], artifacts_io.look(ROOT, order["artifacts"]))
         },
         "certificates": {item["certificate"]: certificates_io.look(item) for item in order["certificates"]},
         "files": {item["path"]: _file(item) for item in order["files"]},

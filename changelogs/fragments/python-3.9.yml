@@ -1,0 +1,3 @@
+---
+trivial:
+  - The task ``component`` works on hosts with Python 3.9.
