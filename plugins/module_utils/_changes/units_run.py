@@ -171,18 +171,17 @@ class Act:
             }
             up = [wait.plan.wanted for wait in waiting if states[wait.plan.wanted.name] == "up"]
             results = wait_for(pick(self.definitions, [name for want in up for name in want.ready]), 0)
-            left, faults = [], []
+            left = []
             for wait in waiting:
                 want, unit = wait.plan.wanted, units[wait.plan.wanted.name]
                 failed = {name: results[name] for name in want.ready if name in results and not results[name].ok}
                 if want in up and not failed and (want.ready or stable(unit, monotonic)):
                     continue
-                left.append(wait)
                 lines = [failure_text(name, self.definitions[name], result) for name, result in failed.items()]
-                faults.append(self._not_ready(wait, unit, states[want.name], lines))
-            if faults and ("down" in states.values() or time.monotonic() > end):
-                raise UnitError("\n".join(faults))
-            waiting = left
+                left.append((wait, unit, states[want.name], lines))
+            if left and ("down" in states.values() or time.monotonic() > end):
+                raise UnitError("\n".join(self._not_ready(*found) for found in left))
+            waiting = [wait for wait, *_details in left]
             if waiting:
                 time.sleep(next(pause))
 
