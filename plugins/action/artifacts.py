@@ -20,8 +20,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts_io import (
     install,
-    look,
-    machine,
     unavailable,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
@@ -30,6 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     fault_of,
     resolve,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import look, machine
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction

@@ -113,8 +113,8 @@ class Host:
             "certificates_io.make_key": self._make_key,
             "certificates_io.install": self._install_certificate,
             "certificates_io.create_missing_keys": self._create_missing_keys,
-            "artifacts_io.machine": lambda: MACHINE,
-            "artifacts_io.look": lambda _root, items: [_artifact(item) for item in items],
+            "installed_io.machine": lambda: MACHINE,
+            "installed_io.look": lambda _root, items: [_artifact(item) for item in items],
             "health_io.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
         }
         if function not in functions:

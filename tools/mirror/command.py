@@ -10,9 +10,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import CATALOGUE, Artifact, load
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import hash_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
 from mirror.fill import CACHE, HOST_ARCH, Mirror, alone, fill
 from mirror.pins import as_yaml, checksums

@@ -28,10 +28,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.downl
     DownloadError,
     checksum_in,
     fetch_text,
-    hash_file,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import download as download_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
 from mirror import oci, recipes
 from mirror.progress import Progress, size

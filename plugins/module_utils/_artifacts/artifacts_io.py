@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reading the state of a host's artifacts, and installing them atomically."""
+"""Installing artifacts on a host atomically."""
 
 from __future__ import annotations
 
@@ -11,8 +11,6 @@ import json
 import os
 import posixpath
 import shutil
-import stat
-import subprocess
 import tarfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -26,18 +24,23 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     compare,
     title,
     version_folder,
-    wanted_links,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import (
     CHUNK,
     DownloadError,
     copy_file,
     download,
-    hash_file,
     probe,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import (
+    ctr,
+    leftovers,
+    loaded_images,
+    look,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
+    hash_file,
     locked_within,
     replace_link,
     sync_folder,
@@ -51,112 +54,6 @@ IMPORT_SECONDS = 300
 # With this label, containerd tells the kubelet not to remove the image.
 PINNED = "io.cri-containerd.pinned=pinned"
 EXECUTABLE, PLAIN, FOLDER = 0o755, 0o644, 0o755
-
-
-# Look
-
-
-def machine() -> str:
-    """Return the host's architecture, as the kernel names it."""
-    return os.uname().machine
-
-
-def look(root: str, items: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return each item's manifest, damaged files, links and leftovers, and whether its image is loaded. Read-only."""
-    loaded = loaded_images() if any(item["reference"] for item in items) else None
-    return [_look_at(root, item, loaded) for item in items]
-
-
-def _look_at(root: str, item: dict[str, Any], loaded: set[str] | None) -> dict[str, Any]:
-    folder = version_folder(root, item)
-    manifest = _read_manifest(folder)
-    damaged = {}
-    for name, noted in (manifest or {"files": {}})["files"].items():
-        fault = _fault_of_file(posixpath.join(folder, name), noted)
-        if fault:
-            damaged[name] = fault
-    return {
-        "manifest": manifest,
-        "damaged": damaged,
-        "links": {path: _target(path) for path in wanted_links(root, item)},
-        "image": None if loaded is None else item["reference"] in loaded,
-        "leftovers": _leftovers(root, item["name"]),
-    }
-
-
-def _read_manifest(folder: str) -> dict[str, Any] | None:
-    """Return the manifest of an installed version; None if it is missing or its installation was interrupted."""
-    try:
-        with open(posixpath.join(folder, MANIFEST), encoding="utf-8") as stream:
-            manifest = json.load(stream)
-        return manifest if isinstance(manifest["files"], dict) and isinstance(manifest["sha256"], str) else None
-    except (OSError, ValueError, KeyError, TypeError):
-        return None
-
-
-def _fault_of_file(path: str, noted: dict[str, Any]) -> str | None:
-    try:
-        found = os.lstat(path)
-    except OSError:
-        return "missing"
-    if not stat.S_ISREG(found.st_mode) or found.st_size != noted["size"]:
-        return "altered"
-    if stat.S_IMODE(found.st_mode) != noted["mode"]:
-        return f"has mode {stat.S_IMODE(found.st_mode):04o} instead of {noted['mode']:04o}"
-    # Hashing hundreds of megabytes in every run would be slow: only files with a new modification time are read.
-    if found.st_mtime_ns != noted["mtime_ns"] and hash_file(path) != noted["sha256"]:
-        return "altered"
-    return None
-
-
-def _target(path: str) -> str | None:
-    """Return the target of a link, None if there is nothing, and "" for anything that is not a link."""
-    try:
-        return str(Path(path).readlink())
-    except FileNotFoundError:
-        return None
-    except NotADirectoryError:
-        return None
-    except OSError:
-        return ""
-
-
-def _leftovers(root: str, name: str) -> list[str]:
-    with contextlib.suppress(OSError):
-        return sorted(str(path) for path in Path(root, name).iterdir() if path.name.endswith(STAGING_SUFFIX))
-    return []
-
-
-def loaded_images() -> set[str] | None:
-    """Return the references of containerd's images for Kubernetes, or None if it does not answer."""
-    try:
-        answer = _ctr(["images", "ls", "-q"], 30)
-    except ArtifactsError:
-        return None
-    return set(answer.split())
-
-
-def _ctr(arguments: list[str], timeout: float) -> str:
-    program = shutil.which("ctr", path="/usr/local/bin:" + os.environ.get("PATH", "/usr/bin:/bin"))
-    if not program:
-        raise ArtifactsError("containerd's ctr is not installed")
-    try:
-        result = subprocess.run(
-            [program, "-n", "k8s.io", *arguments],
-            capture_output=True,
-            text=True,
-            timeout=timeout,
-            check=False,
-            env={**os.environ, "LC_ALL": "C"},
-        )
-    except (OSError, subprocess.TimeoutExpired) as error:
-        raise ArtifactsError(f"ctr {arguments[0]} {arguments[1]}: {error}") from error
-    if result.returncode:
-        raise ArtifactsError((result.stderr.strip().splitlines() or [f"ctr failed with {result.returncode}"])[-1])
-    return result.stdout
-
-
-# Act
 
 
 def install(root: str, items: list[dict[str, Any]], arch: str) -> list[str]:
@@ -184,7 +81,7 @@ def act(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool = F
         if faults:
             return faults
         for item in items:
-            for leftover in _leftovers(root, item["name"]):
+            for leftover in leftovers(root, item["name"]):
                 shutil.rmtree(leftover)
         with ThreadPoolExecutor(AT_ONCE) as pool:
             found = pool.map(
@@ -393,14 +290,14 @@ def _load(root: str, item: dict[str, Any]) -> list[str]:
     """Import an image archive into containerd. Return what went wrong."""
     archive = posixpath.join(version_folder(root, item), item["members"][0])
     try:
-        _ctr(["images", "import", archive], IMPORT_SECONDS)
+        ctr(["images", "import", archive], IMPORT_SECONDS)
         if item["reference"] not in (loaded_images() or ()):
             return [
                 f"{title(item)}: {archive} was imported, but containerd has no image {item['reference']}: "
                 "the archive contains another image"
             ]
         # No registry may offer this image: the kubelet must not remove it when the disk fills up.
-        _ctr(["images", "label", item["reference"], PINNED], IMPORT_SECONDS)
+        ctr(["images", "label", item["reference"], PINNED], IMPORT_SECONDS)
     except ArtifactsError as error:
         return [
             f"{title(item)}: containerd cannot import {archive}: {error}. "

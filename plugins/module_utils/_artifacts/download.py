@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import http.client
 import json
 import posixpath
@@ -152,15 +151,6 @@ def _digest_in_release(text: str, name: str) -> str | None:
         return None
     algorithm, _separator, digest = "".join(digests[:1]).partition(":")
     return digest if algorithm == "sha256" and CHECKSUM.match(digest) else None
-
-
-def hash_file(path: str) -> str:
-    """Return the SHA-256 of a file. Raises OSError."""
-    digest = hashlib.sha256()
-    with open(path, "rb") as stream:
-        for chunk in iter(lambda: stream.read(CHUNK), b""):
-            digest.update(chunk)
-    return digest.hexdigest()
 
 
 def copy_file(source: str, target: str) -> None:

@@ -1,11 +1,12 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Atomic writes (a temporary file with its final mode and owner, fsync, rename) and file locks."""
+"""Atomic writes (a temporary file with its final mode and owner, fsync, rename), file locks and checksums."""
 
 from __future__ import annotations
 
 import contextlib
 import fcntl
+import hashlib
 import os
 import time
 from pathlib import Path
@@ -13,6 +14,15 @@ from typing import IO
 
 TEMPORARY_SUFFIX = ".plainkube-new"
 LOCK_PAUSE_SECONDS = 0.1
+
+
+def hash_file(path: str) -> str:
+    """Return the SHA-256 of a file. Raises OSError."""
+    digest = hashlib.sha256()
+    with open(path, "rb") as stream:
+        for chunk in iter(lambda: stream.read(1 << 20), b""):
+            digest.update(chunk)
+    return digest.hexdigest()
 
 
 def sync_folder(folder: str) -> None:

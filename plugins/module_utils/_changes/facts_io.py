@@ -9,7 +9,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
@@ -21,9 +21,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 def look(order: dict[str, Any]) -> dict[str, Any]:
     """Return the state of everything in the order (component.Order). Read-only."""
     return {
-        "machine": artifacts_io.machine(),
+        "machine": installed_io.machine(),
         "artifacts": {
-            title(item): state for item, state in zip(order["artifacts"], artifacts_io.look(ROOT, order["artifacts"]))
+            title(item): state for item, state in zip(order["artifacts"], installed_io.look(ROOT, order["artifacts"]))
         },
         "certificates": {item["certificate"]: certificates_io.look(item) for item in order["certificates"]},
         "files": {item["path"]: _file(item) for item in order["files"]},

@@ -16,12 +16,11 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, http_get
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall, identity, packages_io
@@ -185,6 +184,9 @@ def cluster_nodes(folder: str = "/etc/kubernetes") -> dict[str, bool]:
     server = re.search(r"server: (https://\S+)", text_of(f"{folder}/admin.conf"))
     if not server:
         return {}
+    # Not at the top: loading it takes long, and workers do not need it.
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, http_get
+
     pki = f"{folder}/pki"
     access = Connection((), f"{pki}/ca.crt", f"{pki}/admin.crt", f"{pki}/admin.key")
     try:
@@ -250,5 +252,5 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
     }
     # The action plugin compares them with the catalogue.
-    artifacts = artifacts_io.look(ROOT, order["artifacts"])
+    artifacts = installed_io.look(ROOT, order["artifacts"])
     return {"facts": facts, "ansible_facts": known, "artifacts": artifacts, "began": began, "ended": time.time()}
