@@ -8,3 +8,5 @@
   when:
     - plainkube_state_passphrase | length > 0
     - cluster_is_etcd
+  # The passphrase is the same on all hosts. Without one, skipping the task once saves a process for each of the others.
+  run_once: "{{ plainkube_state_passphrase | length == 0 }}"

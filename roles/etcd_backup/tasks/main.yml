@@ -4,17 +4,8 @@
 
 # The first backup needs the repository, and the repository needs the program. So the timers start last.
 - name: Create the repository before the first backup
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
   when: __etcd_backup_has_repository
-  block:
-    - name: Install restic
-      ansible.builtin.import_tasks: restic.yml
-
-    - name: Install etcd-backup
-      plainkube.cluster.component:
-        name: etcd-backup-files
-
-    - name: Find or create the repository
-      ansible.builtin.include_tasks: repository.yml
 
 - name: Back up etcd regularly
   plainkube.cluster.component:
