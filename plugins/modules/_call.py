@@ -61,6 +61,7 @@ from typing import Any
 # Ansible inserts the arguments here.
 ARGUMENTS = r"""<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"""
 ERRORS = "ansible_collections.plainkube.cluster.plugins.module_utils._base.errors"
+OLDEST_PYTHON = (3, 9)
 
 
 class Importer:
@@ -82,6 +83,10 @@ class Importer:
 
 def result_of(calls: list[Any]) -> dict[str, Any]:
     """Return the answers of all calls, or the error that ended them. A bug ends with a traceback instead."""
+    if sys.version_info < OLDEST_PYTHON:
+        problem = f"Python {sys.version.split()[0]} is too old."
+        advice = "Install Python 3.9 or newer, and set ansible_python_interpreter to its path."
+        return {"failed": True, "msg": f"{problem} {advice}"}
     expected = import_module(ERRORS).PlainkubeError
     try:
         return {"answers": [getattr(import_module(module), name)(*arguments) for module, name, arguments in calls]}

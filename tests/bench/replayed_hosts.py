@@ -44,7 +44,6 @@ SOUND: Answer = {
     "architecture": MACHINE,
     "distribution": "Debian GNU/Linux 13 (trixie)",
     "family": "debian",
-    "python_version": [3, 13, 5],
     "product_uuid": "",
     "memory_mib": 8000,
     "swap": [],

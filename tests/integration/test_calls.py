@@ -70,6 +70,13 @@ def test_a_missing_interpreter_is_named(tmp_path: Path) -> None:
     assert "The module interpreter '/nowhere/python3' was not found." in result["msg"]
 
 
+def test_an_old_python_is_named(tmp_path: Path) -> None:
+    pretend = "import sys; sys.version_info, sys.version = (3, 8, 10), '3.8.10 (default)'"
+    old = program(tmp_path / "python", f"""exec {sys.executable} -c "{pretend}; exec(open('$1').read())" """)
+    result = health(tmp_path, THERE, ansible_python_interpreter=old, ansible_pipelining=False)
+    assert "Python 3.8.10 is too old. Install Python 3.9 or newer" in result["msg"]
+
+
 def test_what_a_host_prints_instead_of_an_answer_is_shown_harmlessly(tmp_path: Path) -> None:
     broken = program(tmp_path / "python", r"printf 'out of \033[2Jmemory' >&2; exit 1")
     result = health(tmp_path, THERE, ansible_python_interpreter=broken)

@@ -1,9 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Properties of each pod network: its packet overhead, kernel modules and systemd units.
-
-Preflight also runs this file on hosts that are too old for a cluster, so it must work with Python 3.8.
-"""
+"""Properties of each pod network: its packet overhead, kernel modules and systemd units."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Parsing the text of kernel and configuration files of a host.
-
-This file and its module also run on hosts that are too old for a cluster, so they must work with Python 3.8.
-"""
+"""Parsing the text of kernel and configuration files of a host."""
 
 from __future__ import annotations
 

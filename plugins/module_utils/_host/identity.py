@@ -1,9 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Identifying the cluster that a host belongs to, by its CA certificates and digests of the shared secrets.
-
-This file also runs on hosts that are too old for a cluster, so it must work with Python 3.8.
-"""
+"""Identifying the cluster that a host belongs to, by its CA certificates and digests of the shared secrets."""
 
 from __future__ import annotations
 

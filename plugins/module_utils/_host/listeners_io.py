@@ -1,9 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Finding the processes that listen on a host, and the etcd members to which it is connected, from /proc.
-
-This file also runs on hosts that are too old for a cluster, so it must work with Python 3.8.
-"""
+"""Finding the processes that listen on a host, and the etcd members to which it is connected, from /proc."""
 
 from __future__ import annotations
 
@@ -61,6 +58,6 @@ def _descriptors_of(process: Path) -> Iterator[str]:
 def _program_of(process: Path) -> str:
     """Return the base name of a process's program. /proc/PID/comm has only its first 15 characters."""
     try:
-        return Path(os.readlink(process / "exe")).name.replace(" (deleted)", "")  # noqa: PTH115 - Python 3.8
+        return (process / "exe").readlink().name.replace(" (deleted)", "")
     except OSError:
         return text_of(str(process / "comm")).strip()

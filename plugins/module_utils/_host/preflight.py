@@ -17,7 +17,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import distributions, firewall
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_FOLDER, OWN_NETWORK
 
-OLDEST_PYTHON = (3, 9)
 ARCHITECTURES = ("x86_64", "aarch64")
 CGROUP_CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 MINIMUM_INODES = 20000
@@ -102,9 +101,6 @@ def _system(facts: Facts) -> Iterator[Words]:
         problem = f"architecture {facts['architecture']} is not supported, only {' and '.join(ARCHITECTURES)}"
         yield problem, "Remove this host from the inventory."
     yield from distributions.unsupported(facts)
-    if tuple(facts["python_version"][:2]) < OLDEST_PYTHON:
-        problem = f"Python {'.'.join(map(str, facts['python_version']))} is too old"
-        yield problem, "Install Python 3.9 or newer, and set ansible_python_interpreter to its path."
 
 
 def _kernel(facts: Facts) -> Iterator[Words]:

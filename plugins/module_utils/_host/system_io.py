@@ -10,7 +10,6 @@ import platform
 import shutil
 import socket
 import subprocess
-import sys
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
@@ -35,7 +34,6 @@ def system_facts() -> dict[str, Any]:
         "architecture": platform.machine(),
         "distribution": release.get("PRETTY_NAME", "unknown"),
         "family": host_facts.family(release),
-        "python_version": list(sys.version_info[:3]),
         "hostname": socket.gethostname(),
         "machine_id": text_of("/etc/machine-id").strip(),
         "product_uuid": text_of("/sys/class/dmi/id/product_uuid").strip(),
