@@ -29,7 +29,9 @@ attributes:
 """
 
 EXAMPLES = r"""
-# Only action plugins use this module.
+- name: Check the kubelet, for which the action plugin uses this module
+  plainkube.cluster.health:
+    checks: [kubelet]
 """
 
 RETURN = r"""

@@ -14,7 +14,8 @@ from typing import Any
 import pytest
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-THERE = {"checks": ["root"], "definitions": {"root": {"type": "file", "path": "/"}}}
+# Only the checks that a task names are validated and run.
+THERE = {"checks": ["root"], "definitions": {"root": {"type": "file", "path": "/"}, "other": {"type": "nonsense"}}}
 
 
 def program(path: Path, text: str) -> Path:

@@ -12,7 +12,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar, trust_as_template
-from ansible_collections.plainkube.cluster.plugins.action import health, units
+from ansible_collections.plainkube.cluster.plugins.action import units
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.check_definitions import named_definitions
 
@@ -121,14 +121,3 @@ def test_a_check_of_a_record_sees_the_inputs_of_its_role_in_any_task() -> None:
 
     assert server(plainkube_node_dns_address="169.254.0.1") == "169.254.0.1"
     assert server(plainkube_node_dns_address="169.254.0.1", node_dns_address="169.254.0.2") == "169.254.0.2"
-
-
-def test_health_sends_what_is_named() -> None:
-    sent: dict[str, Any] = {}
-    action = health.ActionModule.__new__(health.ActionModule)
-    action._task = SimpleNamespace(args={"checks": ["a"]}, check_mode=False, async_val=0)
-    action._templar = Templar(DataLoader())
-    action._execute_module = lambda module_args, **_options: sent.update(module_args) or {"healthy": True}
-    definitions = {"a": {"type": "file", "path": "/"}, "b": {"type": "nonsense"}}
-    assert action.run(None, {"cluster_checks": definitions})["healthy"] is True
-    assert sent == {"checks": ["a"], "deadline": 60, "definitions": {"a": definitions["a"]}}
