@@ -12,20 +12,20 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
 from etcd_servers import V3_4, V3_7, EtcdServers, Member, cluster, wait_until
-from run_module import run_module
 
 
 def look(member: Member, seconds: int = 0) -> dict[str, Any]:
-    """Return the health module's result for a member's metrics."""
+    """Return the result of a health task for a member's metrics."""
     definition = {"type": "etcd_figures", "endpoint": member.endpoint, "member": "node-1", "seconds": seconds}
-    return run_module("health", {"checks": ["figures"], "deadline": 0, "definitions": {"figures": definition}})
+    return report({"figures": definition}, 0, check_mode=False)
 
 
 def warnings_of(answer: dict[str, Any]) -> list[str]:
     """Return the check's warnings and assert that they also appear as task warnings."""
     texts: list[str] = answer["results"][0]["warnings"]
-    assert [warning["event"]["msg"] for warning in answer.get("warnings", [])] == texts
+    assert answer["warnings"] == texts
     return texts
 
 

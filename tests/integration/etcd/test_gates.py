@@ -8,8 +8,8 @@ import re
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
 from etcd_servers import V3_7, EtcdServers, Pki, cluster
-from run_module import run_module
 
 
 def check(servers: EtcdServers, endpoints: list[str], seconds: int = 0, **definition: Any) -> dict[str, Any]:
@@ -17,7 +17,7 @@ def check(servers: EtcdServers, endpoints: list[str], seconds: int = 0, **defini
     pki = servers.pki
     tls = {"ca": pki.ca["certificate"], **pki.client} if pki else {}
     whole = {"type": "etcd_members", "endpoints": endpoints, "timeout": 10, **tls, **definition}
-    return run_module("health", {"checks": ["members"], "deadline": seconds, "definitions": {"members": whole}})
+    return report({"members": whole}, seconds, check_mode=False)
 
 
 def test_two_of_five_members_gone_from_the_inventory_still_count_for_the_quorum(pki: Pki, tmp_path: Path) -> None:
