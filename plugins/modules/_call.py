@@ -99,6 +99,9 @@ def result_of(calls: list[Any]) -> dict[str, Any]:
 
 
 def main() -> None:
+    # ansible-test also runs this file, as it is.
+    if not ARGUMENTS.startswith("{"):
+        return
     payload = json.loads(zlib.decompress(base64.b64decode(json.loads(ARGUMENTS)["payload"])))
     sys.meta_path.insert(0, Importer(payload["sources"]))
     sys.stdout.write(json.dumps(result_of(payload["calls"])))
