@@ -50,7 +50,8 @@ faults:
 import sys
 
 # Python would import files from the working directory, which may belong to another user than the one that it runs as.
-sys.path[:] = filter(None, sys.path)
+if "" in sys.path:
+    sys.path.remove("")
 
 import base64
 import json
