@@ -15,9 +15,13 @@ description:
   - It is a JSONARGS module. With C(AnsibleModule), a host would compile Ansible's own library for each call, which
     takes longer than most of these functions.
 options:
-  payload:
-    description: Sources and calls, from C(plugin_utils/host_calls.py).
+  calls:
+    description: The functions and their arguments, packed by C(plugin_utils/host_calls.py).
     type: str
+    required: true
+  sources:
+    description: The packed text of each file that they need, by the name under which it is imported.
+    type: dict
     required: true
 attributes:
   check_mode:
@@ -67,8 +71,12 @@ ERRORS = "ansible_collections.plainkube.cluster.plugins.module_utils._base.error
 OLDEST_PYTHON = (3, 9)
 
 
+def unpacked(packed: str) -> bytes:
+    return zlib.decompress(base64.b64decode(packed))
+
+
 class Importer:
-    """Imports modules from their source text, by name."""
+    """Imports modules from their packed text, by name."""
 
     def __init__(self, sources: dict[str, str]) -> None:
         self.sources = sources
@@ -81,7 +89,7 @@ class Importer:
 
     def exec_module(self, module: ModuleType) -> None:
         path = module.__name__.replace(".", "/") + ".py"
-        exec(compile(self.sources[module.__name__], path, "exec", dont_inherit=True), vars(module))
+        exec(compile(unpacked(self.sources[module.__name__]), path, "exec", dont_inherit=True), vars(module))
 
 
 def result_of(calls: list[Any]) -> dict[str, Any]:
@@ -103,9 +111,9 @@ def main() -> None:
     # ansible-test also runs this file, as it is.
     if not ARGUMENTS.startswith("{"):
         return
-    payload = json.loads(zlib.decompress(base64.b64decode(json.loads(ARGUMENTS)["payload"])))
-    sys.meta_path.insert(0, Importer(payload["sources"]))
-    sys.stdout.write(json.dumps(result_of(payload["calls"])))
+    arguments = json.loads(ARGUMENTS)
+    sys.meta_path.insert(0, Importer(arguments["sources"]))
+    sys.stdout.write(json.dumps(result_of(json.loads(unpacked(arguments["calls"])))))
 
 
 if __name__ == "__main__":

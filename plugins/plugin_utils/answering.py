@@ -12,7 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError, packed
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError, packed, sources_of
 
 
 class Faults(AnsibleAction):
@@ -57,7 +57,8 @@ class AnsweringAction(ActionBase):
 
     def call(self, task_vars: dict[str, Any], *calls: partial[Any]) -> list[Any]:
         """Call functions of module_utils on the host in one round trip, and return their answers. Raises HostError."""
-        result = self.on_host("_call", {"payload": packed(calls)}, task_vars)
+        sources = sources_of(call.func.__module__ for call in calls)
+        result = self.on_host("_call", {"calls": packed(calls), "sources": sources}, task_vars)
         # Where Ansible has found Python. Otherwise it would search again for each task.
         self._discovered |= result.get("ansible_facts", {})
         if "answers" not in result:

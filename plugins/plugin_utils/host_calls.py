@@ -9,7 +9,7 @@ import json
 import re
 import zlib
 from collections.abc import Iterable, Iterator, Sequence
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -33,21 +33,30 @@ class HostError(PlainkubeError):
 
 def packed(calls: Sequence[partial[Any]]) -> str:
     """Return calls as one ASCII string. Their arguments must be positional, and plain data."""
-    named = [(call.func.__module__, call.func.__name__, call.args) for call in calls]
-    sources = sources_of([PlainkubeError.__module__, *(call.func.__module__ for call in calls)])
-    return base64.b64encode(zlib.compress(json.dumps({"sources": sources, "calls": named}).encode(), 1)).decode()
+    return _pack(json.dumps([(call.func.__module__, call.func.__name__, call.args) for call in calls]))
 
 
 def sources_of(modules: Iterable[str]) -> dict[str, str]:
-    """Return the text of these modules and of all that they import from module_utils, by name. Packages are empty."""
+    """Return these modules, the errors and all that they import from module_utils, packed, by name."""
     sources: dict[str, str] = {}
-    waiting = list(modules)
+    waiting = [PlainkubeError.__module__, *modules]
     while waiting:
         name = waiting.pop()
         if name and name not in sources:
-            sources[name] = _file(name).read_text(encoding="utf-8") if _is_module(name) else ""
-            waiting += [name.rpartition(".")[0], *_imported(sources[name])]
+            sources[name], imported = _source(name)
+            waiting += [name.rpartition(".")[0], *imported]
     return sources
+
+
+def _pack(text: str) -> str:
+    return base64.b64encode(zlib.compress(text.encode())).decode()
+
+
+@cache
+def _source(name: str) -> tuple[str, tuple[str, ...]]:
+    """Return the packed text of a module, and the modules that it imports. Packages are empty."""
+    text = _file(name).read_text(encoding="utf-8") if _is_module(name) else ""
+    return _pack(text), tuple(_imported(text))
 
 
 def _imported(source: str) -> Iterator[str]:

@@ -22,6 +22,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.compiled_templates import share_compiled_templates
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import PACKAGE, sources_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.records import of_all_roles
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendered_variables import render_variables_once
 from jinja2.defaults import DEFAULT_FILTERS, DEFAULT_TESTS
@@ -30,10 +31,12 @@ COLLECTION = "plainkube.cluster"
 PLUGINS = Path(__file__).parents[1]
 # Those that every host uses, as templates name them: Ansible stores what it finds by that name.
 LOOKUPS = ("env", "ansible.builtin.file", *(f"{COLLECTION}.{name}" for name in ("components", "ports", "state_file")))
+# With what they import, these are the files of module_utils that every host is sent.
+CALLED = ("_changes.runs_io", "_changes.switch_io", "_changes.facts_io", "_checks.health_io", "_host.preflight_io")
 
 
 def preload() -> None:
-    """Load records, the catalogue, JSON encoders and the plugins that templates use. Share compiled templates."""
+    """Load records, the catalogue, code for hosts, JSON encoders and plugins. Share compiled templates."""
     # Otherwise Python's garbage collector writes to all objects that a worker inherits, and so copies their memory.
     os.register_at_fork(after_in_child=gc.freeze)
     os.register_at_fork(after_in_child=render_variables_once)
@@ -41,6 +44,7 @@ def preload() -> None:
     records()
     of_all_roles()
     shipped_catalogue()
+    sources_of(f"{PACKAGE}.{name}" for name in CALLED)
     for direction in Direction:
         get_module_encoder("legacy", direction)
     # Tools that only read this collection's documentation import it without Ansible's search for collections.

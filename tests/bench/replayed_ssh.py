@@ -16,15 +16,15 @@ import zlib
 from pathlib import Path
 from typing import Any
 
-PAYLOAD = re.compile(rb'^ARGUMENTS = .*?"payload": "([^"]+)"', re.MULTILINE)
+CALLS = re.compile(rb'^ARGUMENTS = .*?"calls": "([^"]+)"', re.MULTILINE)
 
 
 def calls_in(program: bytes) -> list[tuple[str, list[Any]]]:
     """Return the functions that the program for a host calls, each with its arguments."""
-    found = PAYLOAD.search(program)
+    found = CALLS.search(program)
     if not found:
         raise RuntimeError("replayed hosts only answer calls of functions, and run no other modules or commands")
-    calls = json.loads(zlib.decompress(base64.b64decode(found[1])))["calls"]
+    calls = json.loads(zlib.decompress(base64.b64decode(found[1])))
     return [(f"{module.rpartition('.')[2]}.{name}", arguments) for module, name, arguments in calls]
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -30,8 +31,8 @@ def python(tmp_path: Path) -> Path:
     return program(tmp_path / "python", f'cd {tmp_path} && exec {sys.executable} -S -E "$@"')
 
 
-def health(folder: Path, arguments: dict[str, Any], **variables: Any) -> dict[str, Any]:
-    """Return the result of a health task."""
+def health(folder: Path, arguments: dict[str, Any], *options: str, **variables: Any) -> dict[str, Any]:
+    """Return the result of a health task. The output of the run is kept in the file `output`."""
     report = folder / "report.json"
     tasks = [
         {"plainkube.cluster.health": arguments, "register": "said", "ignore_errors": True},
@@ -44,7 +45,9 @@ def health(folder: Path, arguments: dict[str, Any], **variables: Any) -> dict[st
     (folder / "play.yml").write_text(json.dumps([play], default=str))
     command: list[Any] = [Path(sys.executable).with_name("ansible-playbook"), "-i", "host,", folder / "play.yml"]
     environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "collections")}
+    command += options
     done = subprocess.run(command, cwd=CHECKOUT, env=environment, capture_output=True, text=True, check=False)
+    (folder / "output").write_text(done.stdout + done.stderr)
     assert done.returncode == 0, done.stdout + done.stderr
     result: dict[str, Any] = json.loads(report.read_text())
     return result
@@ -58,6 +61,14 @@ def test_a_call_brings_its_code_and_takes_none_from_the_working_directory(
         (tmp_path / f"{name}.py").write_text("raise SystemExit('code of the user who has logged in')")
     result = health(tmp_path, THERE, ansible_python_interpreter=python, ansible_pipelining=pipelining)
     assert result.get("healthy"), result
+
+
+@pytest.mark.parametrize("works", [True, False])
+def test_the_most_verbose_run_does_not_show_what_a_host_is_sent(tmp_path: Path, python: Path, works: bool) -> None:
+    """Calls carry secrets. They are packed, so they would appear as a long word that begins with zlib's header."""
+    interpreter = python if works else program(tmp_path / "broken", "exit 1")
+    assert health(tmp_path, THERE, "-vvvvvv", ansible_python_interpreter=interpreter)["failed"] is not works
+    assert not re.findall(r"eJ[A-Za-z0-9+/]{60}", (tmp_path / "output").read_text())
 
 
 def test_the_interpreter_that_ansible_has_found_is_kept_for_later_tasks(tmp_path: Path, python: Path) -> None:

@@ -142,5 +142,5 @@ def test_a_missing_answer_is_named(installed: Path) -> None:
 
 def test_calls_are_read_from_the_program_that_ansible_sends() -> None:
     payload = packed([partial(look, {"files": []})])
-    program = f'import sys\nARGUMENTS = r"""{{"payload": "{payload}"}}"""\n'
+    program = f'import sys\nARGUMENTS = r"""{{"calls": "{payload}"}}"""\n'
     assert calls_in(program.encode()) == [("facts_io.look", [{"files": []}])]

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import ast
+import base64
+import zlib
 from functools import cache
 from importlib import import_module
 from inspect import getsource
@@ -12,6 +14,12 @@ from inspect import getsource
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import FOLDER, PACKAGE, sources_of
 
 MODULES = [f"{PACKAGE}.{path.parent.name}.{path.stem}" for path in sorted(FOLDER.glob("*/[a-z]*.py"))]
+ERRORS = f"{PACKAGE}._base.errors"
+
+
+def texts_for(name: str) -> dict[str, bytes]:
+    """Return what a host gets for a call of a function in this module."""
+    return {module: zlib.decompress(base64.b64decode(text)) for module, text in sources_of([name]).items()}
 
 
 @cache
@@ -30,14 +38,14 @@ def imports_of(name: str) -> frozenset[str]:
 def test_the_sources_are_those_that_python_would_import() -> None:
     assert len(MODULES) > 100
     for name in MODULES:
-        needed = {name}
+        needed = {name, ERRORS}
         while more := {imported for module in needed for imported in imports_of(module)} - needed:
             needed |= more
-        assert {module for module, text in sources_of([name]).items() if text} == needed
+        assert {module for module, text in texts_for(name).items() if text} == needed
 
 
 def test_the_packages_above_a_module_are_empty() -> None:
-    sources = sources_of([f"{PACKAGE}._base.errors"])
-    assert "class PlainkubeError" in sources.pop(f"{PACKAGE}._base.errors")
+    sources = texts_for(ERRORS)
+    assert b"class PlainkubeError" in sources.pop(ERRORS)
     parts = f"{PACKAGE}._base".split(".")
-    assert sources == {".".join(parts[: number + 1]): "" for number in range(len(parts))}
+    assert sources == {".".join(parts[: number + 1]): b"" for number in range(len(parts))}
