@@ -58,7 +58,8 @@ class ActionModule(AnsweringAction):
         if faults:
             raise Faults(f"The hosts have {number_of(len(faults), 'error')}; nothing was changed.", faults)
         msg = f"{number_of(len(hosts), 'host')} checked without errors."
-        return {"changed": False, "msg": msg, "versions": choice.versions}
+        complete = [host for host in hosts if said[host].get("complete")]
+        return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete}
 
     @staticmethod
     def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> Choice:

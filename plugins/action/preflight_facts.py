@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     describe,
     fault_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports, users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight_io import inspect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply
@@ -65,18 +65,28 @@ HOST = {
 ARTIFACT = {"name": {"type": "str", "required": True}, "version": {"type": "str", "required": True}}
 ARGUMENTS = {
     "host": {"type": "dict", "required": True, "options": HOST},
-    "packages": {"type": "list", "elements": "str", "default": []},
+    "packages": {"type": "list", "elements": "dict", "default": []},
     "artifacts": {"type": "list", "elements": "dict", "options": ARTIFACT, "default": []},
 }
 
 
+def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
+    """Return whether a host has the packages and artifacts in the task's arguments, and the users of all services."""
+    packages = {name for by_family in arguments["packages"] for name in by_family.get(known["os_family"], ())}
+    return (
+        packages <= set(known["installed_packages"])
+        and all(item in known["installed_artifacts"] for item in arguments["artifacts"])
+        and all(user["name"] in known["existing_users"] for user in users())
+    )
+
+
 class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        known = {"own_units": own_units(), "etcd_peer_port": ports()["etcd"]["peer"]}
-        arguments = {**validated(self._task.args, ARGUMENTS), **known}
-        arguments["artifacts"] = items = self._described(arguments["artifacts"], task_vars)
+        arguments = validated(self._task.args, ARGUMENTS)
+        items = self._described(arguments["artifacts"], task_vars)
+        order = {**arguments, "artifacts": items, "own_units": own_units(), "etcd_peer_port": ports()["etcd"]["peer"]}
         sent = time.time()
-        [found] = self.call(task_vars, partial(inspect, arguments, self._task.check_mode))
+        [found] = self.call(task_vars, partial(inspect, order, self._task.check_mode))
         clock = clock_offset(sent, found["began"], found["ended"], time.time())
         architecture = ARCHITECTURES.get(found["facts"]["architecture"], "")
         installed = [
@@ -84,10 +94,12 @@ class ActionModule(AnsweringAction):
             for item, state in zip(items, found["artifacts"], strict=True)
             if not is_change(compare(ROOT, item, state, architecture))
         ]
+        known = {**found["ansible_facts"], "installed_artifacts": installed}
         return {
             "changed": False,
             "facts": {**found["facts"], "asked": arguments["host"], "clock": clock},
-            "ansible_facts": {**found["ansible_facts"], "installed_artifacts": installed},
+            "ansible_facts": known,
+            "complete": is_complete(arguments, known),
         }
 
     def _described(self, items: list[dict[str, str]], task_vars: dict[str, Any]) -> list[dict[str, Any]]:

@@ -25,7 +25,9 @@ options:
     required: true
     choices: [archives, artifacts, certificates, images, packages, programs, rights, users, verify]
   family:
-    description: For V(packages), the family of the distribution as Ansible names it. By default, all families.
+    description: >-
+      For V(packages), the family of the distribution as Ansible names it. Without it, each entry maps the families
+      to the packages of one component.
     type: str
   component:
     description: For V(packages), a single component, whether or not it runs on the host.
@@ -73,7 +75,9 @@ class LookupModule(LookupBase):
         if term == "rights":
             return records.rights(self._templar, variables)
         if term == "packages":
-            return records.packages(self._templar, variables, self.get_option("family"), self.get_option("component"))
+            lists = records.packages(self._templar, variables, self.get_option("component"))
+            family = self.get_option("family")
+            return records.of_family(lists, family) if family else lists
         if term == "certificates":
             found = records.of_host(self._templar, variables, term, "explained")
             return [path for record, _known in found for path in purposes(record)[term]]

@@ -75,6 +75,12 @@ versions:
   description: The version of each component, empty without O(kubernetes_version).
   returned: success
   type: dict
+complete_hosts:
+  description: The hosts that lack no package, user or artifact.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.4.0
 msg:
   description: The number of errors, or of checked hosts.
   returned: always

@@ -170,9 +170,10 @@ options:
         type: float
         default: 10
   packages:
-    description: Packages of the distribution to look for. Names that it does not have are ignored.
+    description: >-
+      Packages to look for. Each entry maps families of distributions, as Ansible names them, to lists of packages.
     type: list
-    elements: str
+    elements: dict
     default: []
     version_added: 0.4.0
   artifacts:
@@ -220,6 +221,11 @@ ansible_facts:
       C(existing_users), the names of the host's own users. Later tasks only install what is missing.
   returned: always
   type: dict
+complete:
+  description: Whether the host has all O(packages) and O(artifacts), and the users of all services.
+  returned: success
+  type: bool
+  version_added: 0.4.0
 facts:
   description: All facts. The action plugin adds the options as C(asked) and the clock as C(clock).
   returned: success

@@ -53,19 +53,20 @@ def of_host(templar: Any, variables: Mapping[str, Any], *keys: str) -> Iterator[
             yield record, known
 
 
-def packages(templar: Any, variables: Mapping[str, Any], family: str | None, component: str | None) -> list[str]:
-    """Return the packages of one component or of all on a host, for a family of distributions or for any family."""
+def packages(templar: Any, variables: Mapping[str, Any], component: str | None) -> list[dict[str, list[str]]]:
+    """Return the packages of one component, or of each on a host, by family of distributions."""
     if component:
         role = _role_of(component)
-        lists = [role.templar(templar, variables).template(role.records[component].get("packages", {}))]
-    else:
-        lists = [known.template(record["packages"]) for record, known in of_host(templar, variables, "packages")]
+        return [role.templar(templar, variables).template(role.records[component].get("packages", {}))]
+    return [known.template(record["packages"]) for record, known in of_host(templar, variables, "packages")]
+
+
+def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str]:
+    """Return the names for one family of distributions. lists: as packages() returns them."""
     families = sorted({listed for by_family in lists for listed in by_family})
-    if families and family not in (None, *families):
+    if families and family not in families:
         raise RecordError(f"the distribution family {family} is not supported: use {' or '.join(families)}")
-    return [
-        name for by_family in lists for listed, names in by_family.items() if family in (None, listed) for name in names
-    ]
+    return [name for by_family in lists for name in by_family.get(family, ())]
 
 
 def rights(templar: Any, variables: Mapping[str, Any]) -> list[str]:

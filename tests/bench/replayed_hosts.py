@@ -145,7 +145,7 @@ class Host:
             "resolver_file": SOUND["resolver_file"],
             "name_servers": SOUND["name_servers"],
             "client_authorities": "/etc/kubernetes/pki/client-ca.crt" if host["control_plane"] else "",
-            "installed_packages": arguments["packages"],
+            "installed_packages": [name for by_family in arguments["packages"] for name in by_family["Debian"]],
             "existing_users": [user["name"] for user in users()],
         }
         return {

@@ -257,6 +257,25 @@ def test_a_new_host_joins_without_a_restart_on_the_others(lab: Lab, joining: tup
     assert again.changed == set(), again.output[-9000:]
 
 
+# What a host can lose -> a command that removes it, and one that prints something if the host has it.
+IMAGES = "ctr --namespace k8s.io images"
+LOSSES = {
+    "package": ("dpkg --purge socat", "command -v socat"),
+    "user": ("userdel kube-scheduler", "getent passwd kube-scheduler"),
+    "image": (f"{IMAGES} list -q | grep agnhost | xargs {IMAGES} remove", f"{IMAGES} list -q | grep agnhost"),
+}
+
+
+@pytest.mark.parametrize("lost", LOSSES)
+def test_what_only_one_host_lacks_is_added(lab: Lab, lost: str) -> None:
+    """If no host lacks anything, these tasks are skipped once for all. The first host must not decide that alone."""
+    remove, show = LOSSES[lost]
+    lab.ssh(lab.worker, remove)
+    assert not lab.ssh(lab.worker, show, fatal=False)
+    assert lab.converge().changed_themselves == {lab.worker}
+    assert lab.ssh(lab.worker, show)
+
+
 # Invalid input
 
 

@@ -215,7 +215,8 @@ def test_facts_of_this_machine(tmp_path: Path) -> None:
 
 
 def test_later_tasks_know_what_is_installed(tmp_path: Path) -> None:
-    looked_for = {"packages": ["coreutils", "no-such-package"], "artifacts": [{"name": "runc", "version": "1.4.3"}]}
+    packages = dict.fromkeys(("Debian", "RedHat"), ("coreutils", "no-such-package")) | {"Other": ("bash",)}
+    looked_for = {"packages": [packages], "artifacts": [{"name": "runc", "version": "1.4.3"}]}
     keep = {"content": "{{ ansible_facts | to_json }}", "dest": str(tmp_path / "facts.json"), "mode": "0600"}
     tasks = [
         {"plainkube.cluster.preflight_facts": {"host": asked_of(tmp_path), **looked_for}},

@@ -237,10 +237,12 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "link": {"name": link[0], "mtu": link[1]} if link else {},
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
+    family = FAMILIES.get(facts["family"], facts["family"])
+    packages = [name for by_family in order["packages"] for name in by_family.get(family, ())]
     # With the names of Ansible's own facts, so that later roles do not have to gather them.
     known = {
         "hostname": facts["hostname"],
-        "os_family": FAMILIES.get(facts["family"], facts["family"]),
+        "os_family": family,
         "memtotal_mb": facts["memory_mib"],
         "etcd_installed_version": version_behind("/usr/local/bin/etcd"),
         "etcd_has_data": data["log"],
@@ -248,7 +250,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
         "client_authorities": client_authorities() if host["control_plane"] else "",
-        "installed_packages": packages_io.installed(facts["family"], order["packages"]),
+        "installed_packages": packages_io.installed(facts["family"], packages),
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
     }
     # The action plugin compares them with the catalogue.

@@ -10,6 +10,10 @@ cluster_versions: >-
   {{ cluster_preflight.versions | default({}, true)
      or (plainkube_kubernetes_version | plainkube.cluster.component_versions(plainkube_versions, plainkube_artifact_checksums)) }}
 
+# Preflight has found all packages, users and artifacts on all hosts of the play. Tasks that would add them use this for run_once:
+# skipping a task once saves a process for each of the other hosts.
+cluster_hosts_are_complete: "{{ ansible_play_hosts is subset(cluster_preflight.complete_hosts | default([])) }}"
+
 # The fixed ports in the components' records, for example cluster_ports.etcd.peer.
 cluster_ports: "{{ lookup('plainkube.cluster.ports') }}"
 

@@ -11,5 +11,5 @@
 - name: Import image archives
   plainkube.cluster.artifacts:
     items: "{{ container_runtime_images }}"
-  # Preflight has already looked for them if it ran before.
-  when: container_runtime_images | difference(ansible_facts['installed_artifacts'] | default([])) | length > 0
+  when: __container_runtime_images_missing | length > 0
+  run_once: "{{ cluster_hosts_are_complete and __container_runtime_images_missing | length == 0 }}"

@@ -1,4 +1,7 @@
 ---
+# Preflight has already looked for them if it ran before.
+__container_runtime_images_missing: "{{ container_runtime_images | difference(ansible_facts['installed_artifacts'] | default([])) }}"
+
 __container_runtime_files:
   - {path: /etc/containerd/certs.d, state: directory, mode: "0755"}
   - {template: etc/containerd/config.toml.j2, mode: "0644"}

@@ -23,6 +23,8 @@ __host_effective_sysctls: "{{ __host_sysctls | combine(__host_sysctls_of_ipv6, h
 __host_users: "{{ query('plainkube.cluster.components', 'users') }}"
 __host_users_missing: "{{ __host_users | map(attribute='name') | difference(ansible_facts['existing_users'] | default([])) }}"
 
+__host_lacks_something: "{{ 'os_family' not in ansible_facts or (__host_packages_missing + __host_users_missing) | length > 0 }}"
+
 # The modules' own files, under the names by which they import each other. The role etcd_backup installs more of them.
 __host_library: /usr/local/lib/plainkube/ansible_collections
 __host_module_utils: plainkube/cluster/plugins/module_utils

@@ -30,4 +30,5 @@
   plainkube.cluster.artifacts:
     items: "{{ query('plainkube.cluster.components', 'artifacts') }}"
     state: available
-  when: query('plainkube.cluster.components', 'artifacts') | difference(ansible_facts['installed_artifacts'] | default([])) | length > 0
+  when: __preflight_artifacts_missing | length > 0
+  run_once: "{{ cluster_hosts_are_complete and __preflight_artifacts_missing | length == 0 }}"

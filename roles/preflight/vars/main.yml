@@ -6,6 +6,9 @@ __preflight_kinds: >-
 
 __preflight_ports: "{{ cluster_traffic | plainkube.cluster.listeners(inventory_hostname) }}"
 
+__preflight_artifacts_missing: >-
+  {{ query('plainkube.cluster.components', 'artifacts') | difference(ansible_facts['installed_artifacts'] | default([])) }}
+
 # Folders that only some groups of hosts fill.
 __preflight_unused_folders: >-
   {{ ([] if cluster_is_etcd else ['/var/lib/etcd']) + ([] if __preflight_is_node else ['/var/lib/containerd', '/var/lib/kubelet'])

@@ -127,7 +127,7 @@ def test_preflight_finds_sound_hosts_that_differ(installed: Path) -> None:
     facts = {}
     for name, address in HOSTS.items():
         asked = {**ASKED, "address": address, "etcd_members": []}
-        arguments = {"host": asked, "packages": ["nftables"], "artifacts": []}
+        arguments = {"host": asked, "packages": [{"Debian": ["nftables"]}], "artifacts": []}
         said = ask(installed, name, "preflight_io.inspect", arguments, False)
         clock = {"offset_seconds": 0.0, "uncertainty_seconds": 0.0}
         facts[name] = {**said["facts"], "asked": asked, "clock": clock}
