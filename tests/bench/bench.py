@@ -21,6 +21,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 
@@ -153,6 +154,10 @@ def table(figures: list[dict[str, Any]]) -> str:
         f"   {figure['second_run_tasks']:29d}   {figure['second_run_changed']:7d}"
         for figure in figures
     ]
+    fewest, most = (pick(figures, key=itemgetter("hosts")) for pick in (min, max))
+    if further := most["hosts"] - fewest["hosts"]:
+        seconds = (most["second_run_seconds"] - fewest["second_run_seconds"]) / further
+        lines.append(f"\nEach further host adds {seconds:.2f} s to a second run.")
     return "\n".join(lines)
 
 
