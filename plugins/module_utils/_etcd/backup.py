@@ -222,21 +222,6 @@ def place_fault(used: Place, found: Place) -> str:
     return f"its ID is {found.id[:8]}, but this host has used repository {used.id[:8]} so far"
 
 
-def missing_mount(path: str, fstab: str, mounts: str) -> str:
-    """Return the mount point that a path needs and that is not mounted, empty if there is none.
-
-    fstab, mounts: contents of /etc/fstab and /proc/self/mountinfo.
-    """
-    mounted = {fields[4] for fields in map(str.split, mounts.splitlines()) if len(fields) > 4}
-    rows = [fields for fields in map(str.split, fstab.splitlines()) if len(fields) > 1 and fields[0][:1] != "#"]
-    wanted = [fields[1].rstrip("/") or "/" for fields in rows]
-    for target in sorted(wanted, key=len):
-        plain = re.sub(r"\\([0-7]{3})", lambda found: chr(int(found[1], 8)), target)
-        if target not in mounted and f"{path}/".startswith(plain.rstrip("/") + "/") and plain.startswith("/"):
-            return plain
-    return ""
-
-
 def restic_fault(words: str, repository: str, rc: int) -> BackupError:
     """Return the error for a failed restic command, with advice.
 

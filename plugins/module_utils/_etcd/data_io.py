@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.mounts import missing_mount
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import missing_mount
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
     layout,
     parse_journal,

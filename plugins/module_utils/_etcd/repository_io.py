@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.mounts import missing_mount
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import backup as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import (
     Configuration,
@@ -203,7 +204,7 @@ def find_repository(
         used = plan.place_from(json.loads(note.read_text(encoding="utf-8")))
     if restic.repository.startswith("/"):
         texts = [Path(name).read_text() if Path(name).exists() else "" for name in (FSTAB, MOUNTS)]
-        target = plan.missing_mount(restic.repository, *texts)
+        target = missing_mount(restic.repository, *texts)
         if target:
             raise RepositoryMissing(f"repository {address}: {target} is in /etc/fstab but not mounted: mount it")
     try:

@@ -74,6 +74,9 @@ __etcd_backup_program_files:
   - path: "{{ __etcd_backup_library }}/_base/files_io.py"
     content: "{{ lookup('ansible.builtin.file', __etcd_backup_sources ~ '/_base/files_io.py', rstrip=false) }}"
     mode: "0644"
+  - path: "{{ __etcd_backup_library }}/_base/mounts.py"
+    content: "{{ lookup('ansible.builtin.file', __etcd_backup_sources ~ '/_base/mounts.py', rstrip=false) }}"
+    mode: "0644"
   - {template: usr/local/lib/plainkube/etcd-backup.j2, mode: "0755"}
 
 __etcd_backup_configuration_files:

@@ -6,11 +6,14 @@ from __future__ import annotations
 
 import ast
 import base64
+import subprocess
+import sys
 import zlib
 from functools import cache
 from importlib import import_module
 from inspect import getsource
 
+import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import FOLDER, PACKAGE, sources_of
 
 MODULES = [f"{PACKAGE}.{path.parent.name}.{path.stem}" for path in sorted(FOLDER.glob("*/[a-z]*.py"))]
@@ -49,3 +52,11 @@ def test_the_packages_above_a_module_are_empty() -> None:
     assert b"class PlainkubeError" in sources.pop(ERRORS)
     parts = f"{PACKAGE}._base".split(".")
     assert sources == {".".join(parts[: number + 1]): b"" for number in range(len(parts))}
+
+
+@pytest.mark.parametrize("module", ["_host.preflight_io", "_changes.facts_io"])
+def test_looking_at_a_worker_loads_no_etcd_client(module: str) -> None:
+    """Every host would compile it in every run."""
+    program = f"import sys, {PACKAGE}.{module}; sys.exit('{PACKAGE}._etcd.client' in sys.modules)"
+    environment = {"PYTHONPATH": str(FOLDER.resolve().parents[1] / "collections")}
+    subprocess.run([sys.executable, "-S", "-c", program], env=environment, check=True)
