@@ -65,6 +65,11 @@ class Run:
         """Return the hosts that changed. Unlike the recap, this ignores tasks delegated to the controller."""
         return set(re.findall(r"^changed: \[(\S+)\]", self.output, re.MULTILINE))
 
+    def changed_tasks(self, host: str) -> list[str]:
+        """Return the names of the tasks that report a change for a host."""
+        tasks = self.output.split("\nTASK [")[1:]
+        return [task.partition("]")[0] for task in tasks if f"\nchanged: [{host}]" in task]
+
 
 @dataclass(frozen=True)
 class Process:

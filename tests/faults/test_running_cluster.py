@@ -246,11 +246,13 @@ def test_a_new_host_joins_without_a_restart_on_the_others(lab: Lab, joining: tup
     larger, name = joining
     before = lab.processes()
     run = larger.converge()
-    # The first control-plane host's recap counts the new node's labels, which the controller sets through the API.
-    assert run.changed_themselves == {name}
+    # The controller sets the new node's labels through the API, in a task of the first control-plane host.
+    first = lab.members("control_plane")[0]
+    assert run.changed == {name, first}
+    assert run.changed_tasks(first) == ["plainkube.cluster.dns : Label the nodes and run CoreDNS"]
     after = lab.processes()
     assert {key: process.pid for key, process in after.items()} == {key: process.pid for key, process in before.items()}
-    assert is_ready(api_at(lab, lab.members("control_plane")[0]), name)
+    assert is_ready(api_at(lab, first), name)
     routes = lab.ssh(lab.worker, "ip route show proto 76")
     assert f"via {larger.nodes[name].address} " in routes
     again = larger.converge()
