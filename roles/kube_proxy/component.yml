@@ -27,8 +27,8 @@ kube-proxy:
   hosts: nodes
   verify: [kube-proxy, cluster-dns]
   ports:
-    - {port: "{node_ports}", program: "", from: [clients, edge], purpose: node ports of Services}
-    - {port: "{node_ports}", protocol: udp, program: "", from: [clients, edge], purpose: node ports of Services}
+    - {name: node_ports, port: &node_ports 30000-32767, program: "", from: [clients, edge], purpose: node ports of Services}
+    - {port: *node_ports, protocol: udp, program: "", from: [clients, edge], purpose: node ports of Services}
     - {name: health, port: 10256, from: [clients, edge], address: 0.0.0.0, purpose: "health check of kube-proxy, for load balancers"}
     - {name: metrics, port: 10249, purpose: metrics}
   artifacts:

@@ -56,7 +56,8 @@ def files_that_name(ports: set[str]) -> dict[str, list[str]]:
 
 
 def test_the_number_of_a_port_is_only_in_the_record_of_its_component() -> None:
-    ports = {opening.port for opening in all_openings() if opening.port.isdecimal()} - {DNS}
+    # Of a range, both ends.
+    ports = {end for opening in all_openings() for end in opening.port.split("-") if end.isdecimal()} - {DNS}
     assert len(ports) > 10
     found = files_that_name(ports)
     assert {path: named for path, named in found.items() if path not in EXCEPTIONS} == {}

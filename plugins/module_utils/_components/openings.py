@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS, PLACES, kinds_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import purposes, records
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes, records
 
 # Conditions under which a port is needed, as the firewall page words them. "" means always.
 CONDITIONS: dict[str, str] = {
@@ -56,8 +56,7 @@ EVERY_ADDRESS = "0.0.0.0"
 CLUSTER: dict[str, Any] = {
     "topology": {},
     "ssh_port": 22,
-    "pod_cidrs": ["10.244.0.0/16"],
-    "node_ports": "30000-32767",
+    "pod_cidrs": [],
     "network": "bridge",
     "backend": "",
     "policies": False,
@@ -174,6 +173,12 @@ def taken_ports(places: Iterable[str] = GROUPS) -> dict[int, str]:
     }
 
 
+def node_ports() -> range:
+    """Return the ports that Kubernetes gives to Services of the type NodePort."""
+    first, last = map(int, str(ports()["kube-proxy"]["node_ports"]).split("-"))
+    return range(first, last + 1)
+
+
 def _needed(cluster: Cluster, host: str) -> Iterator[tuple[Opening, tuple[str, str, str]]]:
     """Yield the ports that are needed on a host, each with its opening. cluster: as complete() returns it."""
     held, kinds = conditions(cluster), ["hosts", *kinds_of(cluster["topology"], host)]
@@ -193,11 +198,7 @@ def _ports(cluster: Cluster, opening: Opening, host: str, own: str) -> Iterator[
     """
     by_default = LOOPBACK if opening.sources == ("itself",) else own
     address = {"": by_default, "{node_dns}": cluster["node_dns_address"]}.get(opening.address, opening.address)
-    plain = {
-        "{ssh}": cluster["ssh_port"],
-        "{api}": cluster["api_port"],
-        "{node_ports}": cluster["node_ports"],
-    }
+    plain = {"{ssh}": cluster["ssh_port"], "{api}": cluster["api_port"]}
     if opening.port in INGRESS_PORTS:
         for instance in cluster["ingress_instances"]:
             if host in instance["host_names"]:
@@ -250,7 +251,6 @@ def firewall(cluster: Cluster) -> dict[str, list[str]]:
 PORT_WORDS = {
     "{ssh}": "22, or `ansible_port`",
     "{api}": "`plainkube_api_port` ({api_port})",
-    "{node_ports}": "30000-32767",
     "{pods}": "addresses of `plainkube_pod_cidr`, and of `plainkube_pod_cidr_ipv6`",
     "{ingress_http}": "`http_port` ({http_port})",
     "{ingress_https}": "`https_port` ({https_port})",

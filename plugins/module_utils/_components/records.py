@@ -31,9 +31,9 @@ def records() -> dict[str, dict[str, Any]]:
     return {name: record for entries in found for name, record in entries.items()}
 
 
-def ports() -> dict[str, dict[str, int]]:
-    """Return the fixed ports that have a name in their record: component -> name -> port."""
-    found: dict[str, dict[str, int]] = {}
+def ports() -> dict[str, dict[str, Any]]:
+    """Return the fixed ports that have a name in their record: component -> name -> a number, or "first-last"."""
+    found: dict[str, dict[str, Any]] = {}
     for component, record in records().items():
         for entry in record.get("ports", ()):
             if "name" in entry:

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import taken_ports
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import node_ports, taken_ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import (
@@ -41,11 +41,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     spelling_faults,
     without_secret,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import (
-    NODE_PORTS,
-    VALUE_CHECKS,
-    split_port,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS, split_port
 
 # Variables that may differ between hosts. All others describe the whole cluster.
 HOST_VARIABLES = frozenset(
@@ -227,7 +223,7 @@ def _ingress_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:
     if any(name not in shared for name in needed):
         return
     hosts = members_of(inventory, shared, "ingress")
-    taken = {**taken_ports(("etcd", "control_plane", "nodes")), **dict.fromkeys(NODE_PORTS, "node ports")}
+    taken = {**taken_ports(("etcd", "control_plane", "nodes")), **dict.fromkeys(node_ports(), "node ports")}
     if "plainkube_api_port" in shared:
         taken[shared["plainkube_api_port"]] = "the API"
     words = ingress.faults(

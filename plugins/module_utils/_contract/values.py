@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import taken_ports
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import node_ports, taken_ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, passphrases
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words, shown
@@ -33,7 +33,6 @@ WRONG_LABEL_KEY = (
     "as in example.org/name"
 )
 WRONG_LABEL_VALUE = "must be at most 63 letters, digits, -, _ or ., beginning and ending with a letter or digit"
-NODE_PORTS = range(30000, 32768)
 # Every host can use the same link-local address. Excluded are the ranges that RFC 3927 reserves and the one of cloud
 # metadata services.
 CACHE_NETWORK = ipaddress.IPv4Network("169.254.0.0/16")
@@ -70,8 +69,8 @@ def _api_port(value: int) -> Iterator[Words]:
     remedy = "Choose another port, or remove the variable to use the default."
     if not 1024 <= value <= 65535:
         yield str(value), "is not a port from 1024 to 65535", f"The API server does not run as root. {remedy}"
-    elif value in NODE_PORTS:
-        yield str(value), "is in the range of node ports (30000-32767)", remedy
+    elif value in node_ports():
+        yield str(value), f"is in the range of node ports ({node_ports()[0]}-{node_ports()[-1]})", remedy
     elif value in taken_ports():
         yield str(value), f"is already used by {taken_ports()[value]}", remedy
 

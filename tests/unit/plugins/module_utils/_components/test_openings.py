@@ -21,6 +21,7 @@ CLUSTER: dict[str, Any] = {
         "edge": [HOSTS["e"]],
     },
     "api_port": 6443,
+    "pod_cidrs": ["10.244.0.0/16"],
 }
 DEFAULT_PORTS = {"api_port": 6443, "http_port": 80, "https_port": 443, "ping_port": 8082}
 

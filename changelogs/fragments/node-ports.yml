@@ -1,0 +1,3 @@
+---
+trivial:
+  - The range of node ports is only in the record of kube-proxy.
