@@ -15,6 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     fault_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports, users
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight_io import inspect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply
@@ -72,9 +73,8 @@ ARGUMENTS = {
 
 def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
     """Return whether a host has the packages and artifacts in the task's arguments, and the users of all services."""
-    packages = {name for by_family in arguments["packages"] for name in by_family.get(known["os_family"], ())}
     return (
-        packages <= set(known["installed_packages"])
+        set(names_for(known["os_family"], arguments["packages"])) <= set(known["installed_packages"])
         and all(item in known["installed_artifacts"] for item in arguments["artifacts"])
         and all(user["name"] in known["existing_users"] for user in users())
     )

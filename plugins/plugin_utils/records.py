@@ -15,6 +15,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import LISTS, Order, order_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 
 FILE = "component.yml"
 
@@ -66,7 +67,7 @@ def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str
     families = sorted({listed for by_family in lists for listed in by_family})
     if families and family not in families:
         raise RecordError(f"the distribution family {family} is not supported: use {' or '.join(families)}")
-    return [name for by_family in lists for name in by_family.get(family, ())]
+    return names_for(family, lists)
 
 
 def rights(templar: Any, variables: Mapping[str, Any]) -> list[str]:

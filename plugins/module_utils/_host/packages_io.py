@@ -5,13 +5,18 @@
 from __future__ import annotations
 
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 # By family, as in facts.family(). Each prints a line for every known package.
 QUERIES = {
     "debian": ("dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status}\n"),
     "rhel": ("rpm", "--query", "--queryformat=%{NAME} installed\n"),
 }
+
+
+def names_for(os_family: str, lists: Sequence[Mapping[str, Sequence[str]]]) -> list[str]:
+    """Return the packages for a family of distributions, as Ansible names it. lists: those of the records."""
+    return [name for by_family in lists for name in by_family.get(os_family, ())]
 
 
 def installed(family: str, names: Sequence[str]) -> list[str]:

@@ -238,7 +238,6 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
     family = FAMILIES.get(facts["family"], facts["family"])
-    packages = [name for by_family in order["packages"] for name in by_family.get(family, ())]
     # With the names of Ansible's own facts, so that later roles do not have to gather them.
     known = {
         "hostname": facts["hostname"],
@@ -250,7 +249,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
         "client_authorities": client_authorities() if host["control_plane"] else "",
-        "installed_packages": packages_io.installed(facts["family"], packages),
+        "installed_packages": packages_io.installed(facts["family"], packages_io.names_for(family, order["packages"])),
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
     }
     # The action plugin compares them with the catalogue.
