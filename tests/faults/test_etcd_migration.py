@@ -101,21 +101,28 @@ def active(lab: Lab, unit: str) -> set[str]:
     return {host for host, answer in answers.items() if answer.strip() == "active"}
 
 
-@pytest.mark.parametrize("words", [(), ("--check",)], ids=["unnamed", "check"])
+def assert_untouched(lab: Lab, run: Run) -> None:
+    assert run.changed_themselves == set()
+    assert active(lab, "etcd") == set(MEMBERS)
+    assert active(lab, "writer") == {WRITER}
+
+
+# AWX sends an empty value for a question that was not answered.
+@pytest.mark.parametrize(("confirm", "words"), [("", ()), (NAME, ("--check",))], ids=["empty", "check"])
 def test_without_confirmation_it_says_what_speaks_against_it_and_changes_nothing(
-    old: Lab, words: tuple[str, ...]
+    old: Lab, confirm: str, words: tuple[str, ...]
 ) -> None:
-    run = play(old, "migrate_etcd.yml", *words, **EXTRA, **({"confirm": NAME} if words else {"confirm": ""}))
-    if not words:
-        # An empty value does not count as confirmation.
-        assert run.code != 0
-        assert "confirm to the same name" in " ".join(run.output.split())
-    else:
-        assert run.code == 0, run.output[-4000:]
-        assert "Nothing prevents the migration." in run.output
-        assert run.changed_themselves == set()
-    assert active(old, "etcd") == set(MEMBERS)
-    assert active(old, "writer") == {WRITER}
+    run = play(old, "migrate_etcd.yml", *words, **EXTRA, confirm=confirm)
+    assert run.code == 0, run.output[-4000:]
+    assert "Nothing prevents the migration." in run.output
+    assert_untouched(old, run)
+
+
+def test_the_name_of_another_cluster_is_refused(old: Lab) -> None:
+    run = play(old, "migrate_etcd.yml", **EXTRA, confirm="another")
+    assert run.code != 0
+    assert "confirm to the same name" in " ".join(run.output.split())
+    assert_untouched(old, run)
 
 
 def test_killed_between_the_old_and_the_new_data_the_next_run_moves_every_key(old: Lab) -> None:
