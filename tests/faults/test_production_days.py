@@ -223,8 +223,8 @@ def test_unused_images_are_deleted_before_a_full_disk_taints_the_node(lab: Lab, 
         seen.append(under_pressure())
         return used() <= 66
 
-    # The kubelet collects images every five minutes, and skips those less than two minutes old.
-    took = wait_for("unused images are deleted", cleaned, 480, pause=5)
+    # The kubelet looks at images every five minutes, and never deletes one at the first look.
+    took = wait_for("unused images are deleted", cleaned, 660, pause=5)
     print(f"{number} unused images filled {full} % of the disk; {used()} % after {took:.0f} s")
     assert not any(seen), "the node was tainted first"
 
