@@ -3,8 +3,9 @@
 """make bench: duration and task counts of a first and a second run, on 1, 3 and 6 lab hosts.
 
 Each size starts with freshly booted, empty hosts and a filled mirror. Only `ansible-playbook site.yml` is timed,
-including its final verification. The second run is measured three times and the median is reported, because timings are
-noisy. The last line repeats the results as JSON.
+including its final verification. The second run is measured five times and the median is reported. The first one or two
+take longer: the hosts, which share the controller's processors, still remove the pods of the smoke test. The last line
+repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ BIN = Path(sys.executable).parent
 LAB = CHECKOUT / "tests" / "lab" / "lab.py"
 # Baseline: a manual install of the same binaries on two similar hosts, without Ansible, checks or verification.
 FLOOR_SECONDS = 32
-SECOND_RUNS = 3
+SECOND_RUNS = 5
 RECAP = re.compile(
     r"^(\S+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)\s+skipped=(\d+)", re.MULTILINE
 )
@@ -109,6 +110,7 @@ def measure(size: int) -> dict[str, Any]:
         "hosts": size,
         "first_run_seconds": round(first, 1),
         "second_run_seconds": round(statistics.median(seconds), 1),
+        "second_runs_seconds": [round(again, 1) for again in seconds],
         "second_run_tasks": counts["node1"]["ok"],
         "second_run_changed": sum(host["changed"] for host in counts.values()),
     }
