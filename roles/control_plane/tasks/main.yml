@@ -18,3 +18,5 @@
     name: control-plane
     templates: "{{ query('plainkube.cluster.components', 'rights') }}"
   when: "'first_control_plane' in cluster_kinds"
+  # Saves a process for each host after that one.
+  run_once: "{{ 'first_control_plane' in cluster_kinds }}"

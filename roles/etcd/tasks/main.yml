@@ -2,23 +2,9 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
 
-- name: Inspect the host, unless preflight did it
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/look.yml"
-  when: ansible_facts['etcd_inspected_folder'] | default('') != etcd_data_dir
-
-- name: Check the version change and take a snapshot
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/move.yml"
-  when: ansible_facts['etcd_installed_version'] not in ['', etcd_version]
-
-- name: Decide how a member without data starts
-  when: not ansible_facts['etcd_has_data']
-  block:
-    - name: Install the etcd binaries, certificates and unit
-      plainkube.cluster.component:
-        name: etcd-files
-
-    - name: Ask the other members, then start this one
-      ansible.builtin.include_tasks: "{{ role_path }}/tasks/first_start.yml"
+- name: Prepare a member that is new or changes its version
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
+  when: __etcd_is_not_inspected or __etcd_changes_version or not ansible_facts['etcd_has_data']
 
 - name: Run etcd, followers first
   plainkube.cluster.component:

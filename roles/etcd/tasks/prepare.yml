@@ -1,0 +1,18 @@
+---
+- name: Inspect the host, unless preflight did it
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/look.yml"
+  when: __etcd_is_not_inspected
+
+- name: Check the version change and take a snapshot
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/move.yml"
+  when: __etcd_changes_version
+
+- name: Decide how a member without data starts
+  when: not ansible_facts['etcd_has_data']
+  block:
+    - name: Install the etcd binaries, certificates and unit
+      plainkube.cluster.component:
+        name: etcd-files
+
+    - name: Ask the other members, then start this one
+      ansible.builtin.include_tasks: "{{ role_path }}/tasks/first_start.yml"
