@@ -28,8 +28,10 @@ argument_specs:
             description: Failure domain of the host.
       api_proxy_check_interval:
         type: str
-        description: Interval between health checks of an API server. After two failed checks it gets no connections, after one successful check it does again.
-        default: 1s
+        description: >-
+          Interval between health checks of a healthy API server. One that has failed a check is checked every second. After two failed checks
+          it gets no connections, after one successful check it does again.
+        default: 2s
       api_proxy_maximum_connections:
         type: int
         description: Maximum number of concurrent connections.

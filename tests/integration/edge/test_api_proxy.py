@@ -24,8 +24,8 @@ TEMPLATE = HERE.parents[2] / "roles/api_proxy/templates/etc/haproxy/haproxy.cfg.
 class ApiServer:
     """A stub API server that responds with its address. It serves /readyz and a watch that outlasts its readiness."""
 
-    def __init__(self, address: str, port: int, identities: Identities) -> None:
-        self.address, self.ready, self.event = address, True, b"event\n"
+    def __init__(self, address: str, port: int, identities: Identities, ready: bool) -> None:
+        self.address, self.ready, self.event = address, ready, b"event\n"
         api = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -55,14 +55,17 @@ class ApiServer:
 
 
 class Proxy:
-    """A node's haproxy in front of two API servers."""
+    """A node's haproxy in front of two API servers. ready: whether the second one is."""
 
-    def __init__(self, folder: Path, identities: Identities) -> None:
+    def __init__(self, folder: Path, identities: Identities, interval: str = "500ms", ready: bool = True) -> None:
         self.port, self.identities = free_port(), identities
-        self.servers = [ApiServer(f"127.0.1.{number}", self.port, identities) for number in (1, 2)]
+        self.servers = [
+            ApiServer("127.0.1.1", self.port, identities, True),
+            ApiServer("127.0.1.2", self.port, identities, ready),
+        ]
         text = jinja2.Environment(trim_blocks=True).from_string(TEMPLATE.read_text(encoding="utf-8"))
         configuration = text.render(
-            api_proxy_check_interval="500ms",
+            api_proxy_check_interval=interval,
             api_proxy_maximum_connections=100,
             api_proxy_servers=[{"name": server.address, "address": server.address} for server in self.servers],
             plainkube_api_port=self.port,
@@ -111,3 +114,18 @@ def test_a_watch_ends_with_its_server_and_not_with_its_health_check(proxy: Proxy
     # Earlier events may be buffered, so only a new one proves that the connection is still open.
     leaving.event = b"new event\n"
     assert leaving.event in iter(watch.readline, b"")
+
+
+def test_a_server_that_recovers_is_used_again_without_waiting_for_the_interval(
+    tmp_path: Path, identities: Identities
+) -> None:
+    proxy = Proxy(tmp_path, identities, interval="1h", ready=False)
+    try:
+        starting = proxy.servers[1]
+        wait_until(
+            lambda: f"{starting.address} is DOWN" in proxy.haproxy.log.read_text(), "haproxy notices the failure"
+        )
+        starting.ready = True
+        wait_until(lambda: proxy.ask("/")[0] == starting.address, "the server gets connections again")
+    finally:
+        proxy.end()
