@@ -58,6 +58,7 @@ if "" in sys.path:
     sys.path.remove("")
 
 import base64
+import gc
 import json
 import zlib
 from importlib import import_module
@@ -114,6 +115,8 @@ def main() -> None:
     arguments = json.loads(ARGUMENTS)
     sys.meta_path.insert(0, Importer(arguments["sources"]))
     sys.stdout.write(json.dumps(result_of(json.loads(unpacked(arguments["calls"])))))
+    # Before it exits, Python would search all objects for garbage. That is a tenth of the time of most calls.
+    gc.freeze()
 
 
 if __name__ == "__main__":
