@@ -16,6 +16,7 @@ from pathlib import Path
 from types import CodeType
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import shared_files
 from jinja2 import Environment
 
 
@@ -32,12 +33,9 @@ class CompiledTemplates:
         """Return the code of a template, which is compiled if no worker has done so."""
         name = hashlib.sha256(source.encode("utf-8", "surrogatepass")).hexdigest()
         if name not in self._known:
-            path = self._folder / name
-            if not path.exists():
-                temporary = path.with_suffix(f".{os.getpid()}")
-                temporary.write_bytes(marshal.dumps(compile_anew(environment, source)))
-                temporary.replace(path)
-            self._known[name] = marshal.loads(path.read_bytes())
+            # The workers of a task start together, and need the same templates at the same moment.
+            code = shared_files.made_once(self._folder / name, lambda: marshal.dumps(compile_anew(environment, source)))
+            self._known[name] = marshal.loads(code)
         return self._known[name]
 
     def read_new(self) -> None:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hashlib
 import json
 import time
@@ -14,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import shared_files
 
 # Other tasks may change the host, so the cache is only valid for a short time: enough for a play with several roles.
 SECONDS = 300
@@ -44,13 +44,7 @@ def keep(host: str, facts: dict[str, Any]) -> None:
 
 def made_once(name: str, make: Callable[[], Any]) -> Any:
     """Return plain data that the first worker of this run makes, while the others wait for it."""
-    place = _place(f"made once: {name}")
-    with place.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not place.exists():
-            text = json.dumps(make())
-            place.write_text(text)
-        return json.loads(place.read_bytes())
+    return json.loads(shared_files.made_once(_place(f"made once: {name}"), lambda: json.dumps(make()).encode()))
 
 
 def forget(host: str) -> None:

@@ -4,12 +4,15 @@
 
 from __future__ import annotations
 
+import multiprocessing
+import time
 from collections.abc import Callable
 from pathlib import Path
 from types import CodeType
 from typing import Any
 
 import pytest
+from ansible.errors import AnsibleError
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.compiled_templates import (
     CompiledTemplates,
@@ -74,6 +77,34 @@ def test_workers_inherit_what_others_have_compiled(tmp_path: Path) -> None:
         file.unlink()
     assert eval(main.code(Environment(), "{{ names }}", compile_anew)) == 5
     assert compiled == ["{{ names }}"]
+
+
+def test_workers_that_start_together_compile_a_template_once(tmp_path: Path) -> None:
+    templates, log = CompiledTemplates(tmp_path / "templates"), tmp_path / "log"
+
+    def compile_anew(_environment: Environment, _source: str) -> CodeType:
+        with log.open("a") as stream:
+            stream.write("compiled\n")
+        time.sleep(0.1)
+        return compile("2 + 3", "a template", "eval")
+
+    def work() -> None:
+        assert eval(templates.code(Environment(), "{{ names }}", compile_anew)) == 5
+
+    workers = [multiprocessing.get_context("fork").Process(target=work) for _number in range(3)]
+    for worker in workers:
+        worker.start()
+    for worker in workers:
+        worker.join()
+    assert [worker.exitcode for worker in workers] == [0, 0, 0]
+    assert log.read_text() == "compiled\n"
+
+
+def test_a_template_with_a_mistake_fails_in_every_worker(new_worker: Callable[[], list[Any]]) -> None:
+    for _number in range(2):
+        new_worker()
+        with pytest.raises(AnsibleError, match="Syntax error in template"):
+            rendered("{{ names | }}")
 
 
 def test_the_same_text_can_have_other_delimiters_and_another_escape(new_worker: Callable[[], list[Any]]) -> None:
