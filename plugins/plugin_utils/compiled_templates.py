@@ -54,7 +54,8 @@ def share_compiled_templates(folder: str) -> None:
     """Keep what Ansible compiles in a folder that belongs to this run alone."""
     templates = CompiledTemplates(Path(folder, "templates"))
     os.register_at_fork(before=templates.read_new)
-    compile_anew = Environment.compile
+    # A second call replaces the first. Otherwise, the inner function would wait for the lock that the outer one holds.
+    compile_anew = getattr(Environment.compile, "without_sharing", Environment.compile)
 
     def compiled(self: Environment, source: Any, *arguments: Any, **options: Any) -> Any:
         # An overlay has delimiters of its own. Expressions come as syntax trees, and backslashes in strings mean two
@@ -64,4 +65,5 @@ def share_compiled_templates(folder: str) -> None:
             return compile_anew(self, source, *arguments, **options)
         return templates.code(self, source, compile_anew)
 
+    compiled.without_sharing = compile_anew  # type: ignore[attr-defined]
     Environment.compile = compiled  # type: ignore[method-assign]

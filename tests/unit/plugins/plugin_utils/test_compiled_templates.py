@@ -100,6 +100,19 @@ def test_workers_that_start_together_compile_a_template_once(tmp_path: Path) -> 
     assert log.read_text() == "compiled\n"
 
 
+def test_sharing_twice_does_not_make_a_worker_wait_for_itself(
+    new_worker: Callable[[], list[Any]], tmp_path: Path
+) -> None:
+    new_worker()
+    share_compiled_templates(str(tmp_path))
+    worker = multiprocessing.get_context("fork").Process(target=rendered, args=["{{ names | first }}"])
+    worker.start()
+    worker.join(timeout=30)
+    ended_with = worker.exitcode
+    worker.kill()
+    assert ended_with == 0
+
+
 def test_a_template_with_a_mistake_fails_in_every_worker(new_worker: Callable[[], list[Any]]) -> None:
     for _number in range(2):
         new_worker()
