@@ -46,7 +46,8 @@ KEPT_BYTES = 8000
 def stages() -> dict[str, list[str]]:
     """Return the stages in order, each with its command."""
     plain = {
-        "unit": ["pytest", "tests/unit"],
+        # A test that hangs ends its stage with a traceback, instead of the whole run without one.
+        "unit": ["pytest", "-o", "faulthandler_timeout=600", "-o", "faulthandler_exit_on_timeout=true", "tests/unit"],
         # These tests mostly wait for servers, which the tests in one file share.
         "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "tests/integration"],
         "faults": ["pytest", "tests/faults"],
