@@ -49,7 +49,7 @@ attributes:
 EXAMPLES = r"""
 - name: Free unused space in etcd's databases
   plainkube.cluster.etcd_defragment:
-    endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379", "https://10.0.0.3:2379"]
+    endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379", "https://192.0.2.13:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key

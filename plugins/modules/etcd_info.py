@@ -38,7 +38,7 @@ attributes:
 EXAMPLES = r"""
 - name: Read the status of etcd
   plainkube.cluster.etcd_info:
-    endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379", "https://10.0.0.3:2379"]
+    endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379", "https://192.0.2.13:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key

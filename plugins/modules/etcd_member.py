@@ -66,7 +66,7 @@ EXAMPLES = r"""
   plainkube.cluster.etcd_member:
     name: etcd-3
     state: absent
-    endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"]
+    endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key
@@ -74,8 +74,8 @@ EXAMPLES = r"""
 - name: Add the new member as a learner
   plainkube.cluster.etcd_member:
     name: etcd-3
-    peer_urls: ["https://10.0.0.3:2380"]
-    endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"]
+    peer_urls: ["https://192.0.2.13:2380"]
+    endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key
@@ -83,9 +83,9 @@ EXAMPLES = r"""
 
 - name: Promote it once it has caught up, after it was started with added.initial_cluster
   plainkube.cluster.etcd_member:
-    peer_urls: ["https://10.0.0.3:2380"]
+    peer_urls: ["https://192.0.2.13:2380"]
     state: promoted
-    endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"]
+    endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/health.crt
     client_key: /etc/etcd/pki/health.key
@@ -120,12 +120,12 @@ members:
   returned: success
   type: list
   elements: str
-  sample: ["etcd-1 https://10.0.0.1:2380", "(not started) https://10.0.0.3:2380 learner"]
+  sample: ["etcd-1 https://192.0.2.11:2380", "(not started) https://192.0.2.13:2380 learner"]
 initial_cluster:
   description: The value of C(--initial-cluster) for the first start of the member.
   returned: success
   type: str
-  sample: etcd-1=https://10.0.0.1:2380,etcd-3=https://10.0.0.3:2380
+  sample: etcd-1=https://192.0.2.11:2380,etcd-3=https://192.0.2.13:2380
 """
 
 import time

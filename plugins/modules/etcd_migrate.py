@@ -231,7 +231,7 @@ members:
   description: Peer URLs of the members by name, in the form that C(etcd_restore) needs.
   returned: with V(copy), if there was something to copy
   type: dict
-  sample: {alpha: ["https://10.0.0.1:2380"]}
+  sample: {alpha: ["https://192.0.2.11:2380"]}
 leader:
   description:
     - Name of the leader. Stop it last, because a leader that stops waits for another member to take over.

@@ -156,9 +156,9 @@ EXAMPLES = r"""
     snapshot: /var/backups/etcd/etcd.db
     name: "{{ inventory_hostname }}"
     members:
-      alpha: https://10.0.0.1:2380
-      beta: https://10.0.0.2:2380
-      gamma: https://10.0.0.3:2380
+      alpha: https://192.0.2.11:2380
+      beta: https://192.0.2.12:2380
+      gamma: https://192.0.2.13:2380
   register: proof
 
 - name: Restore the snapshot next to the live data
@@ -168,9 +168,9 @@ EXAMPLES = r"""
     token: restore-2026-11-21
     name: "{{ inventory_hostname }}"
     members:
-      alpha: https://10.0.0.1:2380
-      beta: https://10.0.0.2:2380
-      gamma: https://10.0.0.3:2380
+      alpha: https://192.0.2.11:2380
+      beta: https://192.0.2.12:2380
+      gamma: https://192.0.2.13:2380
     sha256: "{{ hostvars['alpha'].proof.sha256 }}"
     owner: etcd
     group: etcd
@@ -185,7 +185,7 @@ EXAMPLES = r"""
     state: salvaged
     token: restore-2026-11-21
     snapshot: /var/lib/etcd-restore/snapshot.db
-    endpoints: ["https://10.0.0.1:2379"]
+    endpoints: ["https://192.0.2.11:2379"]
 """
 
 RETURN = r"""

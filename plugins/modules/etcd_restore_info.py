@@ -164,7 +164,7 @@ peers:
   returned: always
   type: list
   elements: str
-  sample: [10.0.0.2, 10.0.0.3]
+  sample: [192.0.2.12, 192.0.2.13]
 identity:
   description: Which cluster the host belongs to, as in M(plainkube.cluster.preflight_facts).
   returned: always

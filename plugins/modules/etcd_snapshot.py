@@ -92,7 +92,7 @@ seealso:
 EXAMPLES = r"""
 - name: Ensure that there is a verified snapshot from the last hour
   plainkube.cluster.etcd_snapshot:
-    endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379", "https://10.0.0.3:2379"]
+    endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379", "https://192.0.2.13:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
     client_cert: /etc/etcd/pki/client.crt
     client_key: /etc/etcd/pki/client.key

@@ -147,7 +147,7 @@ def expiry_faults(name: str, path: str) -> list[str]:
 
 def endpoint_faults(endpoint: str) -> list[str]:
     """Return what is wrong with an endpoint's URL."""
-    wanted = "use a URL such as https://10.0.0.1:2379 or https://[2001:db8::1]:2379"
+    wanted = "use a URL such as https://192.0.2.11:2379 or https://[2001:db8::1]:2379"
     try:
         parts = urlsplit(endpoint)
         port = parts.port

@@ -138,7 +138,7 @@ def request_faults(request: Request) -> list[str]:
         for url in urls:
             owners.setdefault(url, []).append(name)
             if not re.fullmatch(r"https?://[^/,=\s]+:\d+", url):
-                faults.append(f"members: {name}: {url!r} is not a URL such as https://10.0.0.1:2380")
+                faults.append(f"members: {name}: {url!r} is not a URL such as https://192.0.2.11:2380")
     faults += [f"members: {url} is used for {' and '.join(names)}" for url, names in owners.items() if len(names) > 1]
     return faults
 

@@ -1,0 +1,3 @@
+---
+trivial:
+  - The examples of the etcd modules use documentation addresses.
