@@ -146,25 +146,24 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable, shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import workload
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, Forbidden
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
+    HAS_KUBERNETES,
+    RESOURCES,
+    Api,
+    Forbidden,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import NoAccess, PodAccess
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.policy_check import PolicyCheck
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import (
+    FIELD_MANAGER,
     LIFETIME_SECONDS,
     ScratchNamespace,
 )
 
-try:
-    from kubernetes import client, config
-    from kubernetes.client.rest import ApiException
-    from kubernetes.stream import stream
-
-    HAS_KUBERNETES = True
-except ImportError:
-    HAS_KUBERNETES = False
-
 PAUSE_SECONDS = 0.3
+CONNECT_SECONDS = 5
 NOTHING: dict[str, Any] = {"pods": [], "service_ip": "", "service_ipv6": "", "node_port": 0}
 
 
@@ -172,12 +171,10 @@ class Workload:
     """The workload in one cluster's API."""
 
     def __init__(self, options: dict[str, Any]) -> None:
-        self.api = config.new_client_from_config(options["kubeconfig"])
-        self.core = client.CoreV1Api(self.api)
+        self.api = Api({"kubeconfig": options["kubeconfig"]})
         self.namespace = options["namespace"]
-        api = Api({"kubeconfig": options["kubeconfig"]})
-        self.scratch = ScratchNamespace(api, self.namespace)
-        self.policy_scratch = ScratchNamespace(api, f"{self.namespace}-policy")
+        self.scratch = ScratchNamespace(self.api, self.namespace)
+        self.policy_scratch = ScratchNamespace(self.api, f"{self.namespace}-policy")
         self.dual_stack = options["dual_stack"]
         self.wanted = options["nodes"]
         self.deadline = time.monotonic() + options["deadline"]
@@ -219,14 +216,9 @@ class Workload:
         if options["network_policies"]:
             self.policies().start(image)
 
-    def plain(self, item: Any) -> Any:
-        """Return an object as plain data with the names of the API. Those of the client depend on its release."""
-        return self.api.sanitize_for_serialization(item)
-
     def node_objects(self) -> list[dict[str, Any]]:
-        """Return all nodes as plain data."""
-        nodes: list[dict[str, Any]] = self.plain(self.core.list_node().items)
-        return nodes
+        """Return all nodes."""
+        return list(self.api.list(RESOURCES["Node"].path()))
 
     def nodes(self) -> list[str]:
         """Return the names of the nodes to test."""
@@ -237,12 +229,8 @@ class Workload:
         """Return whether the last smoke test is recent enough and the cluster has not changed since."""
         if maximum_age_hours <= 0:
             return False
-        try:
-            note = self.core.read_namespaced_config_map(workload.PROOF_NAME, workload.PROOF_NAMESPACE).data
-        except ApiException as error:
-            if error.status == 404:
-                return False
-            raise
+        found = self.api.get(RESOURCES["ConfigMap"].path(workload.PROOF_NAMESPACE, workload.PROOF_NAME))
+        note = (found or {}).get("data")
         digest = workload.cluster_digest(self.node_objects())
         return workload.still_proven(note, digest, maximum_age_hours, datetime.now(timezone.utc))
 
@@ -252,32 +240,33 @@ class Workload:
         body = {
             "apiVersion": "v1",
             "kind": "ConfigMap",
-            "metadata": {"name": workload.PROOF_NAME, "labels": {"app.kubernetes.io/managed-by": "plainkube"}},
+            "metadata": {
+                "name": workload.PROOF_NAME,
+                "namespace": workload.PROOF_NAMESPACE,
+                "labels": {"app.kubernetes.io/managed-by": "plainkube"},
+            },
             "data": workload.proof(workload.cluster_digest(nodes), len(nodes), datetime.now(timezone.utc)),
         }
-        try:
-            self.core.replace_namespaced_config_map(workload.PROOF_NAME, workload.PROOF_NAMESPACE, body)
-        except ApiException as error:
-            if error.status != 404:
-                raise
-            self.core.create_namespaced_config_map(workload.PROOF_NAMESPACE, body)
+        # Forced, because its fields belong to another manager if release 0.3.0 has written it.
+        self.api.apply(body, FIELD_MANAGER, force=True)
 
     def pods(self) -> list[dict[str, Any]]:
-        """Return the workload's pods as plain data."""
+        """Return the workload's pods, reduced to what the checks need."""
         found = []
         kinds = f"{workload.NAME_LABEL} in ({workload.NAME},{workload.NEIGHBOUR})"
-        for pod in self.core.list_namespaced_pod(self.namespace, label_selector=kinds).items:
-            conditions = {item.type: item.status for item in pod.status.conditions or []}
-            waiting = [item.state.waiting.reason for item in pod.status.container_statuses or [] if item.state.waiting]
+        for pod in self.api.list(RESOURCES["Pod"].path(self.namespace), labelSelector=kinds):
+            metadata, status = pod["metadata"], pod["status"]
+            conditions = {item["type"]: item["status"] for item in status.get("conditions", ())}
+            waiting = [item["state"].get("waiting", {}).get("reason") for item in status.get("containerStatuses", ())]
             found.append(
                 {
-                    "name": pod.metadata.name,
-                    "kind": pod.metadata.labels[workload.NAME_LABEL],
-                    "node": pod.spec.node_name,
-                    "ip": pod.status.pod_ip,
-                    "ipv6": workload.ipv6_of([entry["ip"] for entry in self.plain(pod.status).get("podIPs", ())]),
-                    "ready": conditions.get("Ready") == "True" and pod.metadata.deletion_timestamp is None,
-                    "state": ", ".join(waiting) or pod.status.phase,
+                    "name": metadata["name"],
+                    "kind": metadata["labels"][workload.NAME_LABEL],
+                    "node": pod["spec"].get("nodeName"),
+                    "ip": status.get("podIP"),
+                    "ipv6": workload.ipv6_of([entry["ip"] for entry in status.get("podIPs", ())]),
+                    "ready": conditions.get("Ready") == "True" and "deletionTimestamp" not in metadata,
+                    "state": ", ".join(filter(None, waiting)) or status.get("phase"),
                 }
             )
         return sorted(found, key=lambda pod: str(pod["name"]))
@@ -293,18 +282,17 @@ class Workload:
 
     def service(self) -> dict[str, Any]:
         """Return the Service's addresses and node port. Raises PlainkubeError if the IPv6 address is missing."""
-        spec = self.core.read_namespaced_service(workload.NAME, self.namespace).spec
-        ipv6 = workload.ipv6_of(self.plain(spec).get("clusterIPs", ()))
+        found = self.api.get(RESOURCES["Service"].path(self.namespace, workload.NAME))
+        if found is None:
+            raise PlainkubeError(f"namespace {self.namespace}: the Service {workload.NAME} is gone. Run this again")
+        spec = found["spec"]
+        ipv6 = workload.ipv6_of(spec.get("clusterIPs", ()))
         if self.dual_stack and not ipv6:
             raise PlainkubeError(
                 f"namespace {self.namespace}: the Service {workload.NAME} did not get an IPv6 address. "
                 "Check --service-cluster-ip-range of kube-apiserver on all control-plane hosts"
             )
-        return {
-            "service_ip": str(spec.cluster_ip),
-            "service_ipv6": ipv6,
-            "node_port": int(spec.ports[0].node_port),
-        }
+        return {"service_ip": spec["clusterIP"], "service_ipv6": ipv6, "node_port": spec["ports"][0]["nodePort"]}
 
     def prove(self, pods: list[dict[str, Any]]) -> None:
         """Check pods and NetworkPolicies, which both mostly means waiting, at the same time. Raises PlainkubeError."""
@@ -318,47 +306,33 @@ class Workload:
 
     def prove_pods(self, pods: list[dict[str, Any]]) -> None:
         """Read the log of each pod of the Service, and run a command in each. Raises PlainkubeError."""
+        access = PodAccess(self.options["kubeconfig"], self.namespace)
+        # By its name, so that the pod's own resolv.conf counts.
+        target = f"{workload.NAME}:{workload.SERVICE_PORT}"
         faults = []
         for pod in pods:
             if pod["kind"] != workload.NAME:
                 continue
             try:
-                if not self.core.read_namespaced_pod_log(pod["name"], self.namespace):
+                if not access.log(pod["name"]):
                     faults.append(f"the log of the pod on {pod['node']} is empty: check containerd on this node")
-                # By its name, so that the pod's own resolv.conf counts.
-                fault = self.connect(pod, f"{workload.NAME}:{workload.SERVICE_PORT}")
-                faults += [fault] if fault else []
-            except ApiException as error:
+                connected, printed = access.connect(pod["name"], target, CONNECT_SECONDS)
+                if not connected:
+                    faults.append(
+                        f"the pod on {pod['node']} cannot connect to the Service {target} "
+                        f"({printed.strip() or 'no answer'}): check DNS and kube-proxy on this node"
+                    )
+            except NoAccess as error:
                 faults.append(
-                    f"kubectl logs and exec fail for the pod on {pod['node']} ({error.status} {error.reason}): check "
-                    "its kubelet, and that no firewall stands between it and control-plane hosts"
+                    f"kubectl logs and exec fail for the pod on {pod['node']} ({error}): check its kubelet, and that "
+                    "no firewall stands between it and control-plane hosts"
                 )
         if faults:
             raise PlainkubeError(f"namespace {self.namespace}: {'; '.join(faults)}")
 
-    def connect(self, pod: dict[str, Any], target: str) -> str:
-        """Return why this pod cannot connect to the target, or an empty string."""
-        answer = stream(
-            self.core.connect_get_namespaced_pod_exec,
-            pod["name"],
-            self.namespace,
-            command=["/agnhost", "connect", "--timeout=5s", target],
-            stderr=True,
-            stdout=True,
-            _preload_content=False,
-        )
-        answer.run_forever(timeout=15)
-        words = (answer.read_stdout() or "") + (answer.read_stderr() or "")
-        if answer.returncode == 0:
-            return ""
-        return (
-            f"the pod on {pod['node']} cannot connect to the Service {target} ({words.strip() or 'no answer'}): check "
-            "DNS and kube-proxy on this node"
-        )
-
 
 def act(options: dict[str, Any]) -> dict[str, Any]:
-    """Bring the workload into its state, and return the module's result. Raises PlainkubeError and ApiException."""
+    """Bring the workload into its state, and return the module's result. Raises PlainkubeError."""
     run, state = Workload(options), options["state"]
     if state == "absent":
         run.remove()
@@ -406,12 +380,6 @@ def main() -> None:
         answer = act(module.params)
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
-    except ApiException as error:
-        module.fail_json(
-            msg=f"namespace {module.params['namespace']}: the API refused the smoke test ({error.status} "
-            f"{error.reason}: {printable(shortened(str(error.body)))}). Check your admission webhooks and policies, "
-            "and run this again."
-        )
     # The workload is removed at the end of the test, so nothing has changed.
     module.exit_json(changed=False, **answer)
 

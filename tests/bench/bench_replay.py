@@ -24,7 +24,6 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from kubernetes import client, config
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [
@@ -33,6 +32,7 @@ sys.path[:0] = [
 ]
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import workload  # noqa: E402
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES  # noqa: E402
 from api_servers import ApiServer  # noqa: E402
 from bench import BIN, RECAP, write_inventory  # noqa: E402
 from replayed_hosts import Host  # noqa: E402
@@ -86,9 +86,7 @@ def register_nodes(server: ApiServer) -> None:
             "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": moment}],
         }
         server.set_status(node, status)
-    # Read the nodes as the verify_workload module does: the API client formats times differently from kubectl.
-    api = config.new_client_from_config(str(server.kubeconfig))
-    nodes = api.sanitize_for_serialization(client.CoreV1Api(api).list_node().items)
+    nodes = list(server.api().list(RESOURCES["Node"].path()))
     metadata = {"name": workload.PROOF_NAME, "namespace": workload.PROOF_NAMESPACE}
     data = workload.proof(workload.cluster_digest(nodes), len(nodes), now)
     server.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})

@@ -13,16 +13,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import policy_matrix, workload
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_matrix import Way
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import NoAccess, PodAccess
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import ScratchNamespace
-
-try:
-    from kubernetes import client, config
-    from kubernetes.client.rest import ApiException
-    from kubernetes.stream import stream
-
-    HAS_KUBERNETES = True
-except ImportError:
-    HAS_KUBERNETES = False
 
 PAUSE_SECONDS = 0.2
 # A new Service does not work on all nodes immediately: a short timeout with retries is faster.
@@ -107,27 +99,13 @@ class PolicyCheck:
 
     def faults_from(self, ways: Sequence[Way]) -> list[str]:
         """Test the connections of one pod one after the other."""
-        # Threads cannot share a client that uses streams.
-        core = client.CoreV1Api(config.new_client_from_config(self.kubeconfig))
+        access = PodAccess(self.kubeconfig, self.namespace)
         faults = []
         for way in ways:
             try:
-                answer = stream(
-                    core.connect_get_namespaced_pod_exec,
-                    way.source,
-                    self.namespace,
-                    command=["/agnhost", "connect", f"--timeout={CONNECT_SECONDS}s", way.target],
-                    stderr=True,
-                    stdout=True,
-                    _preload_content=False,
-                )
-                answer.run_forever(timeout=CONNECT_SECONDS + 10)
-                said = (answer.read_stdout() or "") + (answer.read_stderr() or "")
-                fault = policy_matrix.fault(way, answer.returncode == 0, said)
-            except ApiException as error:
-                fault = (
-                    f"kubectl exec fails in pod {way.source} ({error.status} {error.reason}): check its node's kubelet"
-                )
+                fault = policy_matrix.fault(way, *access.connect(way.source, way.target, CONNECT_SECONDS))
+            except NoAccess as error:
+                fault = f"kubectl exec fails in pod {way.source} ({error}): check its node's kubelet"
             if fault:
                 faults.append(fault)
         return faults

@@ -1,0 +1,68 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What kubectl logs and kubectl exec do with the pods of a test. These requests go through a kubelet.
+
+They are tried once. Api would repeat them, and a kubelet behind a firewall takes half a minute to fail each time.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+
+try:
+    from kubernetes import client, config
+    from kubernetes.client.rest import ApiException
+    from kubernetes.stream import stream
+
+    HAS_KUBERNETES = True
+except ImportError:
+    HAS_KUBERNETES = False
+
+# The client imports its classes when they are first used, which threads must not do at the same time.
+_IMPORTING = threading.Lock()
+
+
+class NoAccess(PlainkubeError):
+    """A pod could not be reached through the API. The message is the HTTP status."""
+
+
+class PodAccess:
+    """Access to the pods of one namespace. Each thread needs its own."""
+
+    def __init__(self, kubeconfig: str, namespace: str) -> None:
+        with _IMPORTING:
+            self._core = client.CoreV1Api(config.new_client_from_config(kubeconfig))
+        self._namespace = namespace
+
+    def log(self, pod: str) -> str:
+        """Return the log of a pod. Raises NoAccess."""
+        with _translated():
+            return str(self._core.read_namespaced_pod_log(pod, self._namespace) or "")
+
+    def connect(self, pod: str, target: str, seconds: int) -> tuple[bool, str]:
+        """Let a pod connect to host:port. Returns whether it could, and what it printed. Raises NoAccess."""
+        with _translated():
+            answer = stream(
+                self._core.connect_get_namespaced_pod_exec,
+                pod,
+                self._namespace,
+                command=["/agnhost", "connect", f"--timeout={seconds}s", target],
+                stderr=True,
+                stdout=True,
+                _preload_content=False,
+            )
+            answer.run_forever(timeout=seconds + 10)
+            printed = (answer.read_stdout() or "") + (answer.read_stderr() or "")
+            return answer.returncode == 0, printed
+
+
+@contextmanager
+def _translated() -> Iterator[None]:
+    try:
+        yield
+    except ApiException as error:
+        raise NoAccess(f"{error.status} {error.reason}") from error
