@@ -1,4 +1,4 @@
 ---
-bugfixes:
-  - verify - the smoke test no longer fails with "it is being terminated" when it creates its namespace again right
-    after removing the one of an interrupted run.
+minor_changes:
+  - verify - the smoke test waits up to a minute if its namespace is still terminating when it creates it. A run that
+    starts right after a killed one can still fail with "it is being terminated".
