@@ -104,6 +104,31 @@ def test_a_mistake_ends_on_the_first_host_which_goes_back(lab: Lab, releases: di
     assert lab.processes() == after
 
 
+def test_a_killed_change_does_not_go_on_to_the_other_hosts(lab: Lab) -> None:
+    hosts, flag = lab.members("control_plane"), "event-ttl=181m"
+    extra = {"control_plane_apiserver_extra_arguments": {"event-ttl": "181m"}}
+
+    def with_the_flag() -> int:
+        units = lab.each(hosts, "cat /etc/systemd/system/kube-apiserver.service")
+        return sum(flag in unit for unit in units.values())
+
+    def has_ended() -> bool:
+        # Workers have the command line of their playbook.
+        return not subprocess.run(["pgrep", "-f", "ansible-playbook.*181m"], capture_output=True, check=False).stdout
+
+    with subprocess.Popen(lab.site_command(extra=extra), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL) as run:
+        try:
+            wait_for("the first host's turn", lambda: with_the_flag() > 0, 300, pause=0.2)
+        finally:
+            run.kill()
+    wait_for("the end of all workers", has_ended, 300)
+    assert with_the_flag() == 1
+    lab.converge(extra=extra)
+    assert with_the_flag() == len(hosts)
+    lab.converge()
+    assert with_the_flag() == 0
+
+
 # Patch releases
 
 KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "kubelet", "kube-proxy"]

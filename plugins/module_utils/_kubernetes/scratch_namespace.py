@@ -4,27 +4,18 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    Forbidden,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, ApiError
 
 FIELD_MANAGER = "plainkube"
 # The label that identifies these namespaces, so that no other one is ever removed.
 MARK = {"app.kubernetes.io/managed-by": "plainkube", "app.kubernetes.io/name": "probe"}
 # Longer than any test takes.
 LIFETIME_SECONDS = 1800
-# How long to wait until the API server has forgotten an earlier namespace of the same name.
-REMOVAL_SECONDS = 60
-PAUSE_SECONDS = 0.3
 
 Object = dict[str, Any]
 
@@ -84,17 +75,9 @@ class ScratchNamespace:
             "kind": "Namespace",
             "metadata": {"name": self.name, "labels": {**(labels or {}), **MARK}},
         }
-        deadline = time.monotonic() + REMOVAL_SECONDS
-        while True:
-            made, _changed = self.api.apply(namespace, FIELD_MANAGER)
-            try:
-                self.job, _changed = self.api.apply(expiry(self.name, image, lifetime), FIELD_MANAGER)
-                return made
-            except Forbidden as error:
-                # The API server decides this from a cache, which can still hold the namespace that was just removed.
-                if "is being terminated" not in error.reason or time.monotonic() > deadline:
-                    raise
-            time.sleep(PAUSE_SECONDS)
+        made, _changed = self.api.apply(namespace, FIELD_MANAGER)
+        self.job, _changed = self.api.apply(expiry(self.name, image, lifetime), FIELD_MANAGER)
+        return made
 
     def fill(self, things: Sequence[Object]) -> None:
         """Create objects in the namespace that are removed with it. Raises the first ApiError."""

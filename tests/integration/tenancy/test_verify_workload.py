@@ -10,13 +10,11 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import workload
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import ScratchNamespace
 from api_servers import ApiServer, artifacts, extract
 from module_runs import Answer, run_module
 from server_ports import free_port
@@ -120,24 +118,6 @@ def test_the_next_run_removes_what_a_killed_one_left(controlled: ApiServer) -> N
     assert start(controlled).code == 0
     second = controlled.api().get(path)
     assert second and second["metadata"]["uid"] != first["metadata"]["uid"]
-
-
-def test_a_namespace_is_created_again_while_the_api_server_still_refuses_content(controlled: ApiServer) -> None:
-    """Its cache can report a removed namespace as terminating for a moment. A finalizer makes that moment last."""
-    api, name = controlled.api(), "removed-a-moment-ago"
-    scratch = ScratchNamespace(api, name)
-    first = scratch.make("image")
-    controlled.kubectl("patch", "namespace", name, "--patch", '{"metadata": {"finalizers": ["example.org/held"]}}')
-    scratch.remove()
-    arguments = ("patch", "namespace", name, "--patch", '{"metadata": {"finalizers": null}}')
-    until(lambda: not api.get(RESOURCES["Job"].path(name, "expiry")), "the Job stays")
-    with ThreadPoolExecutor(1) as pool:
-        making = pool.submit(scratch.make, "image")
-        assert not wait([making], timeout=1).done
-        controlled.kubectl(*arguments)
-        assert making.result()["metadata"]["uid"] != first["metadata"]["uid"]
-    assert api.get(RESOURCES["Job"].path(name, "expiry"))
-    scratch.remove()
 
 
 def test_a_namespace_of_somebody_else_is_never_removed(api_server: ApiServer, namespace: str) -> None:
