@@ -284,7 +284,10 @@ class Workload:
         """Return the Service's addresses and node port. Raises PlainkubeError if the IPv6 address is missing."""
         found = self.api.get(RESOURCES["Service"].path(self.namespace, workload.NAME))
         if found is None:
-            raise PlainkubeError(f"namespace {self.namespace}: the Service {workload.NAME} is gone. Run this again")
+            raise PlainkubeError(
+                f"namespace {self.namespace}: the Service {workload.NAME} was removed during the smoke test, by "
+                "another run or because the test took too long. Run this again"
+            )
         spec = found["spec"]
         ipv6 = workload.ipv6_of(spec.get("clusterIPs", ()))
         if self.dual_stack and not ipv6:

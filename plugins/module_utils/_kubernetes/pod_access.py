@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What kubectl logs and kubectl exec do with the pods of a test. These requests go through a kubelet.
 
-They are tried once. Api would repeat them, and a kubelet behind a firewall takes half a minute to fail each time.
+They are tried once. Api would repeat them, and wait for a timeout each time if a firewall hides the kubelet.
 """
 
 from __future__ import annotations

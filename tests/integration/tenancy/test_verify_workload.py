@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import socket
 import subprocess
 import time
@@ -118,6 +119,35 @@ def test_the_next_run_removes_what_a_killed_one_left(controlled: ApiServer) -> N
     assert start(controlled).code == 0
     second = controlled.api().get(path)
     assert second and second["metadata"]["uid"] != first["metadata"]["uid"]
+
+
+def prove(server: ApiServer, namespace: str) -> Answer:
+    arguments = {"kubeconfig": str(server.kubeconfig), "namespace": namespace, "state": "proven"}
+    # There are no kubelets here, so do not wait for the pods of any node.
+    return run_module("verify_workload", {**arguments, "nodes": ["none"]})
+
+
+def test_a_workload_that_was_removed_during_the_test_is_reported(api_server: ApiServer, namespace: str) -> None:
+    message = prove(api_server, namespace).message
+    assert f"namespace {namespace}: the Service probe was removed during the smoke test" in message
+
+
+def test_a_kubelet_that_does_not_answer_is_named(api_server: ApiServer, namespace: str) -> None:
+    (service,) = (thing for thing in workload.objects(namespace, "image", 0, [], []) if thing["kind"] == "Service")
+    metadata = {"name": "probe", "namespace": namespace, "labels": {workload.NAME_LABEL: workload.NAME}}
+    spec = {"nodeName": "silent", "containers": [{"name": "probe", "image": "image"}]}
+    status = {
+        "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
+        "daemonEndpoints": {"kubeletEndpoint": {"Port": free_port()}},
+    }
+    node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "silent"}, "status": status}
+    api_server.apply(service, {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec})
+    api_server.kubectl("create", "--filename=-", stdin=json.dumps(node))
+    try:
+        message = prove(api_server, namespace).message
+    finally:
+        api_server.kubectl("delete", "node", "silent")
+    assert "kubectl logs and exec fail for the pod on silent (500 Internal Server Error): check its kubelet" in message
 
 
 def test_a_namespace_of_somebody_else_is_never_removed(api_server: ApiServer, namespace: str) -> None:
