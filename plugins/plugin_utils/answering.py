@@ -13,6 +13,10 @@ from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError, packed, sources_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.orphans import end_workers_with_this_process
+
+# Every action imports this file, and Ansible imports an action in its main process before it starts the workers.
+end_workers_with_this_process()
 
 
 class Faults(AnsibleAction):

@@ -23,7 +23,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.compiled_templates import share_compiled_templates
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import PACKAGE, sources_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.orphans import end_workers_with_this_process
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.records import of_all_roles
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendered_variables import render_variables_once
 from jinja2.defaults import DEFAULT_FILTERS, DEFAULT_TESTS
@@ -41,7 +40,6 @@ def preload() -> None:
     # Otherwise Python's garbage collector writes to all objects that a worker inherits, and so copies their memory.
     os.register_at_fork(after_in_child=gc.freeze)
     os.register_at_fork(after_in_child=render_variables_once)
-    end_workers_with_this_process()
     share_compiled_templates(C.DEFAULT_LOCAL_TMP)
     records()
     of_all_roles()

@@ -11,6 +11,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 CHECKOUT = Path(__file__).resolve().parents[2]
 PATIENCE = 60
 HOSTS = 3
@@ -21,12 +23,14 @@ def read(pipe: int) -> bytes | None:
     return os.read(pipe, 1) if select.select([pipe], [], [], PATIENCE)[0] else None
 
 
-def test_the_tasks_of_a_killed_playbook_end_with_it(tmp_path: Path) -> None:
+# The first action of site.yml, that of a role which is used alone, and that of a playbook which only uses the API.
+@pytest.mark.parametrize("action", ["validate_contract", "component", "quota"])
+def test_the_tasks_of_a_killed_playbook_end_with_it(action: str, tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "running")
     running = os.open(tmp_path / "running", os.O_RDONLY | os.O_NONBLOCK)
     tasks = [
         # Ansible loads the plugin of a task even if it skips the task.
-        {"plainkube.cluster.validate_contract": None, "when": False},
+        {f"plainkube.cluster.{action}": None, "when": False},
         {"ansible.builtin.shell": f"(printf x; sleep {3 * PATIENCE}) > {tmp_path}/running"},
     ]
     play = {"hosts": "all", "connection": "local", "gather_facts": False, "tasks": tasks}
