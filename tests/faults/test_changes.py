@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import io
 import json
@@ -104,6 +105,14 @@ def test_a_mistake_ends_on_the_first_host_which_goes_back(lab: Lab, releases: di
     assert lab.processes() == after
 
 
+def command_lines() -> Iterator[str]:
+    """Yield the command lines of all processes on the controller."""
+    for path in Path("/proc").glob("[0-9]*/cmdline"):
+        # The process may have ended.
+        with contextlib.suppress(OSError):
+            yield path.read_text(errors="replace")
+
+
 def test_a_killed_change_does_not_go_on_to_the_other_hosts(lab: Lab) -> None:
     hosts, flag = lab.members("control_plane"), "event-ttl=181m"
     extra = {"control_plane_apiserver_extra_arguments": {"event-ttl": "181m"}}
@@ -114,7 +123,7 @@ def test_a_killed_change_does_not_go_on_to_the_other_hosts(lab: Lab) -> None:
 
     def has_ended() -> bool:
         # Workers have the command line of their playbook.
-        return not subprocess.run(["pgrep", "-f", "ansible-playbook.*181m"], capture_output=True, check=False).stdout
+        return not any("ansible-playbook" in line and "181m" in line for line in command_lines())
 
     with subprocess.Popen(lab.site_command(extra=extra), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL) as run:
         try:
