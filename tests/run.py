@@ -21,6 +21,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+import yaml
+
 CHECKOUT = Path(__file__).resolve().parent.parent
 BIN = CHECKOUT / ".venv" / "bin"
 PREPARE = [sys.executable, "tools/cluster", "prepare"]
@@ -34,9 +36,9 @@ ON_DEMAND = {
 }
 
 NEEDED_BY_LABS = ("packages", "prepare")
-# Stages that run in parallel. The second of each pair needs no artifacts, and computes while the first one waits.
-# Their output is still shown in order.
-BESIDE = {"prepare": "unit", "molecule:default": "repo"}
+# Stages that start along with another one, and compute while it waits. They run one after the other, and may go on
+# during later stages. Their output is still shown in order.
+BESIDE = {"prepare": ["unit"], "molecule:default": ["artifacts:ha", "repo"]}
 
 # The last lines of a failed stage are repeated at the end of the run, where you look first.
 KEPT_LINES = 8
@@ -55,15 +57,25 @@ def stages() -> dict[str, list[str]]:
     commands = {name: [str(BIN / words[0]), *words[1:]] for name, words in plain.items()}
     for scenario in SCENARIOS:
         commands[f"molecule:{scenario}"] = [str(BIN / "molecule"), "test", "--scenario-name", scenario]
-    # Scenarios wait about half of the time. These tests have no time limits, so they can take what the scenarios leave.
-    # One of them is ansible-lint, which takes as long as all the others together.
-    commands["repo"] = ["nice", "-n", "19", str(BIN / "pytest"), "--numprocesses=2", "tests/repo"]
+    # Scenarios wait about half of the time. The next two have no time limits, so they take what the scenarios leave.
+    nice = ["nice", "-n", "19"]
+    # The scenario would fetch them itself, but a build takes minutes.
+    only = [f"--only={name}" for name in artifacts_of("ha")]
+    commands["artifacts:ha"] = [*nice, sys.executable, "tools/artifacts", "fill", *only]
+    # One of these tests is ansible-lint, which takes as long as all the others together.
+    commands["repo"] = [*nice, str(BIN / "pytest"), "--numprocesses=2", "tests/repo"]
     return commands
+
+
+def artifacts_of(scenario: str) -> list[str]:
+    """Return the artifacts that only this scenario needs."""
+    inventory = yaml.safe_load((CHECKOUT / "molecule" / scenario / "inventory" / "hosts.yml").read_text())
+    return list(inventory["all"]["vars"]["scenario_artifacts"])
 
 
 def needs_lab(stage: str) -> bool:
     """Return whether a stage needs system packages and a populated mirror."""
-    return stage.startswith("molecule:") or stage in ("faults", "integration")
+    return stage.startswith(("molecule:", "artifacts:")) or stage in ("faults", "integration")
 
 
 @dataclass
@@ -109,7 +121,7 @@ def show(output: bytes) -> None:
 
 
 def run_all(chosen: list[str], commands: dict[str, list[str]]) -> dict[str, Outcome]:
-    """Run stages in order, except for the pairs in BESIDE, and return their results."""
+    """Run stages in order, except for those in BESIDE, and return their results."""
     outcomes: dict[str, Outcome] = {}
     begun: dict[str, Future[Outcome]] = {}
     with ThreadPoolExecutor(1) as beside:
@@ -117,8 +129,9 @@ def run_all(chosen: list[str], commands: dict[str, list[str]]) -> dict[str, Outc
             if needs_lab(stage) and any(not outcomes[name].passed for name in NEEDED_BY_LABS if name in outcomes):
                 print(f"\n=== {stage}: skipped, because an earlier stage that it needs has failed", flush=True)
                 continue
-            if (other := BESIDE.get(stage, "")) in chosen:
-                begun[other] = beside.submit(run, commands[other], False)
+            for other in BESIDE.get(stage, []):
+                if other in chosen:
+                    begun[other] = beside.submit(run, commands[other], False)
             print(f"\n=== {stage}\n    $ {shlex.join(commands[stage])}", flush=True)
             outcomes[stage] = begun[stage].result() if stage in begun else run(commands[stage])
             show(outcomes[stage].output)

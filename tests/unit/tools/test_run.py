@@ -21,7 +21,9 @@ def python(text: str) -> list[str]:
     return [sys.executable, "-c", f"import pathlib, sys, time; {text}"]
 
 
-@pytest.mark.parametrize(("first", "second"), [("prepare", "unit"), ("molecule:default", "repo")])
+@pytest.mark.parametrize(
+    ("first", "second"), [("prepare", "unit"), ("molecule:default", "artifacts:ha"), ("molecule:default", "repo")]
+)
 def test_parallel_stages_print_in_order(
     first: str, second: str, tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]
 ) -> None:
