@@ -16,6 +16,7 @@ description:
     DNS. Reports the pair of pods and the policy for each connection that should have succeeded or failed.
   - The web servers only return their names, because anybody can reach them in the meantime. If the run is killed, the
     API server removes them after half an hour, or the next run does.
+  - A cluster has one smoke test at a time. If another run starts one, the older run fails and says so.
   - Runs where the API can be reached, by default on the controller. M(plainkube.cluster.health) checks the pods from
     the hosts.
 author:
@@ -42,6 +43,13 @@ options:
       - The namespace for O(network_policies) has the same name with C(-policy) at its end.
     type: str
     default: plainkube-verify
+  uid:
+    description:
+      - With O(state=proven) and O(state=absent), the RV(uid) that O(state=running) has returned.
+      - A newer run replaces the workload with its own. With this option, the older run leaves the new one alone.
+    type: str
+    default: ""
+    version_added: 0.4.0
   image:
     description: Image of the workload. Required for O(state=running).
     type: str
@@ -110,6 +118,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+uid:
+  description: UID of the workload's namespace. Empty if none was created.
+  returned: if the kubeconfig can be read, except in check mode
+  type: str
+  version_added: 0.4.0
 proven:
   description: Whether the cluster has passed the test, now or recently. Then nothing of the workload is left.
   returned: state is running or proven
@@ -175,13 +188,27 @@ class Workload:
         self.namespace = options["namespace"]
         self.scratch = ScratchNamespace(self.api, self.namespace)
         self.policy_scratch = ScratchNamespace(self.api, f"{self.namespace}-policy")
+        self.uid: str = options["uid"]
         self.dual_stack = options["dual_stack"]
         self.wanted = options["nodes"]
         self.deadline = time.monotonic() + options["deadline"]
         self.options = options
 
+    def is_replaced(self) -> bool:
+        """Return whether somebody has deleted the namespace of this run. Another one may have its name now."""
+        return bool(self.uid) and self.scratch.uid() != self.uid
+
+    def give_way(self) -> None:
+        """Raise PlainkubeError if the workload no longer belongs to this run."""
+        if self.is_replaced():
+            raise PlainkubeError(
+                f"namespace {self.namespace} was deleted during the smoke test, probably by a newer run. "
+                "Wait until that run has ended, then start this one again if it is still needed."
+            )
+
     def wait(self, what: str) -> None:
-        """Pause before the next attempt. Raises PlainkubeError after the deadline."""
+        """Pause before the next attempt. Raises PlainkubeError after the deadline, or if waiting cannot help."""
+        self.give_way()
         if time.monotonic() > self.deadline:
             raise PlainkubeError(
                 f"namespace {self.namespace}: {what}. For details: kubectl -n {self.namespace} describe pods"
@@ -189,9 +216,10 @@ class Workload:
         time.sleep(PAUSE_SECONDS)
 
     def remove(self) -> None:
-        """Delete everything. The API server completes this in the background."""
-        self.scratch.remove()
-        self.policy_scratch.remove()
+        """Delete everything, unless it belongs to a newer run. The API server completes this in the background."""
+        if not self.is_replaced():
+            self.scratch.remove()
+            self.policy_scratch.remove()
 
     def policies(self) -> PolicyCheck:
         """Return the check of NetworkPolicies."""
@@ -203,7 +231,7 @@ class Workload:
         while self.scratch.remove():
             self.wait("it is still being removed")
         image, host_port = options["image"], options["host_port"]
-        self.scratch.make(image, options["lifetime"], workload.namespace_labels(host_port))
+        self.uid = self.scratch.make(image, options["lifetime"], workload.namespace_labels(host_port))
         classes = workload.ingress_classes(options["ingress"])
         things = workload.objects(self.namespace, image, host_port, classes, self.wanted)
         while True:
@@ -334,18 +362,19 @@ class Workload:
             raise PlainkubeError(f"namespace {self.namespace}: {'; '.join(faults)}")
 
 
-def act(options: dict[str, Any]) -> dict[str, Any]:
+def act(run: Workload) -> dict[str, Any]:
     """Bring the workload into its state, and return the module's result. Raises PlainkubeError."""
-    run, state = Workload(options), options["state"]
+    state = run.options["state"]
     if state == "absent":
         run.remove()
         return {}
     if state == "running":
         # Always remove what an interrupted run has left.
         run.remove()
-        if run.still_proven(options["maximum_age_hours"]):
+        if run.still_proven(run.options["maximum_age_hours"]):
             return {"proven": True, **NOTHING}
         run.create()
+    run.give_way()
     answer = {"proven": state == "proven", "pods": run.wait_until_running(), **run.service()}
     if state == "proven":
         run.prove(answer["pods"])
@@ -354,12 +383,22 @@ def act(options: dict[str, Any]) -> dict[str, Any]:
     return answer
 
 
+def result_of(options: dict[str, Any]) -> dict[str, Any]:
+    """Return the module's result, even if the test fails: the task that cleans up needs the UID."""
+    run = Workload(options)
+    try:
+        return {**act(run), "uid": run.uid}
+    except PlainkubeError as error:
+        return {"failed": True, "msg": str(error), "uid": run.uid}
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "kubeconfig": {"type": "path", "required": True},
             "namespace": {"type": "str", "default": "plainkube-verify"},
+            "uid": {"type": "str", "default": ""},
             "image": {"type": "str"},
             "host_port": {"type": "int", "default": 0},
             "ingress": {"type": "list", "elements": "dict", "default": []},
@@ -380,9 +419,11 @@ def main() -> None:
     if module.check_mode:
         module.exit_json(changed=False, proven=False, **NOTHING)
     try:
-        answer = act(module.params)
+        answer = result_of(module.params)
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
+    if answer.get("failed"):
+        module.fail_json(**answer)
     # The workload is removed at the end of the test, so nothing has changed.
     module.exit_json(changed=False, **answer)
 

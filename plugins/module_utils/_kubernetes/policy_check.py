@@ -38,11 +38,11 @@ class PolicyCheck:
         if not self.nodes:
             raise PlainkubeError("the cluster has no nodes yet")
         self.wait(lambda: ["the namespace of an earlier run is still being removed"] if self.scratch.remove() else [])
-        made = self.scratch.make(image)
+        uid = self.scratch.make(image)
         account = RESOURCES["ServiceAccount"].path(self.namespace, "default")
         self.wait(lambda: [] if self.api.get(account) else ["the namespace has no service account yet"])
         # A new name for each run, since name servers may have cached the address of an earlier Service.
-        service = policy_matrix.service(self.namespace, f"policy-server-{made['metadata']['uid'][:8]}")
+        service = policy_matrix.service(self.namespace, f"policy-server-{uid[:8]}")
         self.scratch.fill([*policy_matrix.pods(self.namespace, workload.pod_spec(image), self.nodes), service])
 
     def check(self, domain: str) -> None:

@@ -50,6 +50,11 @@ class ScratchNamespace:
         self.name = name
         self.job: Object = {}
 
+    def uid(self) -> str:
+        """Return the UID of the namespace, or an empty string if it does not exist or is being deleted."""
+        found = self.api.get(RESOURCES["Namespace"].path(name=self.name))
+        return "" if found is None or found["metadata"].get("deletionTimestamp") else str(found["metadata"]["uid"])
+
     def remove(self) -> bool:
         """Delete the namespace with its content. Returns whether it still exists; the API server deletes in the
         background.
@@ -68,8 +73,8 @@ class ScratchNamespace:
             self.api.delete({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.name}})
         return True
 
-    def make(self, image: str, lifetime: int = LIFETIME_SECONDS, labels: Mapping[str, str] | None = None) -> Object:
-        """Create the namespace and the Job that ends it, and return the Job. Raises ApiError."""
+    def make(self, image: str, lifetime: int = LIFETIME_SECONDS, labels: Mapping[str, str] | None = None) -> str:
+        """Create the namespace and the Job that ends it, and return the namespace's UID. Raises ApiError."""
         namespace = {
             "apiVersion": "v1",
             "kind": "Namespace",
@@ -77,7 +82,7 @@ class ScratchNamespace:
         }
         made, _changed = self.api.apply(namespace, FIELD_MANAGER)
         self.job, _changed = self.api.apply(expiry(self.name, image, lifetime), FIELD_MANAGER)
-        return made
+        return str(made["metadata"]["uid"])
 
     def fill(self, things: Sequence[Object]) -> None:
         """Create objects in the namespace that are removed with it. Raises the first ApiError."""

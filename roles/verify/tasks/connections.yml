@@ -11,6 +11,7 @@
   plainkube.cluster.verify_workload:
     kubeconfig: "{{ cluster_admin_kubeconfig }}"
     namespace: "{{ verify_namespace }}"
+    uid: "{{ __verify_pods.uid }}"
     dual_stack: "{{ cluster_facts.dual_stack }}"
     network_policies: "{{ cluster_facts.enforces_policies }}"
     domain: "{{ plainkube_cluster_domain }}"

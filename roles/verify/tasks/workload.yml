@@ -31,6 +31,7 @@
       plainkube.cluster.verify_workload:
         kubeconfig: "{{ cluster_admin_kubeconfig }}"
         namespace: "{{ verify_namespace }}"
+        uid: "{{ __verify_pods.uid | default('') }}"
         state: absent
       delegate_to: localhost
       run_once: true

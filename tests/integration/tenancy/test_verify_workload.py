@@ -121,6 +121,19 @@ def test_the_next_run_removes_what_a_killed_one_left(controlled: ApiServer) -> N
     assert second and second["metadata"]["uid"] != first["metadata"]["uid"]
 
 
+def test_an_older_run_gives_way_to_a_newer_one(controlled: ApiServer) -> None:
+    older, newer = start(controlled), start(controlled)
+    of_older = {"kubeconfig": str(controlled.kubeconfig), "uid": older.result["uid"]}
+    proven = run_module("verify_workload", {**of_older, "state": "proven"})
+    assert f"namespace {NAMESPACE} was deleted during the smoke test, probably by a newer run" in proven.message
+    assert run_module("verify_workload", {**of_older, "state": "absent"}).code == 0
+    found = controlled.api().get(RESOURCES["Namespace"].path(name=NAMESPACE))
+    assert found and found["metadata"]["uid"] == newer.result["uid"] and "deletionTimestamp" not in found["metadata"]
+    assert left(controlled) == [*KINDS]
+    run_module("verify_workload", {**of_older, "uid": newer.result["uid"], "state": "absent"})
+    until(lambda: not left(controlled), "the newer run cannot remove its own workload")
+
+
 def prove(server: ApiServer, namespace: str) -> Answer:
     arguments = {"kubeconfig": str(server.kubeconfig), "namespace": namespace, "state": "proven"}
     # There are no kubelets here, so do not wait for the pods of any node.
