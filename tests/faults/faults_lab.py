@@ -43,6 +43,7 @@ UNITS = [
     "kube-router.service",
     "node-routes.service",
 ]
+KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "kubelet", "kube-proxy"]
 # Run all cases, including those that differ only in timing or host. By default, only a few of each kind run.
 ALL = os.environ.get("FAULTS") == "all"
 # Timeout in seconds for a run of site.yml, long enough for a busy machine.
@@ -281,6 +282,27 @@ def is_ready(api: client.CoreV1Api, name: str) -> bool:
             return False
         raise
     return any(condition.type == "Ready" and condition.status == "True" for condition in conditions)
+
+
+def containers(lab: Lab) -> set[str]:
+    """Return the IDs of all running containers, except those of the smoke test, which follows each upgrade."""
+    return {
+        container["id"]
+        for output in lab.each([*lab.nodes], "crictl ps --output json").values()
+        for container in json.loads(output)["containers"]
+        if not container["labels"]["io.kubernetes.pod.namespace"].startswith("plainkube-verify")
+    }
+
+
+def installed(lab: Lab) -> set[str]:
+    """Return the kubelet versions installed on the nodes."""
+    return {link.split("/")[-2] for link in lab.each([*lab.nodes], "readlink /usr/local/bin/kubelet").values()}
+
+
+def fetch_kubernetes(version: str) -> None:
+    """Download or build a release of Kubernetes, unless the mirror has it."""
+    only = [f"--only={name}={version}" for name in KUBERNETES]
+    subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True)
 
 
 def overlay(lab: Lab, folder: Path, hosts: dict[str, dict[str, str]]) -> Lab:

@@ -7,10 +7,8 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import io
-import json
 import shutil
 import subprocess
-import sys
 import tarfile
 from collections.abc import Iterator
 from functools import partial
@@ -20,7 +18,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from faults_lab import CHECKOUT, Lab, api_at, restarted, wait_for
+from faults_lab import KUBERNETES, Lab, api_at, containers, fetch_kubernetes, installed, restarted, wait_for
 from kubernetes import client
 from plainkube_lab.system import cache_folder
 
@@ -140,8 +138,6 @@ def test_a_killed_change_does_not_go_on_to_the_other_hosts(lab: Lab) -> None:
 
 # Patch releases
 
-KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "kubelet", "kube-proxy"]
-
 
 @pytest.fixture(scope="module")
 def previous_release(lab: Lab) -> str:
@@ -149,8 +145,7 @@ def previous_release(lab: Lab) -> str:
     (present,) = installed(lab)
     versions = entries(shipped_catalogue())["kubelet"]["versions"]
     version: str = versions[versions.index(present) + 1]
-    only = [f"--only={name}={version}" for name in KUBERNETES]
-    subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True)
+    fetch_kubernetes(version)
     return version
 
 
@@ -168,21 +163,6 @@ def patch() -> Iterator[dict[str, Any]]:
     yield {"plainkube_kubernetes_version": version, "plainkube_artifact_checksums": sums}
     for name in KUBERNETES:
         shutil.rmtree(cache_folder() / "mirror" / name / version)
-
-
-def containers(lab: Lab) -> set[str]:
-    """Return the IDs of all running containers, except those of the smoke test, which follows each upgrade."""
-    return {
-        container["id"]
-        for output in lab.each([*lab.nodes], "crictl ps --output json").values()
-        for container in json.loads(output)["containers"]
-        if not container["labels"]["io.kubernetes.pod.namespace"].startswith("plainkube-verify")
-    }
-
-
-def installed(lab: Lab) -> set[str]:
-    """Return the kubelet versions installed on the nodes."""
-    return {link.split("/")[-2] for link in lab.each([*lab.nodes], "readlink /usr/local/bin/kubelet").values()}
 
 
 def all_report(lab: Lab, version: str) -> bool:
