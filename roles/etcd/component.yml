@@ -53,9 +53,9 @@ etcd:
   hosts: etcd
   verify: [etcd-member, etcd-members, etcd-figures]
   ports:
-    - {name: client, port: 2379, from: [control_plane, etcd], purpose: "API servers, health checks, backups"}
+    - {name: client, port: &client 2379, from: [control_plane, etcd], purpose: "API servers, health checks, backups"}
     - {name: peer, port: 2380, from: [etcd], purpose: etcd peer traffic}
-    - {port: 2379, purpose: etcdctl on this host}
+    - {port: *client, purpose: etcdctl on this host}
     - {name: metrics, port: 2381, purpose: health and metrics of the etcd member}
   files:
     - {template: etc/etcd/members.env.j2, mode: "0644"}
