@@ -10,9 +10,9 @@ release_summary: |-
     with ``skopeo copy --all``.
   - Check the disks of your nodes. They keep up to 500 MiB of logs for each container, and control-plane hosts 10 GB of audit logs.
 
-  **The first run of site.yml** restarts all components once, one host after the other. Containers keep running, and Kubernetes is
-  not upgraded. Run it for all hosts, without ``--limit``, because it replaces the CA that signs the kubelets' certificates. See
-  what it will change with ``--check --diff``.
+  **The first run of site.yml** restarts all components, one host after the other, because their units or CA files change. The API
+  servers restart twice. Containers keep running, and Kubernetes is not upgraded. Run it for all hosts, without ``--limit``, because
+  it replaces the CA that signs the kubelets' certificates. See what it will change with ``--check --diff``.
 
   **After the upgrade**, set ``plainkube_state_passphrase``, so that the hosts keep an `encrypted copy of the keys
   <docs/security.md#the-sealed-state>`__.
