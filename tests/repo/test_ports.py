@@ -71,3 +71,13 @@ def test_the_default_of_a_port_that_users_can_change_is_in_one_place() -> None:
         defaults: [api],
         "plugins/module_utils/_contract/ingress_instances.py": [str(PING_PORT)],
     }
+
+
+def test_a_program_is_given_the_port_on_which_it_is_checked() -> None:
+    def used_in(pattern: str) -> set[str]:
+        texts = (path.read_text(encoding="utf-8") for path in (ROOT / "roles").glob(pattern))
+        return {name for text in texts for name in re.findall(r"cluster_ports[\w.\[\]'-]+", text)}
+
+    checked = used_in("*/component.yml")
+    assert len(checked) > 5
+    assert checked - used_in("*/templates/**/*.j2") == set()
