@@ -30,7 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
     validity,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import kubeconfig
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509, yaml_text
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import Comparison
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
     CLUSTER_NAME,
@@ -354,7 +354,7 @@ class StateMaker:
                     )
                 )
                 path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-                write_atomically(str(path), yaml.safe_dump(content, sort_keys=False).encode(), 0o600)
+                write_atomically(str(path), yaml_text.document(content).encode(), 0o600)
         self.outcomes.append(Outcome(str(path), tuple(reasons), not_after))
 
     def write(self, name: str, content: bytes, mode: int = 0o600) -> None:

@@ -294,3 +294,31 @@ def test_the_order_of_keys_changes_no_file(template: Path) -> None:
                 inputs[name] = value
     first, second = (rendered_with(template, {**variables, **given}) for given in (inputs, turned(inputs)))
     assert meaning(template, first) == meaning(template, second)
+
+
+def plain_scalars(text: str) -> set[str]:
+    """Return the keys and values of YAML that have no quotes."""
+    return {token.value for token in yaml.scan(text) if isinstance(token, yaml.ScalarToken) and token.plain}
+
+
+def test_names_that_look_like_numbers_or_booleans_stay_text(tmp_path: Path) -> None:
+    # No template has these as numbers or booleans of its own.
+    hosts, cluster, zone, label, taint, namespace = ["102", "1e3", "yes"], "0x1f", "1.5", "off", "0o17", "007"
+    own = {
+        "plainkube_zone": zone,
+        "plainkube_node_labels": {label: label},
+        "plainkube_node_taints": [{"key": taint, "value": taint, "effect": "PreferNoSchedule"}],
+    }
+    members = {name: {"ansible_host": f"192.0.2.{number}", **own} for number, name in enumerate(hosts, start=1)}
+    groups = {group: {"hosts": members} for group in ("control_plane", "etcd", "workers")}
+    shared = {"plainkube_cluster_name": cluster}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups, "vars": shared}}))
+    names, seen = {*hosts, cluster, zone, label, taint, namespace}, ""
+    for template in TEMPLATES:
+        suffix = template.with_suffix("").suffix
+        if suffix in (".yml", ".yaml", ".conflist", ".json") or "kind: Config\n" in template.read_text():
+            variables = variables_of(role_of(template), str(tmp_path))[hosts[0]]
+            rendered = rendered_with(template, {**variables, "__edge_namespaces": [namespace]})
+            assert not names & plain_scalars(rendered), template
+            seen += rendered
+    assert [name for name in names if f'"{name}"' not in seen] == []
