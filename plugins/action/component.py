@@ -23,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     certificates_to_read_again,
     covers,
     order_of,
+    unwanted_files,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, look
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import enter
@@ -58,6 +59,7 @@ RECORD_ARGUMENTS = {
     "certificates": {"type": "list", "elements": "dict", "options": {**LEAF_ARGUMENTS, "purpose": {"type": "str"}}},
     "files": {"type": "list", "elements": "dict"},
     "units": {"type": "list", "elements": "dict", "options": ITEM_ARGUMENTS},
+    "pruned": {"type": "list", "elements": "dict"},
 }
 
 
@@ -74,6 +76,7 @@ class ActionModule(AnsweringAction):
         wanted = leaves(record["certificates"])
         own = order_of(record)
         facts = self._facts(own)
+        record["files"] += unwanted_files(record, facts)
         about = {
             "component": self._component,
             "host": self._host,

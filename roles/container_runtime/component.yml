@@ -15,6 +15,8 @@ containerd:
   # The images of all components. A separate task imports them when containerd runs.
   archives: "{{ container_runtime_images }}"
   files: "{{ __container_runtime_files + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files) }}"
+  pruned:
+    - {path: /etc/containerd/certs.d}
   units:
     - name: containerd.service
       ready: [container-runtime]

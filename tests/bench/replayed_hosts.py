@@ -166,6 +166,7 @@ class Host:
             "certificates": {path: self._certificate(path) for path in paths},
             "files": {item["path"]: self._file(item["path"]) for item in order["files"]},
             "units": {item["name"]: self._unit(item) for item in order["units"]},
+            "pruned": {item["path"]: [] for item in order["pruned"]},
             "unfinished": [],
         }
 

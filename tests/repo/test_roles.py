@@ -201,7 +201,7 @@ def records() -> dict[str, dict[str, Any]]:
 
 
 def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
-    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained"}
+    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained", "pruned"}
     keys |= {"artifacts", "images", "archives", "packages", "programs", "users", "certificates", "files", "units"}
     keys |= {"rights", "objects"}
     for name, record in records().items():

@@ -25,20 +25,22 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 )
 
 # The parts of a record that describe the state of a host.
-LISTS = ("artifacts", "certificates", "files", "units")
+LISTS = ("artifacts", "certificates", "files", "units", "pruned")
 
 
 @dataclass(frozen=True)
 class Order:
     """What to look at on a host.
 
-    artifacts: {name, version}; certificates: {certificate, key}; files: {path, state}; units: {name, inputs}.
+    artifacts: {name, version}; certificates: {certificate, key}; files: {path, state}; units: {name, inputs};
+    pruned: {path}.
     """
 
     artifacts: list[dict[str, Any]] = field(default_factory=list)
     certificates: list[dict[str, Any]] = field(default_factory=list)
     files: list[dict[str, Any]] = field(default_factory=list)
     units: list[dict[str, Any]] = field(default_factory=list)
+    pruned: list[dict[str, Any]] = field(default_factory=list)
 
     def and_also(self, other: Order) -> Order:
         """Return both orders as one, without duplicates."""
@@ -76,19 +78,24 @@ def order_of(record: Mapping[str, Any]) -> Order:
             for item in record.get("files", [])
         ],
         units=[{"name": full_name(item["name"]), "inputs": item.get("inputs", [])} for item in record.get("units", [])],
+        pruned=[{"path": item["path"]} for item in record.get("pruned", [])],
     )
 
 
 def covers(facts: Mapping[str, Any], order: Order) -> bool:
     """Return whether the facts contain everything in the order, under the same keys."""
-    if not all(
-        _key(item) in facts[name] for name in ("artifacts", "certificates", "files") for item in getattr(order, name)
-    ):
+    if not all(_key(item) in facts[name] for name in LISTS for item in getattr(order, name)):
         return False
-    return all(
-        item["name"] in facts["units"] and set(item["inputs"]) <= set(facts["units"][item["name"]]["inputs"])
-        for item in order.units
-    )
+    return all(set(item["inputs"]) <= set(facts["units"][item["name"]]["inputs"]) for item in order.units)
+
+
+def unwanted_files(record: Mapping[str, Any], facts: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return items that remove our own files from the pruned folders, unless the record still lists them."""
+    wanted = [item["path"] for item in record["files"]]
+    found = [path for folder in record["pruned"] for path in facts["pruned"][folder["path"]]]
+    unwanted = [path for path in found if not any(_is_input(other, [path]) for other in wanted)]
+    outermost = [path for path in unwanted if not any(path.startswith(f"{other}/") for other in unwanted)]
+    return [{"path": path, "state": files.ABSENT} for path in outermost]
 
 
 def certificates_to_read_again(facts: Mapping[str, Any], changed: Order) -> list[dict[str, Any]]:
@@ -143,6 +150,8 @@ def _wanted_file(item: Mapping[str, Any], found: files.Found) -> files.Wanted:
         return its if name in (same, str(its)) else -2
 
     content = item.get("content")
+    # A file that only its owner could read until now may still have the secret that it is about to lose.
+    was_secret = found.kind == files.FILE and not found.mode & 0o044 and bool(int(item["mode"], 8) & 0o044)
     return files.Wanted(
         path=item["path"],
         state=item["state"],
@@ -152,7 +161,7 @@ def _wanted_file(item: Mapping[str, Any], found: files.Found) -> files.Wanted:
         uid=number(item["owner"], found.owner, found.uid),
         gid=number(item["group"], found.group, found.gid),
         content=None if content is None else content.encode("utf-8", "surrogateescape"),
-        secret=item.get("secret", False),
+        secret=item.get("secret", False) or was_secret,
     )
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from dataclasses import asdict
 from pathlib import Path
@@ -17,19 +18,44 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes import 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
 
+HEADER = b"# Managed by plainkube.cluster"
+
 
 def look(order: dict[str, Any]) -> dict[str, Any]:
     """Return the state of everything in the order (component.Order). Read-only."""
+    pruned = {item["path"]: own_paths(Path(item["path"])) for item in order.get("pruned", [])}
+    own = [{"path": path, "state": files.ABSENT} for paths in pruned.values() for path in paths]
     return {
         "machine": installed_io.machine(),
         "artifacts": {
             title(item): state for item, state in zip(order["artifacts"], installed_io.look(ROOT, order["artifacts"]))
         },
         "certificates": {item["certificate"]: certificates_io.look(item) for item in order["certificates"]},
-        "files": {item["path"]: _file(item) for item in order["files"]},
+        "files": {item["path"]: _file(item) for item in (*own, *order["files"])},
+        "pruned": pruned,
         "units": _units(order["units"]),
         "unfinished": undo.unfinished(),
     }
+
+
+def own_paths(folder: Path) -> list[str]:
+    """Return the files in a folder that begin with our header, and the folders in it that have nothing else.
+
+    Links, and what cannot be read, belong to somebody else.
+    """
+    found: list[str] = []
+    for path in sorted(folder.glob("*")):
+        with contextlib.suppress(OSError):
+            if path.is_symlink():
+                continue
+            if path.is_dir():
+                inside = own_paths(path)
+                found += inside
+                if inside and all(str(entry) in inside for entry in path.iterdir()):
+                    found.append(str(path))
+            elif path.is_file() and path.read_bytes().startswith(HEADER):
+                found.append(str(path))
+    return found
 
 
 def contents(paths: list[str]) -> dict[str, str]:
