@@ -17,6 +17,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 CHANGELOG = str(Path(sys.executable).with_name("antsibull-changelog"))
+GALAXY = str(Path(sys.executable).with_name("ansible-galaxy"))
 AUTHOR = {f"GIT_{who}_{what}": "a@example.org" for who in ("AUTHOR", "COMMITTER") for what in ("NAME", "EMAIL")}
 # Ignore the user's git configuration, so that tags are not signed.
 ENVIRONMENT = {**os.environ, **AUTHOR, "GIT_CONFIG_GLOBAL": os.devnull}
@@ -107,12 +108,56 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
 def test_a_tarball_with_the_wrong_files_is_refused(checkout: Path) -> None:
     manifest = checkout / "galaxy.yml"
     text = manifest.read_text(encoding="utf-8")
-    manifest.write_text(text.replace("recursive-include roles **", "recursive-include tests/docs **"), encoding="utf-8")
+    manifest.write_text(text.partition("build_ignore:")[0] + "build_ignore: [roles, collections]\n", encoding="utf-8")
     git(checkout, "commit", "--quiet", "--all", "--message=Wrong manifest")
     answer = make(checkout, "collection")
     assert "roles/dns/tasks/main.yml is missing\n" in answer.stderr
     assert "tests/docs/commands.yml must not be in it\n" in answer.stderr
     assert list(checkout.glob("*.tar.gz")) == []
+
+
+def packed_files(checkout: Path) -> set[str]:
+    """Return the files that the collection must consist of."""
+    folders = ["docs", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
+    files = [":(glob)*.md", "CHANGELOG.rst", "LICENSE", "requirements.txt", "changelogs/changelog.yaml"]
+    return {"MANIFEST.json", "FILES.json", *git(checkout, "ls-files", *folders, *files).splitlines()}
+
+
+def test_a_plain_build_in_a_used_checkout_packs_nothing_private(checkout: Path) -> None:
+    private = """
+        .cache/lab/id .vault-password awx.yml hosts inventory inventory.ini doc docs.old/notes.md README.md.orig
+        venv/bin/python metallb/values.yml play/site.yml production/ca requirements.yml state/pki/cluster.key
+        collections/ansible_collections/my/own/README.md changelogs/notes inventories/mine/hosts.yml
+        inventories/h/hosts.yml inventories/ha2/hosts.yml inventories/ha-external/hosts.yml inventories/hosts.yml
+        inventories/ha/group_vars/all/passwords.yml inventories/ha/group_vars/etcd.yml inventories/ha/host_vars/a.yml
+        inventories/ha/vault.yml playbooks/state/identity playbooks/prod/pki/ca playbooks/admin.conf roles/dns/.env
+    """
+    for name in private.split():
+        (checkout / name).parent.mkdir(parents=True, exist_ok=True)
+        (checkout / name).write_text("private\n")
+    answer = ran(GALAXY, "collection", "build", folder=checkout)
+    assert answer.returncode == 0, answer.stderr
+    with tarfile.open(next(checkout.glob("*.tar.gz"))) as tarball:
+        assert {member.name for member in tarball if not member.isdir()} == packed_files(checkout)
+
+
+def test_the_patterns_in_galaxy_yml_are_those_of_the_tool(checkout: Path) -> None:
+    assert ran(sys.executable, "tools/collection", "build-ignore", folder=checkout).returncode == 0
+    assert git(checkout, "status", "--porcelain") == ""
+
+
+def test_ansible_core_alone_installs_the_collection_from_git(checkout: Path, tmp_path: Path) -> None:
+    project = tmp_path / "project"
+    project.mkdir()
+    # Hide what the virtual environment has besides ansible-core: distlib, and the collections of the ansible package.
+    (project / "distlib.py").write_text("raise ImportError\n")
+    (project / "ansible.cfg").write_text("[defaults]\ncollections_path = .\ncollections_scan_sys_path = false\n")
+    install = [GALAXY, "collection", "install", "--offline", "--no-deps", f"git+file://{checkout}"]
+    answer = ran("env", f"PYTHONPATH={project}", *install, folder=project)
+    assert answer.returncode == 0, answer.stderr
+    installed = project / "ansible_collections/plainkube/cluster"
+    files = {str(path.relative_to(installed)) for path in installed.rglob("*") if not path.is_dir()}
+    assert files == packed_files(checkout)
 
 
 def test_a_change_without_a_fragment_is_noticed(checkout: Path) -> None:
