@@ -15,7 +15,7 @@
 
     - name: List what each host installs
       ansible.builtin.set_fact:
-        describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
+        __describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
 
     - name: Show what the inventory describes
       ansible.builtin.debug:
@@ -28,5 +28,5 @@
           firewall: "{{ cluster_traffic | plainkube.cluster.firewall }}"
           artifacts: "{{ installed | map(attribute='name') | zip(installed | map(attribute='version')) | map('join', '=') | sort }}"
       vars:
-        installed: "{{ ansible_play_hosts | map('extract', hostvars, 'describe_artifacts') | flatten | unique }}"
+        installed: "{{ ansible_play_hosts | map('extract', hostvars, '__describe_artifacts') | flatten | unique }}"
       run_once: true

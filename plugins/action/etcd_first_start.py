@@ -4,17 +4,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 
 
+def inspected(variables: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return what the role preflight or etcd has found on a host in this run, empty if neither has looked."""
+    preflight: Mapping[str, Any] = variables.get("__preflight_facts", {}).get("inspected", {})
+    own: Mapping[str, Any] = variables.get("__etcd_looked", preflight)
+    # The role etcd looks only if preflight has not inspected its folder.
+    return preflight if preflight.get("etcd_inspected_folder") == own.get("etcd_inspected_folder") else own
+
+
 class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = dict(self._task.args)
-        # Facts about hosts outside this play may come from an earlier run.
+        hostvars = task_vars["hostvars"]
+        # Facts may come from a cache. They count only outside the roles, and only for hosts of this play.
+        in_role = task_vars.get("ansible_collection_name") == "plainkube.cluster"
         data = {
-            name: task_vars["hostvars"][name]["ansible_facts"].get("etcd_has_data")
+            name: (inspected(hostvars[name]) if in_role else hostvars[name]["ansible_facts"]).get("etcd_has_data")
             if name in task_vars["ansible_play_hosts_all"]
             else None
             for name in arguments.get("members") or {}

@@ -68,6 +68,7 @@ ARGUMENTS = {
     "host": {"type": "dict", "required": True, "options": HOST},
     "packages": {"type": "list", "elements": "dict", "default": []},
     "artifacts": {"type": "list", "elements": "dict", "options": ARTIFACT, "default": []},
+    "set_facts": {"type": "bool", "default": True},
 }
 
 
@@ -94,11 +95,12 @@ class ActionModule(AnsweringAction):
             for item, state in zip(items, found["artifacts"], strict=True)
             if not is_change(compare(ROOT, item, state, architecture))
         ]
-        known = {**found["ansible_facts"], "installed_artifacts": installed}
+        known = {**found["inspected"], "installed_artifacts": installed}
         return {
             "changed": False,
             "facts": {**found["facts"], "asked": arguments["host"], "clock": clock},
-            "ansible_facts": known,
+            "inspected": known,
+            **({"ansible_facts": known} if arguments["set_facts"] else {}),
             "complete": is_complete(arguments, known),
         }
 

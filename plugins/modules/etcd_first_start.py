@@ -29,11 +29,13 @@ options:
     type: dict
     required: true
   with_data:
-    description: Names of the members whose hosts have data. By default, those with the fact C(etcd_has_data).
+    description: >-
+      Names of the members whose hosts have data. By default, those on which the role C(preflight) or C(etcd) has found
+      data in this run. Without these roles, those with the fact C(etcd_has_data).
     type: list
     elements: str
   unseen:
-    description: Names of the members whose hosts were not inspected in this run. By default, those without that fact.
+    description: Names of the members whose hosts were not inspected in this run. By default, found in the same way.
     type: list
     elements: str
   environment_file:

@@ -182,6 +182,13 @@ options:
     elements: dict
     default: []
     version_added: 0.4.0
+  set_facts:
+    description:
+      - Also set the keys of RV(inspected) as facts of the host. Facts override variables of the same name, such as
+        C(hostname), and are stored in a fact cache. The role C(preflight) turns this off.
+    type: bool
+    default: true
+    version_added: 0.4.0
 attributes:
   check_mode:
     support: full
@@ -211,6 +218,10 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ansible_facts:
+  description: The same as RV(inspected).
+  returned: if O(set_facts=true)
+  type: dict
+inspected:
   description:
     - C(hostname), C(os_family) and C(memtotal_mb), as M(ansible.builtin.setup) returns them.
     - C(etcd_installed_version), the etcd version that this collection has installed, or an empty string.
@@ -219,8 +230,9 @@ ansible_facts:
     - C(client_authorities), the file with the client CAs of the running API server, or an empty string.
     - C(installed_packages) and C(installed_artifacts), those of O(packages) and O(artifacts) that are complete, and
       C(existing_users), the names of the host's own users. Later tasks only install what is missing.
-  returned: always
+  returned: success
   type: dict
+  version_added: 0.4.0
 complete:
   description: Whether the host has all O(packages) and O(artifacts), and the users of all services.
   returned: success

@@ -150,7 +150,7 @@ class Host:
         }
         return {
             "facts": facts,
-            "ansible_facts": known,
+            "inspected": known,
             "artifacts": [_artifact(item) for item in arguments["artifacts"]],
             "began": now,
             "ended": now,

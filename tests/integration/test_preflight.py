@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
     kubernetes_versions,
     shipped_catalogue,
@@ -229,6 +230,22 @@ def test_later_tasks_know_what_is_installed(tmp_path: Path) -> None:
     assert facts["installed_packages"] == ["coreutils"]
     assert "root" in facts["existing_users"]
     assert facts["installed_artifacts"] == []
+
+
+def test_the_role_leaves_the_user_s_variables_alone_and_trusts_no_cached_fact(tmp_path: Path) -> None:
+    role = yaml.safe_load((CHECKOUT / "roles/preflight/tasks/main.yml").read_text())
+    (read,) = (task for task in role if "plainkube.cluster.preflight_facts" in task)
+    read["plainkube.cluster.preflight_facts"].update(host=asked_of(tmp_path), packages=[], artifacts=[])
+    tasks = [
+        {"ansible.builtin.import_role": {"name": "plainkube.cluster.cluster", "tasks_from": "contract"}},
+        {"ansible.builtin.set_fact": {"resolver_file": "/of/an/earlier/run", "cacheable": True}},
+        {"ansible.builtin.assert": {"that": "__cluster_inspected == {}"}},
+        read,
+        {"ansible.builtin.assert": {"that": ["'hostname' not in ansible_facts", "cluster_host_facts.memtotal_mb > 0"]}},
+    ]
+    play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": tasks}
+    code, output = run_plays(tmp_path, [play], "localhost,")
+    assert code == 0, output
 
 
 def test_check_mode_does_not_measure_the_disk_and_neither_does_a_member_with_data(tmp_path: Path) -> None:

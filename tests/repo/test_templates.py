@@ -55,6 +55,7 @@ def inventory_variables(name: str) -> tuple[DataLoader, dict[str, dict[str, Any]
     manager = VariableManager(loader=loader, inventory=inventory)
     hostvars = HostVars(inventory=inventory, variable_manager=manager, loader=loader)
     extra = {"hostvars": hostvars, "ansible_facts": FACTS, "ansible_check_mode": True, **REQUIRED}
+    extra["__preflight_facts"] = {"inspected": FACTS}
     return loader, {host.name: {**manager.get_vars(host=host), **extra} for host in inventory.get_hosts()}
 
 

@@ -254,4 +254,4 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     }
     # The action plugin compares them with the catalogue.
     artifacts = installed_io.look(ROOT, order["artifacts"])
-    return {"facts": facts, "ansible_facts": known, "artifacts": artifacts, "began": began, "ended": time.time()}
+    return {"facts": facts, "inspected": known, "artifacts": artifacts, "began": began, "ended": time.time()}

@@ -34,10 +34,13 @@ cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_serv
 # The namespace of the ingress controller.
 cluster_ingress_namespace: plainkube-ingress
 
-# What preflight has found out about the host. A guess instead would change the configuration of a running host.
+# What preflight has found on this host in this run; empty if it has not run. Not in ansible_facts, which override the user's
+# variables and may come from a cache.
+__cluster_inspected: "{{ __preflight_facts.inspected | default({}) }}"
+# The same for roles that cannot do without it. A guess instead would change the configuration of a running host.
 cluster_host_facts: >-
-  {{ ansible_facts if 'resolver_file' in ansible_facts
-     else undef('this role needs facts about the host: run the role plainkube.cluster.preflight before it in the same play') }}
+  {{ __cluster_inspected
+     or undef('this role needs facts about the host: run the role plainkube.cluster.preflight before it in the same play') }}
 # The host's resolver file. With systemd-resolved, it is the one without the stub resolver.
 cluster_resolver_file: "{{ cluster_host_facts['resolver_file'] }}"
 # The name servers of a host for names outside the cluster, as addresses or as that file; empty if it has none.

@@ -1,6 +1,6 @@
 ---
 # Preflight has already looked for them if it ran before.
-__container_runtime_images_missing: "{{ container_runtime_images | difference(ansible_facts['installed_artifacts'] | default([])) }}"
+__container_runtime_images_missing: "{{ container_runtime_images | difference(__cluster_inspected['installed_artifacts'] | default([])) }}"
 
 __container_runtime_files:
   - {path: /etc/containerd/certs.d, state: directory, mode: "0755"}

@@ -12,8 +12,7 @@
 
 - name: Set the member's version and state
   ansible.builtin.set_fact:
-    etcd_installed_version: "{{ __etcd_binary.stat.lnk_source | default('') | dirname | basename }}"
-    etcd_has_data: "{{ __etcd_log.stat.exists }}"
-    etcd_inspected_folder: "{{ etcd_data_dir }}"
-    # Stored as facts, as preflight does.
-    cacheable: true
+    __etcd_looked:
+      etcd_installed_version: "{{ __etcd_binary.stat.lnk_source | default('') | dirname | basename }}"
+      etcd_has_data: "{{ __etcd_log.stat.exists }}"
+      etcd_inspected_folder: "{{ etcd_data_dir }}"

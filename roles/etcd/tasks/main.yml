@@ -4,7 +4,7 @@
 
 - name: Prepare a member that is new or changes its version
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
-  when: __etcd_is_not_inspected or __etcd_changes_version or not ansible_facts['etcd_has_data']
+  when: __etcd_is_not_inspected or __etcd_changes_version or not __etcd_found['etcd_has_data']
 
 - name: Run etcd, followers first
   plainkube.cluster.component:
@@ -24,4 +24,4 @@
     name: etcd
   vars:
     __etcd_start_wanted: {}
-  when: not ansible_facts['etcd_has_data']
+  when: not __etcd_found['etcd_has_data']

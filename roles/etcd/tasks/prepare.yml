@@ -8,7 +8,7 @@
   when: __etcd_changes_version
 
 - name: Decide how a member without data starts
-  when: not ansible_facts['etcd_has_data']
+  when: not __etcd_found['etcd_has_data']
   block:
     - name: Install the etcd binaries, certificates and unit
       plainkube.cluster.component:

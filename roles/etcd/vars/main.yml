@@ -1,6 +1,7 @@
 ---
-__etcd_is_not_inspected: "{{ ansible_facts['etcd_inspected_folder'] | default('') != etcd_data_dir }}"
-__etcd_changes_version: "{{ ansible_facts['etcd_installed_version'] not in ['', etcd_version] }}"
+__etcd_is_not_inspected: "{{ __cluster_inspected['etcd_inspected_folder'] | default('') != etcd_data_dir }}"
+__etcd_found: "{{ __etcd_looked if __etcd_is_not_inspected else __cluster_inspected }}"
+__etcd_changes_version: "{{ __etcd_found['etcd_installed_version'] not in ['', etcd_version] }}"
 
 __etcd_names: ["{{ etcd_name }}", localhost]
 __etcd_addresses: ["{{ etcd_address }}", 127.0.0.1]

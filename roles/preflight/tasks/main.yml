@@ -7,6 +7,7 @@
     host: "{{ __preflight_host }}"
     packages: "{{ query('plainkube.cluster.components', 'packages') }}"
     artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
+    set_facts: false
   register: __preflight_facts
   # Ansible skips a host that does not answer for the rest of the run. The next task ends the run if the cluster needs the host.
   any_errors_fatal: false

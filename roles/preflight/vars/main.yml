@@ -7,7 +7,7 @@ __preflight_kinds: >-
 __preflight_ports: "{{ cluster_traffic | plainkube.cluster.listeners(inventory_hostname) }}"
 
 __preflight_artifacts_missing: >-
-  {{ query('plainkube.cluster.components', 'artifacts') | difference(ansible_facts['installed_artifacts'] | default([])) }}
+  {{ query('plainkube.cluster.components', 'artifacts') | difference(__cluster_inspected['installed_artifacts'] | default([])) }}
 
 # Folders that only some groups of hosts fill.
 __preflight_unused_folders: >-
