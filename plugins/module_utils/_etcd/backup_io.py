@@ -499,7 +499,7 @@ def listing(configuration: Configuration) -> Outcome:
 
 def found(configuration: Configuration, wanted: str, cluster_id: str) -> Outcome:
     """Return the matching stored snapshot as a line of JSON. Raises BackupError."""
-    stored = find(configuration, open_repository(configuration), wanted, cluster_id)
+    stored = find(configuration, open_repository(configuration, read_only=True), wanted, cluster_id)
     return Outcome(json.dumps(stored.described(), sort_keys=True), stored, changed=False)
 
 

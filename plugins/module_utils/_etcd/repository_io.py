@@ -74,11 +74,12 @@ def say(text: str) -> None:
 class Restic:
     """Runs restic with the configured repository, password and keys. Its command lines contain no secrets."""
 
-    def __init__(self, configuration: Configuration) -> None:
-        """Read the files with secrets. Raises BackupError."""
+    def __init__(self, configuration: Configuration, read_only: bool = False) -> None:
+        """Read the files with secrets. read_only: write neither locks nor a cache. Raises BackupError."""
         if not configuration.environment_file:
             raise BackupError("no backup repository is configured: set plainkube_backup_repository and run site.yml")
         self.configuration = configuration
+        self.read_only = read_only
         self.environment = plan.parse_environment(read(configuration.environment_file), configuration.environment_file)
         self.repository = self.environment["RESTIC_REPOSITORY"]
         self.environment["RESTIC_REPOSITORY"] = plan.repository_of(self.environment)
@@ -117,7 +118,7 @@ class Restic:
             time.sleep(BUSY_PAUSE_SECONDS)
 
     def _run(self, *arguments: str, folder: str) -> Any:
-        words = [self.configuration.restic]
+        words = [self.configuration.restic, *(["--no-lock", "--no-cache"] if self.read_only else [])]
         if self.configuration.limit_upload:
             words.append(f"--limit-upload={self.configuration.limit_upload}")
         words += self.sftp
@@ -179,11 +180,11 @@ def read_record(configuration: Configuration, run: str) -> Record:
     return Record()
 
 
-def open_repository(configuration: Configuration) -> Restic | Folder:
+def open_repository(configuration: Configuration, read_only: bool = False) -> Restic | Folder:
     """Return where this host stores its backups. Raises RepositoryMissing, BackupError."""
     if not configuration.environment_file:
         return Folder(configuration)
-    restic = Restic(configuration)
+    restic = Restic(configuration, read_only)
     find_repository(configuration, restic, required=True)
     return restic
 
@@ -198,8 +199,9 @@ def find_repository(
     """
     note = note_of(configuration, "repository")
     address = plan.shown_repository(restic.repository)
-    # Version 0.3 recorded backups, but not their repository.
-    used = Place(address) if read_record(configuration, "backup").last_success else Place()
+    # Version 0.3 recorded backups, but not their repository. It took no local snapshots.
+    backed_up = read_record(configuration, "backup").last_success and not Folder(configuration).path.exists()
+    used = Place(address) if backed_up else Place()
     with contextlib.suppress(OSError, ValueError):
         used = plan.place_from(json.loads(note.read_text(encoding="utf-8")))
     if restic.repository.startswith("/"):
@@ -216,7 +218,7 @@ def find_repository(
     fault = "" if replaced else plan.place_fault(used, found)
     if fault:
         raise RepositoryMissing(f"repository {address}: {fault}. Is its disk mounted? {REPLACED}")
-    if found.id and found != used:
+    if found.id and found != used and not restic.read_only:
         note.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         write_atomically(str(note), (json.dumps(asdict(found)) + "\n").encode(), 0o600)
     return found
