@@ -14,9 +14,10 @@ control_plane_audit_keep: {days: 30, files: 100, megabytes: 100}
 control_plane_audit_rules: []
 control_plane_shutdown_delay: 5s
 control_plane_node_lost_seconds: 50
-control_plane_spread_constraints:
-  - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}
-  - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}
+# The scheduler does not spread pods over nodes that lack the label of any of these constraints.
+control_plane_spread_constraints: >-
+  {{ [{'maxSkew': 1, 'topologyKey': 'kubernetes.io/hostname', 'whenUnsatisfiable': 'ScheduleAnyway'}]
+     + ([{'maxSkew': 1, 'topologyKey': 'topology.kubernetes.io/zone', 'whenUnsatisfiable': 'ScheduleAnyway'}] if __control_plane_has_zones else []) }}
 control_plane_apiserver_extra_arguments: {}
 control_plane_controller_manager_extra_arguments: {}
 control_plane_scheduler_extra_arguments: {}

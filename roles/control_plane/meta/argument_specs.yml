@@ -113,10 +113,8 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - Default topology spread constraints for pods.
-        default:
-          - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}
-          - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}
+          - Default topology spread constraints for pods. By default, replicas spread over hosts, and over zones if every worker has one.
+          - Every worker needs the labels of all constraints. The scheduler does not spread pods over the others.
       control_plane_apiserver_extra_arguments:
         type: dict
         description: Further command-line arguments of the API server by name, without the dashes.

@@ -1,0 +1,48 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Rendering a role's template with Ansible, for tests that give the result to the real program."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+CHECKOUT = Path(__file__).resolve().parents[2]
+
+
+def rendered(role: str, template: str, folder: Path, workers: dict[str, dict[str, Any]]) -> str:
+    """Return the template for the first of these workers, which is also the control plane.
+
+    The variable name_servers of a worker stands for the fact that preflight finds there.
+    """
+    hosts = {name: {"ansible_host": f"192.0.2.{at}", **own} for at, (name, own) in enumerate(workers.items(), start=1)}
+    first = {"hosts": {next(iter(hosts)): {}}}
+    groups = {"workers": {"hosts": hosts}, "control_plane": first, "etcd": first}
+    source, result = CHECKOUT / "roles" / role, folder / "rendered"
+    content = f"{{{{ lookup('template', '{source}/templates/{template}') }}}}"
+    play = {
+        "hosts": "all",
+        "gather_facts": False,
+        "vars": {"ansible_connection": "local", "ansible_python_interpreter": sys.executable},
+        "vars_files": [str(path) for path in source.glob("*/main.yml") if path.parent.name in ("defaults", "vars")],
+        "tasks": [
+            {
+                "import_role": {
+                    "name": "plainkube.cluster.cluster",
+                    "tasks_from": "contract",
+                    "rolespec_validate": False,
+                }
+            },
+            {"set_fact": {"name_servers": "{{ name_servers }}", "cacheable": True}, "when": "name_servers is defined"},
+            {"copy": {"content": content, "dest": str(result)}, "run_once": True},
+        ],
+    }
+    (folder / "hosts.json").write_text(json.dumps(groups))
+    (folder / "play.yml").write_text(json.dumps([play]))
+    command = [sys.executable, "-m", "ansible.cli.playbook", "-i", f"{folder}/hosts.json", f"{folder}/play.yml"]
+    done = subprocess.run(command, cwd=CHECKOUT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return result.read_text()
