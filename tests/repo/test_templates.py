@@ -323,3 +323,28 @@ def test_names_that_look_like_numbers_or_booleans_stay_text(tmp_path: Path) -> N
             assert not names & plain_scalars(rendered), template
             seen += rendered
     assert [name for name in names if f'"{name}"' not in seen] == []
+
+
+@pytest.mark.parametrize(("inventory", "keys"), [("ha", ["hostname", "zone"]), ("single-node", ["hostname"])])
+def test_replicas_spread_over_zones_if_all_workers_have_one(inventory: str, keys: list[str]) -> None:
+    (template,) = (path for path in TEMPLATES if path.name == "scheduler.yml.j2")
+    text = rendered_with(template, next(iter(variables_of("control_plane", inventory).values())))
+    assert re.findall(r'"topologyKey": "[a-z.]+/(\w+)"', text) == keys
+
+
+@pytest.mark.parametrize(
+    ("servers", "given", "expected"),
+    [
+        ([["192.0.2.53"], ["192.0.2.54"], None], {}, "/etc/resolv.conf"),
+        ([[], ["192.0.2.53"], ["192.0.2.53", "192.0.2.54"]], {}, "192.0.2.53 192.0.2.54"),
+        ([[], [], None], {}, "127.0.0.1:5300"),
+        ([[]], {"dns_upstreams": ["192.0.2.9"]}, "192.0.2.9"),
+    ],
+)
+def test_coredns_reads_the_resolver_file_only_if_it_has_servers(servers: Any, given: Any, expected: str) -> None:
+    (template,) = (path for path in TEMPLATES if path.name == "coredns.yml.j2")
+    hosts = variables_of("dns", "ha")
+    facts = {name: {} if own is None else {"name_servers": own} for name, own in zip(hosts, servers, strict=False)}
+    hostvars = {name: {"ansible_facts": facts.get(name, {})} for name in hosts}
+    text = rendered_with(template, {**next(iter(hosts.values())), "hostvars": hostvars, **given})
+    assert f"forward . {expected} {{" in text

@@ -27,6 +27,7 @@ argument_specs:
         elements: str
         description:
           - Upstream name servers for names outside of the cluster, as addresses or as a resolver file of the host.
+          - If a node has no name server, the default stands for those of the other nodes. Without any, other names do not exist.
         default: [/etc/resolv.conf]
       dns_cache_seconds:
         type: int

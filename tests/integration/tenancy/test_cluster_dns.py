@@ -1,0 +1,68 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The real CoreDNS starts with the role's Corefile on hosts that have no name server."""
+
+from __future__ import annotations
+
+import socket
+import struct
+import subprocess
+import time
+
+import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
+from api_servers import artifacts, extract
+from role_templates import rendered
+from server_ports import free_ports
+
+NOERROR, NXDOMAIN = 0, 3
+
+
+def ask(port, name):
+    """Return the response code and the last four bytes of the answer, as an address. None without an answer."""
+    question = b"".join(bytes([len(part)]) + part.encode() for part in name.split(".")) + b"\0\0\1\0\1"
+    with socket.socket(type=socket.SOCK_DGRAM) as client:
+        client.settimeout(10)
+        client.connect(("127.0.0.1", port))
+        try:
+            client.send(struct.pack("!6H", 1, 0x100, 1, 0, 0, 0) + question)
+            answer = client.recv(512)
+        except OSError:
+            return None
+    return answer[3] & 15, socket.inet_ntoa(answer[-4:])
+
+
+def test_cluster_names_are_answered_and_others_do_not_exist(api_server, namespace, tmp_path):
+    own = {"name_servers": [], "plainkube_dns_hosts": {"db.example.org": ["192.0.2.7"]}}
+    objects = yaml.safe_load_all(rendered("dns", "objects/coredns.yml.j2", tmp_path, {"a": own}))
+    [text] = [item["data"]["Corefile"] for item in objects if item["kind"] == "ConfigMap"]
+    service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web", "namespace": namespace}}
+    api_server.apply({**service, "spec": {"ports": [{"port": 80}]}})
+    address = api_server.api().get(f"/api/v1/namespaces/{namespace}/services/web")["spec"]["clusterIP"]
+    dns, nothing, health, ready, metrics = free_ports(5)
+    (tmp_path / "resolv.conf").write_text("")
+    for in_pod, here in {
+        ":5300": f":{nothing}",
+        ".:53 {": f".:{dns} {{\nbind 127.0.0.1",
+        "health {": f"health 127.0.0.1:{health} {{",
+        "ready\n": f"ready 127.0.0.1:{ready}\n",
+        "prometheus :9153": f"prometheus 127.0.0.1:{metrics}",
+        "/etc/resolv.conf": f"{tmp_path}/resolv.conf",
+        "pods insecure": f"pods insecure\nkubeconfig {api_server.kubeconfig}",
+    }.items():
+        text = text.replace(in_pod, here)
+    (tmp_path / "Corefile").write_text(text)
+    archive = artifacts({"coredns-binary": component_versions(api_server.version)["coredns"]})["coredns-binary"]
+    with subprocess.Popen([extract(archive, "coredns", tmp_path), "-conf", tmp_path / "Corefile"]) as coredns:
+        try:
+            deadline = time.monotonic() + 60
+            while ask(dns, f"web.{namespace}.svc.cluster.local") != (NOERROR, address):
+                assert coredns.poll() is None
+                assert time.monotonic() < deadline
+                time.sleep(0.1)
+            assert ask(dns, "db.example.org") == (NOERROR, "192.0.2.7")
+            while (outside := ask(dns, "www.example.org")[0]) != NXDOMAIN and time.monotonic() < deadline:
+                time.sleep(0.1)
+            assert outside == NXDOMAIN
+        finally:
+            coredns.kill()
