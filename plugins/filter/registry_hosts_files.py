@@ -9,7 +9,7 @@ from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries as configuration
 
 DOCUMENTATION = r"""
 name: registry_hosts_files
@@ -27,6 +27,13 @@ options:
         this.
     type: dict
     required: true
+  registries:
+    description:
+      - Credentials and certificates of registries and mirrors, as in C(container_runtime_registries).
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -37,15 +44,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: Items with C(path), C(mode), and C(content) or C(state).
+  description: Items with C(path), C(mode), and C(content) or C(state). Those with credentials or keys have C(secret).
   type: list
   elements: dict
 """
 
 
-def registry_hosts_files(mirrors: Mapping[str, Sequence[str]]) -> list[dict[str, Any]]:
+def registry_hosts_files(
+    mirrors: Mapping[str, Sequence[str]], registries: Sequence[Mapping[str, Any]] = ()
+) -> list[dict[str, Any]]:
     try:
-        return registries.registry_hosts_files(mirrors)
+        return configuration.registry_hosts_files(mirrors, registries)
     except PlainkubeError as error:
         raise AnsibleFilterError(str(error)) from error
 

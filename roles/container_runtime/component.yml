@@ -14,7 +14,7 @@ containerd:
     - {name: pause, version: "{{ cluster_versions.pause }}"}
   # The images of all components. A separate task imports them when containerd runs.
   archives: "{{ container_runtime_images }}"
-  files: "{{ __container_runtime_files + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files) }}"
+  files: "{{ __container_runtime_files + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files(container_runtime_registries)) }}"
   pruned:
     - {path: /etc/containerd/certs.d}
   units:

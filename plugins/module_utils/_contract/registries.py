@@ -1,49 +1,188 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Registry mirrors for containerd: one folder per registry, with a hosts.toml that lists the mirrors in order."""
+"""Registries for containerd: one folder for each, with a hosts.toml that lists its mirrors and credentials.
+
+Runs only on the controller. Messages never show a value that may be secret.
+"""
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import json
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import SplitResult, unquote, urlsplit
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each
+
+# The controller has cryptography; hosts may not.
+with contextlib.suppress(ImportError):
+    from cryptography import x509
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
 FOLDER = "/etc/containerd/certs.d"
+HEADER = "# Managed by plainkube.cluster, role container_runtime."
 EVERY_REGISTRY = "_default"
 # Registries whose API has another address than their name.
 SERVERS = {"docker.io": "https://registry-1.docker.io"}
+MIRRORS, REGISTRIES = "container_runtime_registry_mirrors", "container_runtime_registries"
+NAME = re.compile(r"([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:]+\])(:[0-9]{1,5})?")
+SETTINGS = ("username", "password", "ca", "client_certificate", "client_key")
+
+Mirrors = Mapping[str, Sequence[str]]
+Registry = Mapping[str, Any]
+# A variable, its problem and the remedy.
+Words = tuple[str, str, str]
 
 
-def registry_hosts_files(mirrors: Mapping[str, Sequence[str]]) -> list[dict[str, Any]]:
-    """Return items for the files module: a folder and a hosts.toml for each registry.
+def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) -> list[dict[str, Any]]:
+    """Return items for the files module: a folder with a hosts.toml and certificates for each registry.
 
     mirrors maps a registry's name (or _default for all others) to base URLs, which containerd tries in this order
-    before the registry itself. Raises PlainkubeError for a mirror that is not an http(s) URL.
+    before the registry itself. registries: credentials and certificates of registries and mirrors. Raises
+    PlainkubeError with all faults.
     """
+    if faults := [*_mirror_faults(mirrors), *_registry_faults(registries)]:
+        raise PlainkubeError("\n".join(f"{variable} {problem}. {remedy}" for variable, problem, remedy in faults))
     items: list[dict[str, Any]] = []
-    for registry in sorted(mirrors):
-        folder = f"{FOLDER}/{registry}"
-        items.append({"path": folder, "state": "directory", "mode": "0755"})
-        items.append({"path": f"{folder}/hosts.toml", "content": _hosts(registry, mirrors[registry]), "mode": "0644"})
+    private = {registry["name"]: registry for registry in registries}
+    for name in sorted({*mirrors, *private}):
+        # containerd ignores _default for a registry that has a folder.
+        text = _hosts(name, mirrors.get(name, mirrors.get(EVERY_REGISTRY, ())), private)
+        items.append({"path": f"{FOLDER}/{name}", "state": "directory", "mode": "0755"})
+        items.append(_file(f"{name}/hosts.toml", text, secret="\nAuthorization = " in text))
+        own = private.get(name, {})
+        if own.get("ca"):
+            items.append(_file(f"{name}/ca.pem", _pem(own["ca"]), secret="PRIVATE KEY" in own["ca"]))
+        if own.get("client_key"):
+            items.append(_file(f"{name}/client.pem", _pem(own["client_certificate"], own["client_key"]), secret=True))
     return items
 
 
-def _hosts(registry: str, urls: Sequence[str]) -> str:
-    lines = ["# Managed by plainkube.cluster, role container_runtime."]
-    if registry != EVERY_REGISTRY:
-        lines.append(f"server = {json.dumps(SERVERS.get(registry, 'https://' + registry))}")
+def _file(path: str, content: str, secret: bool) -> dict[str, Any]:
+    access = {"mode": "0600", "secret": True} if secret else {"mode": "0644"}
+    return {"path": f"{FOLDER}/{path}", "content": content, **access}
+
+
+def _pem(*parts: str) -> str:
+    return "\n".join([HEADER, *(part.strip() for part in parts)]) + "\n"
+
+
+def _hosts(name: str, urls: Sequence[str], private: Mapping[str, Registry]) -> str:
+    lines = [HEADER]
+    if name != EVERY_REGISTRY:
+        lines.append(f"server = {json.dumps(SERVERS.get(name, 'https://' + name))}")
+        lines += _access(private.get(name, {}), "header")
+    tables: dict[str, list[str]] = {}
     for url in urls:
         parts = urlsplit(url)
-        if parts.scheme not in ("http", "https") or not parts.hostname:
-            raise PlainkubeError(
-                f"Mirror {url!r} of registry {registry} is not a URL such as https://mirror.example.org. "
-                "Correct container_runtime_registry_mirrors."
-            )
-        lines += ["", f"[host.{json.dumps(url)}]", 'capabilities = ["pull", "resolve"]']
-        if "/v2" in parts.path:
-            # The path already contains the /v2 of the registry API: containerd must not add another one.
-            lines.append("override_path = true")
-    return "\n".join(lines) + "\n"
+        # containerd ignores credentials in a URL.
+        table = f"host.{json.dumps(url.replace(parts.netloc, parts.netloc.rpartition('@')[2], 1))}"
+        # If the path already contains the /v2 of the registry API, containerd must not add another one.
+        override = ["override_path = true"] if "/v2" in parts.path else []
+        access = _access(_of_mirror(parts, private), f"{table}.header")
+        # containerd ignores the whole file if it has a table twice.
+        tables.setdefault(table, ["", f"[{table}]", 'capabilities = ["pull", "resolve"]', *override, *access])
+    return "\n".join([*lines, *(line for table in tables.values() for line in table)]) + "\n"
+
+
+def _of_mirror(url: SplitResult, private: Mapping[str, Registry]) -> Registry:
+    """Return the settings for exactly this host and port. Credentials in the URL count if they have none."""
+    address = url.netloc.rpartition("@")[2].lower()
+    short = address.removesuffix(":443") if url.scheme == "https" else address
+    own = private.get(address) or private.get(short) or {}
+    if url.username and not own.get("username"):
+        return {**own, "username": unquote(url.username), "password": unquote(url.password or "")}
+    return own
+
+
+def _access(registry: Registry, header_table: str) -> list[str]:
+    lines = []
+    if registry.get("ca"):
+        lines.append(f'ca = "{FOLDER}/{registry["name"]}/ca.pem"')
+    if registry.get("client_key"):
+        lines.append(f'client = "{FOLDER}/{registry["name"]}/client.pem"')
+    if registry.get("username"):
+        # containerd sends this to the registry, and to its token service. Unlike config.toml, it needs no restart.
+        pair = base64.b64encode(f"{registry['username']}:{registry['password']}".encode()).decode()
+        lines += [f"[{header_table}]", f'Authorization = "Basic {pair}"']
+    return lines
+
+
+def inventory_faults(hosts: Mapping[str, Variables]) -> Iterator[Fault]:
+    """Yield what is wrong with the mirrors and the registries of these hosts."""
+    for variable, check in ((MIRRORS, _mirror_faults), (REGISTRIES, _registry_faults)):
+        for names, value in each(hosts, variable):
+            yield from (Fault(names, where, "", problem, remedy) for where, problem, remedy in check(value))
+
+
+def _mirror_faults(mirrors: Mirrors) -> Iterator[Words]:
+    for name, urls in mirrors.items():
+        if not isinstance(urls, (list, tuple)):
+            yield f"{MIRRORS}.{name}", "is not a list of URLs", "Write it as [https://mirror.example.org]."
+            continue
+        for number, url in enumerate(urls):
+            if not _is_url(url):
+                remedy = f"Correct it. Credentials belong in {REGISTRIES}."
+                yield f"{MIRRORS}.{name}[{number}]", "is not a URL such as https://mirror.example.org", remedy
+
+
+def _registry_faults(registries: Sequence[Registry]) -> Iterator[Words]:
+    seen = set()
+    for number, registry in enumerate(registries):
+        name = registry.get("name") if isinstance(registry, Mapping) else None
+        if not isinstance(name, str) or not NAME.fullmatch(name):
+            remedy = "Write the host in lower case, with its port if it has one, such as registry.example.org:5000."
+            yield f"{REGISTRIES}[{number}].name", "is not the name of a registry", remedy
+        elif name in seen:
+            yield f"{REGISTRIES}[{number}].name", f"repeats {name}", "Keep one entry for each registry."
+        else:
+            seen.add(name)
+            for key, problem, remedy in list(_form_faults(registry)) or _pem_faults(registry):
+                yield f"{REGISTRIES}[{number}].{key} ({name})", problem, remedy
+
+
+def _is_url(url: Any) -> bool:
+    try:
+        parts = urlsplit(url if isinstance(url, str) else "")
+        # A / in a password ends the host early: the password becomes a port that is not a number.
+        return parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
+    except ValueError:
+        return False
+
+
+def _form_faults(registry: Registry) -> Iterator[Words]:
+    for key, value in registry.items():
+        if key not in ("name", *SETTINGS):
+            yield key, "is unknown", f"Use one of {', '.join(SETTINGS)}."
+        elif value is not None and not isinstance(value, str):
+            yield key, "is not text", "Put it in quotes."
+    for pair in (("username", "password"), ("client_certificate", "client_key")):
+        for given, other in (pair, pair[::-1]):
+            if registry.get(given) and not registry.get(other):
+                yield other, "is missing", f"Add it, or remove {given}."
+    if ":" in str(registry.get("username")):
+        yield "username", "contains a colon", "Use an account without one: HTTP authentication cannot carry it."
+
+
+def _pem_faults(registry: Registry) -> Iterator[Words]:
+    remedy = "Give the content of the file, not its path, for example with the lookup ansible.builtin.file."
+    certificates = {}
+    for key in ("ca", "client_certificate"):
+        if registry.get(key):
+            try:
+                certificates[key] = x509.load_pem_x509_certificate(registry[key].encode())
+            except ValueError:
+                yield key, "is not a certificate in PEM format", remedy
+    if "client_certificate" in certificates:
+        try:
+            public = load_pem_private_key(registry["client_key"].encode(), None).public_key()
+        except (ValueError, TypeError, UnsupportedAlgorithm):
+            yield "client_key", "is not a private key in PEM format without a passphrase", remedy
+            return
+        if public != certificates["client_certificate"].public_key():
+            yield "client_key", "is not the key of client_certificate", "Give the matching pair."

@@ -9,6 +9,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
     INVENTORY,
     PREFIX,
@@ -63,7 +64,8 @@ def role_input_faults(specification: Mapping[str, Any], hosts: Mapping[str, Vari
     specification: the options of all roles; their names are unique. hosts: the inputs that are set for each host.
     """
     secret = SECRET_VARIABLES | {name for name, option in specification.items() if option.get("no_log")}
-    faults = [without_secret(fault, secret) for fault in checked_by_type(specification, hosts)[1]]
+    good, wrong = checked_by_type(specification, hosts)
+    faults = [without_secret(fault, secret) for fault in wrong] + list(registries.inventory_faults(good))
     with_defaults = {host: {**dict.fromkeys(SHARED_INPUTS, "default"), **inputs} for host, inputs in hosts.items()}
     return [*faults, *agreement_faults(with_defaults, SHARED_INPUTS)]
 

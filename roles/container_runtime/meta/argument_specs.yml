@@ -21,6 +21,33 @@ argument_specs:
             Registry mirrors, as a mapping of registry names to lists of base URLs, in order. For example C(registry.k8s.io:
             [https://mirror.example.org/k8s]).
         default: {}
+        no_log: true
+      container_runtime_registries:
+        type: list
+        elements: dict
+        description: Credentials and certificates for private registries and mirrors. Every pod on the node can use them to pull images.
+        default: []
+        no_log: true
+        options:
+          name:
+            type: str
+            required: true
+            description: Host of the registry or mirror, with its port if it has one, as in the names of images or in the mirror's URL.
+          username:
+            type: str
+            description: User name.
+          password:
+            type: str
+            description: Password or access token.
+          ca:
+            type: str
+            description: CA certificates to trust for this registry besides those of the host, as PEM text.
+          client_certificate:
+            type: str
+            description: Client certificate, as PEM text.
+          client_key:
+            type: str
+            description: Private key of the client certificate, as PEM text without a passphrase.
       container_runtime_images:
         type: list
         elements: dict
@@ -52,8 +79,9 @@ argument_specs:
         default: 1048576
       container_runtime_extra_config:
         type: str
-        description: TOML to add at the end of the configuration.
+        description: TOML to add at the end of the configuration. If it is set, C(--diff) does not show the file.
         default: ""
+        no_log: true
       container_runtime_oom_score_adjust:
         type: int
         description:

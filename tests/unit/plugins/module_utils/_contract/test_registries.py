@@ -4,10 +4,14 @@
 
 from __future__ import annotations
 
+from datetime import datetime, timedelta, timezone
+
 import pytest
 import tomllib
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import registry_hosts_files
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import role_input_faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 
 
 def test_each_registry_gets_a_folder_and_its_mirrors_in_order() -> None:
@@ -38,3 +42,64 @@ def test_a_mirror_is_a_url(url: str) -> None:
 
 def test_no_mirrors_need_no_files() -> None:
     assert registry_hosts_files({}) == []
+
+
+AUTHORITY = x509.make_authority("tests", "tests", timedelta(days=1), 0, None, datetime.now(timezone.utc))
+CERTIFICATE = x509.certificate_pem([AUTHORITY.certificate])
+PRIVATE = {"name": "a.example.org", "username": "me", "password": "hunter2"}
+
+
+def by_name(mirrors, registries=()):
+    items = registry_hosts_files(mirrors, registries)
+    return {item["path"].partition("certs.d/")[2]: item for item in items if "content" in item}
+
+
+def test_files_with_credentials_or_keys_are_secret():
+    pair = {"client_certificate": CERTIFICATE, "client_key": x509.key_pem(AUTHORITY.key).decode()}
+    mirrors = {
+        "same": ["https://A.example.org:443/v2/x"],
+        "port": ["https://a.example.org:5000"],
+        "url": ["https://me:hunter2@b.example.org", "https://b.example.org"],
+    }
+    found = by_name(mirrors, [{**PRIVATE, **pair, "ca": CERTIFICATE}])
+    secret = {"a.example.org/hosts.toml", "a.example.org/client.pem", "same/hosts.toml", "url/hosts.toml"}
+    assert {name for name, item in found.items() if item.get("secret") and item["mode"] == "0600"} == secret
+    assert all(item["content"].startswith("# Managed by plainkube.cluster") for item in found.values())
+    assert "a.example.org/" not in found["port/hosts.toml"]["content"]
+    assert list(tomllib.loads(found["url/hosts.toml"]["content"])["host"]) == ["https://b.example.org"]
+
+
+def test_a_registry_with_credentials_keeps_the_mirrors_of_all_registries():
+    found = by_name({"_default": ["https://m.example.org"]}, [PRIVATE])
+    hosts = tomllib.loads(found["a.example.org/hosts.toml"]["content"])["host"]
+    assert hosts == {"https://m.example.org": {"capabilities": ["pull", "resolve"]}}
+
+
+@pytest.mark.parametrize(
+    ("given", "words"),
+    [
+        ({"name": "https://me:hunter2@a.example.org"}, "is not the name of a registry"),
+        ({"name": "../a"}, "is not the name of a registry"),
+        ({"name": "b.example.org"}, "repeats b.example.org"),
+        ({"pasword": "hunter2"}, "is unknown"),
+        ({"password": 123}, "is not text"),
+        ({"username": ""}, r"username \(a.example.org\) is missing"),
+        ({"username": "me:hunter2"}, "contains a colon"),
+        ({"ca": "files/hunter2.crt"}, "is not a certificate"),
+        ({"client_certificate": CERTIFICATE, "client_key": "hunter2"}, "is not a private key"),
+        ({"client_certificate": CERTIFICATE, "client_key": x509.key_pem(x509.new_key()).decode()}, "is not the key"),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_a_wrong_registry_is_refused_without_showing_a_secret(given, words):
+    with pytest.raises(PlainkubeError, match=words) as raised:
+        registry_hosts_files({}, [{"name": "b.example.org"}, {**PRIVATE, **given}])
+    assert "hunter2" not in str(raised.value)
+
+
+@pytest.mark.parametrize("url", ["me:hunter2@a.example.org", "https://me:hunter2/x@a.example.org"])
+def test_a_wrong_mirror_is_a_fault_of_the_inventory(url):
+    name = "container_runtime_registry_mirrors"
+    [fault] = role_input_faults({name: {"type": "dict"}}, {"a": {name: {"docker.io": [url]}}})
+    assert "docker.io[0]: is not a URL" in str(fault)
+    assert "hunter2" not in str(fault)
