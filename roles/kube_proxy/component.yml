@@ -22,13 +22,32 @@ packet-rules:
   leaves:
     tables: {plainkube-canary: shows whether somebody deleted the rules of this host}
 
+pod-routes:
+  purpose: restores the routes to pods after a restart of the host's network
+  hosts: nodes
+  verify: [pod-routes]
+  files:
+    - {path: /usr/local/lib/plainkube/pod-routes, content: "{{ lookup('ansible.builtin.file', 'pod_routes.py') ~ '\n' }}", mode: "0755"}
+    - {template: etc/systemd/system/pod-routes.service.j2, mode: "0600"}
+  units:
+    - name: pod-routes.service
+      ready: [pod-routes]
+      inputs:
+        - /etc/systemd/system/pod-routes.service
+        - /usr/local/lib/plainkube/pod-routes
+  checks:
+    pod-routes:
+      type: unit
+      name: pod-routes.service
+      unit: pod-routes.service
+
 kube-proxy:
   purpose: "forwards Services to their endpoints, with nftables rules"
   hosts: nodes
   verify: [kube-proxy, cluster-dns]
   ports:
-    - {name: node_ports, port: &node_ports 30000-32767, program: "", from: [clients, edge], purpose: node ports of Services}
-    - {port: *node_ports, protocol: udp, program: "", from: [clients, edge], purpose: node ports of Services}
+    - {name: node_ports, port: &node_ports 30000-32767, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
+    - {port: *node_ports, protocol: udp, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
     - {name: health, port: 10256, from: [clients, edge], address: 0.0.0.0, purpose: "health check of kube-proxy, for load balancers"}
     - {name: metrics, port: 10249, purpose: metrics}
   artifacts:

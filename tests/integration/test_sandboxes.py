@@ -29,6 +29,7 @@ EXPOSURES = {
     "node-routes": 2.2,
     "packet-rules": 4.4,
     "plainkube-undo": 1.9,
+    "pod-routes": 2.0,
 }
 # Scores vary slightly between systemd releases.
 TOLERANCE = 0.2

@@ -4,6 +4,6 @@
 
 - name: Run kube-proxy
   plainkube.cluster.component:
-    name: [packet-rules, kube-proxy]
+    name: [packet-rules, pod-routes, kube-proxy]
     take_turns: "nodes of {{ plainkube_cluster_name }}"
     at_once: growing
