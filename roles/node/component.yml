@@ -4,8 +4,11 @@ kubelet:
   hosts: nodes
   verify: [kubelet, node]
   ports:
-    - {port: 10250, from: [control_plane, nodes], address: 0.0.0.0, purpose: "kubelet API: logs, exec, metrics"}
+    - {port: 10250, from: [control_plane, nodes, pods], address: 0.0.0.0, purpose: "kubelet API: logs, exec, metrics"}
     - {name: health, port: 10248, purpose: health}
+    - {protocol: icmpv6, program: "", from: [nodes, pods], only: dual_stack, purpose: neighbour discovery and path MTU discovery}
+  # The kubelet learns of a shutdown from systemd-logind, which does not run without D-Bus. In the RHEL family, systemd requires it.
+  packages: {Debian: "{{ ['dbus'] if __node_shutdown_seconds | int else [] }}", RedHat: []}
   rights: [objects/nodes.yml.j2]
   artifacts:
     - {name: kubelet, version: "{{ cluster_versions.kubernetes }}"}
@@ -38,6 +41,7 @@ kubelet:
     - {template: etc/kubernetes/bootstrap-kubelet.conf.j2, mode: "0600"}
     - {template: etc/kubernetes/resolv.conf.j2, mode: "0644", state: "{{ 'file' if plainkube_dns_servers else 'absent' }}"}
     - {template: var/lib/kubelet/config.yaml.j2, mode: "0600"}
+    - {template: etc/systemd/logind.conf.d/zz-plainkube.conf.j2, mode: "0644", state: "{{ 'file' if __node_sets_shutdown_delay else 'absent' }}"}
     - {template: etc/systemd/system/kubelet.service.j2, mode: "0600"}
   units:
     - name: kubelet.service
@@ -48,6 +52,8 @@ kubelet:
         - /usr/local/bin/kubelet
         - /var/lib/kubelet/config.yaml
         - /etc/kubernetes/pki/ca.crt
+        # Only at its start does the kubelet make systemd-logind read a longer delay.
+        - "{{ '/etc/systemd/logind.conf.d/zz-plainkube.conf' if __node_sets_shutdown_delay else '/var/lib/kubelet/config.yaml' }}"
   checks:
     kubelet:
       type: http

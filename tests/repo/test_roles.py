@@ -109,6 +109,9 @@ def test_derived_values_are_private(role: str) -> None:
 @pytest.mark.parametrize("role", ROLES)
 def test_a_role_reads_no_input_of_another_role(role: str) -> None:
     foreign = {name for other in ROLES if other not in (role, "cluster") for name in options(other)}
+    if role == "node":
+        # What preflight accepts, the kubelet must accept too.
+        foreign -= {"preflight_allow_cgroup_v1", "preflight_allow_swap"}
     read = {
         f"{path.relative_to(ROOT)}: {name}"
         for path in role_files(role)

@@ -152,8 +152,8 @@ def test_a_host_gets_the_packages_of_its_own_components() -> None:
         return set(from_records(f"'packages', family='{family}'", host, **variables))
 
     member = packages("etcd-1", plainkube_backup_repository="")
-    assert packages("worker-1") - member == {"ipset", "iptables"}
-    assert packages("worker-1", plainkube_network_policy=False) == member
+    assert packages("worker-1") - member == {"dbus", "ipset", "iptables"}
+    assert packages("worker-1", plainkube_network_policy=False, node_shutdown_grace_period="0s") == member
     assert packages("etcd-1", plainkube_backup_repository="/srv/backups") - member == {"restic"}
     assert {"iptables-nft", "iptables"} & packages("worker-1", "RedHat") == {"iptables-nft"}
     sftp = {"plainkube_backup_repository": "sftp:backup@192.0.2.9:/etcd"}
@@ -234,6 +234,45 @@ def test_images_are_cleaned_well_before_a_full_disk_taints_the_node(chosen: dict
     kubelet = yaml.safe_load(rendered_with(template, variables))
     full = 100 - max(int(kubelet["evictionHard"][f"{disk}.available"].rstrip("%")) for disk in ("imagefs", "nodefs"))
     assert kubelet["imageGCHighThresholdPercent"] == chosen.get("imageGCHighThresholdPercent", 75) <= full - 10
+
+
+@pytest.mark.parametrize(
+    ("given", "swap", "cgroup_v1"),
+    [
+        ({}, None, True),
+        ({"preflight_allow_swap": "yes"}, False, True),
+        ({"preflight_allow_swap": "false", "preflight_allow_cgroup_v1": True}, None, False),
+        ({"preflight_allow_swap": True, "node_extra_config": {"failSwapOn": True}}, True, True),
+        ({"preflight_allow_cgroup_v1": True, "node_fail_cgroup_v1": True}, None, True),
+    ],
+)
+def test_the_kubelet_accepts_what_preflight_accepts(given: dict[str, Any], swap: bool | None, cgroup_v1: bool) -> None:
+    (template,) = (path for path in TEMPLATES if path.name == "config.yaml.j2" and role_of(path) == "node")
+    kubelet = yaml.safe_load(rendered_with(template, {**next(iter(variables_of("node", "ha").values())), **given}))
+    assert (kubelet.get("failSwapOn"), kubelet["failCgroupV1"]) == (swap, cgroup_v1)
+
+
+@pytest.mark.parametrize(
+    ("extra", "seconds"),
+    [
+        ({}, 60),
+        ({"shutdownGracePeriod": "1m30.5s"}, 91),
+        ({"shutdownGracePeriodByPodPriority": [{"shutdownGracePeriodSeconds": 40}] * 2}, 80),
+    ],
+)
+def test_logind_gives_the_kubelet_its_time(extra: dict[str, Any], seconds: int, tmp_path: Path) -> None:
+    (template,) = (ROOT / "roles/node/templates/etc/systemd/logind.conf.d").iterdir()
+    variables = {**next(iter(variables_of("node", "ha").values())), "node_extra_config": extra}
+    for path, text in {
+        f"etc/systemd/logind.conf.d/{template.stem}": rendered_with(template, variables),
+        "usr/lib/systemd/logind.conf.d/unattended-upgrades-logind-maxdelay.conf": "[Login]\nInhibitDelayMaxSec=30\n",
+        "etc/systemd/logind.conf": "[Login]\n",
+    }.items():
+        (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / path).write_text(text)
+    command = ["systemd-analyze", f"--root={tmp_path}", "cat-config", "systemd/logind.conf"]
+    merged = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    assert re.findall(r"^InhibitDelayMaxSec=(.*)", merged, flags=re.MULTILINE) == ["30", str(seconds)]
 
 
 @pytest.mark.parametrize(("inventory", "moves"), [("ha", True), ("single-node", False)])

@@ -52,6 +52,7 @@ HEADER_PLACES = (
     "/etc/plainkube",
     "/etc/security/limits.d",
     "/etc/sysctl.d",
+    "/etc/systemd/logind.conf.d",
     "/etc/sysusers.d",
     UNIT_FOLDER,
     "/usr/local/lib/plainkube",

@@ -4,7 +4,7 @@ node_zone: "{{ plainkube_zone }}"
 node_labels: "{{ plainkube_node_labels }}"
 node_taints: "{{ plainkube_node_taints }}"
 node_cgroup_driver: systemd
-node_fail_cgroup_v1: true
+node_fail_cgroup_v1: "{{ not preflight_allow_cgroup_v1 | default(false) | bool }}"
 node_protect_kernel_defaults: true
 node_maximum_pods: 110
 node_pod_pids_limit: 4096

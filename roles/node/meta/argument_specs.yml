@@ -44,8 +44,7 @@ argument_specs:
       node_fail_cgroup_v1:
         type: bool
         description:
-          - Refuse to start on a host with cgroup v1. Switch it off only in a lab.
-        default: true
+          - Refuse to start on a host with cgroup v1. By default it does, unless C(preflight_allow_cgroup_v1) is true.
       node_protect_kernel_defaults:
         type: bool
         description:
@@ -94,6 +93,9 @@ argument_specs:
         type: str
         description:
           - How long the shutdown of a host waits for its pods. Use C(0s) on hosts without systemd-logind.
+          - >-
+            Unless it is C(0s), the package C(dbus) is installed. A period of more than 30 s becomes C(InhibitDelayMaxSec) in
+            C(/etc/systemd/logind.conf.d/zz-plainkube.conf).
         default: 60s
       node_shutdown_grace_period_critical_pods:
         type: str
@@ -102,7 +104,7 @@ argument_specs:
         default: 20s
       node_extra_config:
         type: dict
-        description: Further top-level fields of the KubeletConfiguration.
+        description: Further top-level fields of the KubeletConfiguration. With C(preflight_allow_swap), C(failSwapOn) is false unless you set it here.
         default: {}
       node_extra_arguments:
         type: dict

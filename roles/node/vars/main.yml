@@ -7,7 +7,12 @@ __node_kube_memory: >-
 # Unused images are removed well before a full disk taints the node (evictionHard). Five log files are kept for each container, and older
 # ones are compressed. Kubernetes' default of 10 MiB is enough for eight minutes of an ingress controller with 100 requests a second.
 __node_more_config: >-
-  {{ {'imageGCHighThresholdPercent': 75, 'imageGCLowThresholdPercent': 65, 'containerLogMaxSize': '100Mi'} | combine(node_extra_config) }}
+  {{ {'imageGCHighThresholdPercent': 75, 'imageGCLowThresholdPercent': 65, 'containerLogMaxSize': '100Mi'} | combine(__node_swap, node_extra_config) }}
+__node_swap: "{{ {'failSwapOn': false} if preflight_allow_swap | default(false) | bool else {} }}"
+
+__node_shutdown_seconds: "{{ {'shutdownGracePeriod': node_shutdown_grace_period} | combine(node_extra_config) | plainkube.cluster._shutdown_seconds }}"
+# unattended-upgrades limits the delay of a shutdown to 30 s. With less than it needs, the kubelet does not delay it at all.
+__node_sets_shutdown_delay: "{{ __node_shutdown_seconds | int > 30 }}"
 
 # Only used at registration. The API server does not allow a kubelet to set any other labels.
 __node_registration_labels: "{{ {'topology.kubernetes.io/zone': node_zone} if node_zone else {} }}"
