@@ -5,7 +5,7 @@ kube-apiserver:
   hosts: control_plane
   verify: [kube-apiserver]
   ports:
-    - {port: "{api}", from: [nodes, controller, clients, edge], purpose: the API}
+    - {port: "{api}", from: [nodes, pods, controller, clients, edge], purpose: the API}
   users:
     - {name: kube-apiserver, purpose: Kubernetes API server}
   rights: [objects/control-plane.yml.j2]

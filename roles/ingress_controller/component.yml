@@ -6,8 +6,13 @@ ingress:
   verify: [ingress]
   objects: [objects/ingress.yml.j2]
   ports:
-    - {port: "{ingress_http}", program: "", from: [clients, edge], address: 0.0.0.0, only: ingress, purpose: "HTTP, forwarded to the ingress pod"}
-    - {port: "{ingress_https}", program: "", from: [clients, edge], address: 0.0.0.0, only: ingress, purpose: "HTTPS, forwarded to the ingress pod"}
+    - {port: "{ingress_http}", program: "", from: [clients, edge, nodes, pods], address: 0.0.0.0, only: ingress, purpose: "HTTP, forwarded to the ingress pod"}
+    - port: "{ingress_https}"
+      program: ""
+      from: [clients, edge, nodes, pods]
+      address: 0.0.0.0
+      only: ingress
+      purpose: "HTTPS, forwarded to the ingress pod"
     - {port: "{ingress_ping}", program: "", from: [edge, clients], address: 0.0.0.0, only: ingress, purpose: "health check of the ingress, for load balancers"}
   checks:
     ingress:

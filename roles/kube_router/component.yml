@@ -7,6 +7,7 @@ kube-router:
   ports:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: kube_router, purpose: "pod traffic between nodes, with pod addresses"}
     - {name: bgp, port: 179, from: [nodes, peers], only: kube_router, purpose: BGP}
+    - {protocol: ipip, program: "", from: [nodes], only: bgp_tunnel, purpose: pod traffic in IP-in-IP (IP protocol 4)}
     - {name: metrics, port: 20241, only: policies, purpose: metrics of kube-router}
     - {name: health, port: 20244, only: policies, purpose: health of kube-router}
   # It writes iptables rules, which all supported distributions implement with nftables.

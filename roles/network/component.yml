@@ -56,6 +56,7 @@ flannel:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: host_gw, purpose: "pod traffic between nodes, with pod addresses"}
     - {name: vxlan, port: 8472, protocol: udp, program: "", from: [nodes], only: vxlan, purpose: pod traffic in VXLAN}
     - {port: 51820, protocol: udp, program: "", from: [nodes], only: wireguard, purpose: pod traffic in WireGuard}
+    - {port: 51821, protocol: udp, program: "", from: [nodes], only: wireguard_ipv6, purpose: IPv6 pod traffic in WireGuard}
   rights: [objects/flanneld.yml.j2]
   artifacts:
     - {name: flannel, version: "{{ cluster_versions.flannel }}"}

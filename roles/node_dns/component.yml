@@ -5,8 +5,8 @@ node-dns:
   when: "{{ plainkube_node_dns }}"
   verify: [node-dns]
   ports:
-    - {port: 53, program: coredns, address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
-    - {port: 53, protocol: udp, program: coredns, address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
+    - {port: 53, program: coredns, from: [pods], address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
+    - {port: 53, protocol: udp, program: coredns, from: [pods], address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
     - {name: metrics, port: 9253, program: coredns, only: node_dns, purpose: metrics of the DNS cache}
     - {name: health, port: 9254, program: coredns, only: node_dns, purpose: health of the DNS cache}
   users:

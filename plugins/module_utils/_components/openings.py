@@ -21,6 +21,9 @@ CONDITIONS: dict[str, str] = {
     "host_gw": "with flannel's `host-gw`",
     "vxlan": "with flannel's `vxlan`",
     "wireguard": "with flannel's `wireguard`",
+    "wireguard_ipv6": "with flannel's `wireguard` and dual-stack",
+    "dual_stack": "with dual-stack",
+    "bgp_tunnel": "with `plainkube_bgp_tunnel`",
     "kube_router": "with network `kube_router`",
     "node_dns": "with `plainkube_node_dns`",
     "policies": "with network `kube_router` or `plainkube_network_policy`",
@@ -59,6 +62,7 @@ CLUSTER: dict[str, Any] = {
     "pod_cidrs": [],
     "network": "bridge",
     "backend": "",
+    "bgp_tunnel": "none",
     "policies": False,
     "node_dns": False,
     "node_dns_address": "",
@@ -125,6 +129,7 @@ def conditions(cluster: Cluster) -> set[str]:
     """Return the keys of CONDITIONS that apply to a cluster."""
     meant = complete(cluster)
     network, backend = meant["network"], meant["backend"]
+    dual_stack = len(meant["pod_cidrs"]) > 1
     held = {
         "": True,
         "bridge": network == "bridge",
@@ -132,6 +137,9 @@ def conditions(cluster: Cluster) -> set[str]:
         "kube_router": network == "kube_router",
         "vxlan": network == "flannel" and backend == "vxlan",
         "wireguard": network == "flannel" and backend == "wireguard",
+        "wireguard_ipv6": network == "flannel" and backend == "wireguard" and dual_stack,
+        "dual_stack": dual_stack,
+        "bgp_tunnel": network == "kube_router" and meant["bgp_tunnel"] != "none",
         "policies": network == "kube_router" or (network != "none" and bool(meant["policies"])),
         "node_dns": bool(meant["node_dns"]),
         "ingress": bool(meant["ingress_instances"]),
@@ -144,8 +152,9 @@ def conditions(cluster: Cluster) -> set[str]:
 def openings(cluster: Cluster, host: str) -> list[dict[str, Any]]:
     """Return a host's ports, those for local use included, with one row for each.
 
-    A row has from (descriptions of the clients), addresses (of the clients in the inventory), protocol, port, program,
-    listens_at (its address), what_for (its purpose) and local (only the host itself connects).
+    A row has from (descriptions of the clients), addresses (of the clients in the inventory, and the pod
+    networks), protocol, port, program, listens_at (its address), what_for (its purpose) and local (only the host itself
+    connects).
     """
     cluster = complete(cluster)
     return [_row(cluster, opening, host, *port) for opening, port in _needed(cluster, host)]
@@ -223,7 +232,8 @@ def _row(cluster: Cluster, opening: Opening, host: str, port: str, address: str,
     ]
     return {
         "from": [PLACES[source] for source in opening.sources if topology.get(source) != []],
-        "addresses": sorted({item["address"] for item in hosts}),
+        "addresses": sorted({item["address"] for item in hosts})
+        + (list(cluster["pod_cidrs"]) if "pods" in sources else []),
         "protocol": opening.protocol,
         "port": port,
         "program": opening.program,

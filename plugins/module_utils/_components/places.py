@@ -15,6 +15,7 @@ PLACES: dict[str, str] = {
     "nodes": "nodes",
     "ingress": "ingress hosts",
     "edge": "edge hosts",
+    "pods": "pods",
     "controller": "the controller",
     "clients": "your clients",
     "peers": "your routers",

@@ -151,7 +151,8 @@ def ports(facts: Facts, expected: Mapping[str, Any]) -> list[dict[str, Any]]:
                 "what_for": row.get("what_for") or by_chance or SOMEBODY_ELSE,
                 "from": row.get("from") or (["load balancers"] if by_chance and not own else []),
                 "addresses": row.get("addresses", []),
-                "local": own,
+                # Pods reach the link-local address of the DNS cache through the firewall.
+                "local": own and "pods" not in row.get("from", ()),
                 # Meant for the host only, but others can reach it.
                 "exposed": bool(row) and row["local"] and not own,
             }

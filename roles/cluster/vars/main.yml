@@ -58,6 +58,7 @@ cluster_traffic:
   pod_cidrs: "{{ cluster_facts.pod_cidrs }}"
   network: "{{ plainkube_network }}"
   backend: "{{ plainkube_network_backend }}"
+  bgp_tunnel: "{{ plainkube_bgp_tunnel }}"
   policies: "{{ cluster_facts.enforces_policies }}"
   node_dns: "{{ plainkube_node_dns }}"
   node_dns_address: "{{ plainkube_node_dns_address }}"

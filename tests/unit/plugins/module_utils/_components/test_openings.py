@@ -60,7 +60,13 @@ def test_a_network_opens_its_own_ports_between_nodes(network: str, backend: str,
 
 
 def test_pods_pass_with_the_addresses_of_both_families() -> None:
-    assert open_ports("c", pod_cidrs=["10.244.0.0/16", "fd00::/48"]) == NODE | {"any 10.244.0.0/16", "any fd00::/48"}
+    both = ["10.244.0.0/16", "fd00::/48"]
+    assert open_ports("c", pod_cidrs=both) == NODE | {"any 10.244.0.0/16", "any fd00::/48", "icmpv6"}
+    assert "udp 51821" in open_ports("c", pod_cidrs=both, network="flannel", backend="wireguard")
+
+
+def test_the_tunnel_of_kube_router_is_listed() -> None:
+    assert "ipip" in open_ports("c", network="kube_router", bgp_tunnel="all")
 
 
 def test_instances_of_the_ingress_open_their_ports_on_their_hosts_alone() -> None:
@@ -80,7 +86,7 @@ def test_services_of_the_edge_open_their_ports() -> None:
 def test_rows_name_who_comes_by_address() -> None:
     rows = {(row["port"], row["local"]): row for row in openings.openings(CLUSTER, "a")}
     assert rows[("2379", False)]["addresses"] == ["192.0.2.2"]
-    assert rows[("10250", False)]["addresses"] == ["192.0.2.3", "192.0.2.4"]
+    assert rows[("10250", False)]["addresses"] == ["192.0.2.3", "192.0.2.4", "10.244.0.0/16"]
     assert rows[("2380", False)]["from"] == ["etcd members"]
     assert rows[("2381", True)]["addresses"] == []
 
@@ -92,11 +98,12 @@ def test_a_firewall_is_told_for_every_host_in_words() -> None:
     assert not any("2381" in line for line in told["b"])
 
 
-def test_the_dns_cache_and_policies_are_for_the_host_alone() -> None:
+def test_metrics_are_for_the_host_alone_and_the_dns_cache_is_for_pods() -> None:
     local = {
         row["port"] for row in openings.openings({**CLUSTER, "node_dns": True, "policies": True}, "c") if row["local"]
     }
-    assert {"53", "9253", "20244"} <= local
+    assert {"9253", "20244"} <= local
+    assert {"tcp 53", "udp 53"} <= open_ports("c", node_dns=True)
     assert not {"53", "20244"} & {row["port"] for row in openings.openings(CLUSTER, "c")}
 
 

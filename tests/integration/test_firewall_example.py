@@ -1,0 +1,116 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The nftables example of docs/firewall.md with real packets, in network namespaces. Needs root."""
+
+from __future__ import annotations
+
+import re
+import socket
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from network_namespaces import MARK, inside, ip, namespaces
+from test_node_routes import in_network
+
+PAGE = Path(__file__).resolve().parents[2] / "docs/firewall.md"
+HOST, POD, NEIGHBOUR, OUTSIDE = (f"{MARK}-fw-{name}" for name in ("host", "pod", "neighbour", "outside"))
+# The addresses of each party: IPv4 as in the example, and IPv6.
+OWN, NODE = ("192.0.2.11", "2001:db8::11"), ("192.0.2.21", "2001:db8::21")
+CLIENT, STRANGER = ("203.0.113.5", "2001:db8::c"), ("192.0.2.66", "2001:db8::66")
+BRIDGE, SERVER, OTHER = ((f"10.244.1.{number}", f"fd00:10:244:1::{number}") for number in (1, 2, 3))
+FAR_POD, DNS = ("10.244.2.2", "fd00:10:244:2::2"), ("169.254.20.10",)
+IPV6 = {"PODS_IPV6": "fd00:10:244::/48", "NODES_IPV6": f"{OWN[1]}, {NODE[1]}", "CLIENTS_IPV6": CLIENT[1]}
+# A node port, a port of the ingress, a host port that the page does not list, and the Service of the API.
+TRANSLATIONS = f"""
+table inet cluster {{
+  chain prerouting {{
+    type nat hook prerouting priority dstnat;
+    meta nfproto ipv4 tcp dport {{ 30080, 80, 8099 }} dnat ip to {SERVER[0]}:8080
+    meta nfproto ipv6 tcp dport {{ 30080, 80, 8099 }} dnat ip6 to [{SERVER[1]}]:8080
+    ip daddr 10.96.0.1 tcp dport 443 dnat ip to {OWN[0]}:6443
+  }}
+}}
+"""
+OPEN = [
+    (POD, SERVER, DNS, 53),
+    (POD, SERVER, ("10.96.0.1",), 443),
+    (POD, SERVER, OWN, 10250),
+    (NEIGHBOUR, OTHER, SERVER, 8080),
+    (OUTSIDE, FAR_POD, SERVER, 8080),
+    (OUTSIDE, NODE, SERVER, 8080),
+    (OUTSIDE, NODE, OWN, 10250),
+    (OUTSIDE, CLIENT, OWN, 30080),
+    (OUTSIDE, CLIENT, OWN, 80),
+]
+CLOSED = [
+    (POD, SERVER, OWN, 2379),
+    (OUTSIDE, NODE, OWN, 2379),
+    (OUTSIDE, CLIENT, OWN, 10250),
+    (OUTSIDE, CLIENT, OWN, 8099),
+    (OUTSIDE, CLIENT, SERVER, 8080),
+    (OUTSIDE, STRANGER, OWN, 30080),
+]
+
+
+def configure(name: str, link: str, addresses: list[str], gateways: tuple[str, ...] = ()) -> None:
+    commands = [f"address add {address}/{64 if ':' in address else 24} dev {link}" for address in addresses]
+    commands += ["link set lo up", f"link set {link} up", *(f"route add default via {via}" for via in gateways)]
+    inside(name, "ip", "-batch", "-", stdin="\n".join(commands) + "\n")
+
+
+def socket_in(name: str, ipv6: bool) -> socket.socket:
+    made: list[socket.socket] = []
+    in_network(name, lambda: made.append(socket.socket(socket.AF_INET6 if ipv6 else socket.AF_INET)))
+    return made[0]
+
+
+@pytest.fixture
+def host() -> Iterator[None]:
+    """A host with two pods and some servers, on one link with everybody else."""
+    with namespaces(HOST, POD, NEIGHBOUR, OUTSIDE), ExitStack() as stack:
+        ip("-n", HOST, "link", "add", "cni0", "type", "bridge")
+        settings = ("ipv4.ip_forward", "ipv6.conf.all.forwarding", "bridge.bridge-nf-call-ip6tables")
+        inside(HOST, "sysctl", "-qw", *(f"net.{setting}=1" for setting in settings))
+        for link, name in (("veth2", POD), ("veth3", NEIGHBOUR), ("eth0", OUTSIDE)):
+            ip("link", "add", link, "netns", HOST, "type", "veth", "peer", "name", "eth0", "netns", name)
+        for link in ("veth2", "veth3"):
+            ip("-n", HOST, "link", "set", link, "master", "cni0", "up")
+        configure(HOST, "cni0", [*BRIDGE, *DNS])
+        configure(HOST, "eth0", [*OWN], NODE)
+        configure(POD, "eth0", [*SERVER], BRIDGE)
+        configure(NEIGHBOUR, "eth0", [*OTHER], BRIDGE)
+        configure(OUTSIDE, "eth0", [*NODE, *CLIENT, *STRANGER, *FAR_POD], OWN)
+        inside(HOST, "nft", "-f", "-", stdin=TRANSLATIONS)
+        for name, port in ((HOST, 53), (HOST, 2379), (HOST, 6443), (HOST, 10250), (POD, 8080)):
+            server = stack.enter_context(socket_in(name, ipv6=True))
+            server.bind(("::", port))
+            server.listen()
+        yield
+
+
+def reached(cases: list[tuple[str, tuple[str, ...], tuple[str, ...], int]], seconds: float) -> dict[str, bool]:
+    def attempt(name: str, source: str, target: str, port: int) -> tuple[str, bool]:
+        with socket_in(name, ":" in source) as client:
+            client.settimeout(seconds)
+            client.bind((source, 0))
+            return f"{source} to {target} port {port}", client.connect_ex((target, port)) == 0
+
+    attempts = [(name, *pair, port) for name, sources, targets, port in cases for pair in zip(sources, targets)]
+    with ThreadPoolExecutor(len(attempts)) as pool:
+        return dict(pool.map(lambda case: attempt(*case), attempts))
+
+
+@pytest.mark.usefixtures("host")
+def test_the_example_passes_the_cluster_s_traffic_and_nothing_else() -> None:
+    (rules,) = re.findall(r"```nft\n(.*?)```", PAGE.read_text(encoding="utf-8"), flags=re.DOTALL)
+    inside(HOST, "nft", "-f", "-", stdin=rules)
+    for name, value in IPV6.items():
+        rules = re.sub(rf"(?m)^define {name} = .*", f"define {name} = {{ {value} }}", rules)
+    inside(HOST, "nft", "-f", "-", stdin=rules)
+    assert [case for case, passed in reached(OPEN, 20).items() if not passed] == []
+    assert [case for case, passed in reached(CLOSED, 1).items() if passed] == []
+    inside(HOST, "nft", "delete", "table", "inet", "host_firewall")
+    assert [case for case, passed in reached(CLOSED, 20).items() if not passed] == []
