@@ -85,7 +85,7 @@ def _begin(place: Path, host: str, most: int) -> bool:
     """Return whether this host can start now, and record it."""
     with _roll(place) as state:
         for other, process in state["running"].items():
-            if not Path(f"/proc/{process}").exists():
+            if not _exists(process):
                 state["fault"] = state["fault"] or [other, "it was interrupted"]
         if state["fault"]:
             other, fault = state["fault"]
@@ -94,6 +94,15 @@ def _begin(place: Path, host: str, most: int) -> bool:
             return False
         state["running"][host] = os.getpid()
         return True
+
+
+def _exists(process: int) -> bool:
+    """Return whether a worker of this run exists. A controller with macOS has no /proc."""
+    try:
+        os.kill(process, 0)
+    except (ProcessLookupError, PermissionError):  # the second: another user's process has its number now
+        return False
+    return True
 
 
 @contextmanager

@@ -155,3 +155,10 @@ def test_a_refused_host_names_the_one_that_failed(
     monkeypatch.setattr(time, "sleep", Mock(side_effect=Waits))
     with pytest.raises(TurnError, match=f"because it failed on n1: {told}"):
         how_many_begin(tmp_path, 5)
+
+
+def test_a_controller_without_proc_waits_for_a_running_host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    exists = Path.exists
+    monkeypatch.setattr(Path, "exists", lambda path: not path.is_relative_to("/proc") and exists(path))
+    monkeypatch.setattr(time, "sleep", Mock(side_effect=Waits))
+    assert how_many_begin(tmp_path, 5) == 1
