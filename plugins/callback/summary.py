@@ -38,13 +38,25 @@ from ansible import constants as C
 from ansible.playbook.play import Play
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.run_summary import attention, change_of, table, times
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.run_summary import (
+    attention,
+    change_of,
+    incomplete,
+    table,
+    times,
+)
 
 # An ansible-core that is too old must get as far as the first task, which says so.
 if TYPE_CHECKING:
     from ansible.executor.task_result import CallbackTaskResult
 
 COMPONENT = "plainkube.cluster.component"
+# These also run with any --tags.
+VALIDATION = (
+    "plainkube.cluster.validate_contract",
+    "ansible.builtin.add_host",
+    "ansible.builtin.validate_argument_spec",
+)
 
 
 class CallbackModule(CallbackBase):
@@ -62,6 +74,7 @@ class CallbackModule(CallbackBase):
         self.warnings: list[str] = []
         self.unreachable: list[str] = []
         self.check_mode = False
+        self.tasks_ran = False
 
     def v2_playbook_on_play_start(self, play: Play) -> None:
         """Record the start of a play."""
@@ -71,6 +84,7 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         """Record the changes and warnings of a task."""
         self._keep_warnings(result)
+        self.tasks_ran |= not {result.task.action, result.task.resolved_action}.intersection(VALIDATION)
         if result.result.get("changed"):
             details = result.result if result.task.resolved_action == COMPONENT else {}
             self.changes.append(change_of(result.host.get_name(), result.task.get_name(), details))
@@ -87,7 +101,7 @@ class CallbackModule(CallbackBase):
         """Show the summary, unless the output is JSON, and write the file."""
         plays = times(self.plays, time.monotonic())
         if "json" not in C.DEFAULT_STDOUT_CALLBACK:
-            self._show(plays, sorted(set(stats.processed) - set(self.unreachable)))
+            self._show(plays, sorted(set(stats.processed) - set(self.unreachable)), stats)
         path = self.get_option("file")
         if path:
             summary = {
@@ -102,9 +116,12 @@ class CallbackModule(CallbackBase):
     def _keep_warnings(self, result: CallbackTaskResult) -> None:
         self.warnings += [str(warning.event.msg) for warning in getattr(result, "warnings", ())]
 
-    def _show(self, plays: list[dict[str, Any]], hosts: list[str]) -> None:
+    def _show(self, plays: list[dict[str, Any]], hosts: list[str], stats: Any) -> None:
         self._display.banner("WHAT WOULD CHANGE" if self.check_mode else "WHAT CHANGED")
-        for line in table(self.changes, self.check_mode, hosts):
+        failed = any(stats.failures.values()) or (bool(self.unreachable) and not self.tasks_ran)
+        reasons = incomplete(self.tasks_ran, failed, self.check_mode)
+        changes = table(self.changes, self.check_mode, hosts) if self.changes or not reasons else []
+        for line in [*changes, *reasons]:
             self._display.display(printable(line))
         self._display.display("")
         for play in plays:

@@ -45,6 +45,15 @@ def table(changes: Sequence[Mapping[str, Any]], check_mode: bool, hosts: Sequenc
     return lines
 
 
+def incomplete(tasks_ran: bool, failed: bool, check_mode: bool) -> list[str]:
+    """Return why the table of changes is not the whole answer, if so. tasks_ran: others than the validation."""
+    if failed:
+        return ["The dry run failed, so it does not show all that would change."] if check_mode else []
+    if not tasks_ran:
+        return ["No task has looked at the cluster. Check --limit, and run without --tags and --start-at-task."]
+    return []
+
+
 def attention(unreachable: Sequence[str], warnings: Sequence[str]) -> list[str]:
     """Return what needs attention after the run: a line about hosts that did not answer, then the warnings."""
     left_out = ", ".join(sorted(set(unreachable)))
@@ -65,7 +74,9 @@ def _processes(changes: Sequence[Mapping[str, Any]], check_mode: bool) -> list[t
         for action, name, reasons in found
         if action == wanted != "start"
     ]
-    started = [name for action, name, _reasons in found if action == "start"]
+    # In a dry run, every task that needs a process reports it.
+    rows = list(dict.fromkeys(rows)) if check_mode else rows
+    started = dict.fromkeys(name for action, name, _reasons in found if action == "start")
     return [*rows, (_verb("start", check_mode), ", ".join(started))] if started else rows
 
 

@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.run_summary import attention, change_of, table, times
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.run_summary import (
+    attention,
+    change_of,
+    incomplete,
+    table,
+    times,
+)
 
 FILE = {"what": "/etc/kubernetes/audit-policy.yml", "reasons": ["content"]}
 RESTART = {
@@ -63,3 +69,18 @@ def test_what_needs_attention_is_said_once() -> None:
         "No answer from w1, w2. Run this again when they are back.",
         "the disk is slow",
     ]
+
+
+def test_a_dry_run_names_a_process_once() -> None:
+    start = {"name": "etcd.service", "action": "start", "reasons": ["it is inactive (dead)"]}
+    lines = table([component("alpha", changes=[], units=[start, RESTART])] * 3, True, [])
+    assert [line.split(":")[0].split() for line in lines[1:]] == [
+        ["would", "restart", "kube-apiserver"],
+        ["would", "start", "etcd"],
+    ]
+
+
+def test_a_run_that_has_not_seen_everything_says_so() -> None:
+    assert incomplete(tasks_ran=True, failed=False, check_mode=True) == []
+    assert "No task has looked" in incomplete(tasks_ran=False, failed=False, check_mode=False)[0]
+    assert "The dry run failed" in incomplete(tasks_ran=True, failed=True, check_mode=True)[0]
