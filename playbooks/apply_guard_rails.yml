@@ -2,11 +2,12 @@
 # Applies the audit's rules as admission policies: ansible-playbook playbooks/apply_guard_rails.yml
 # Then label namespaces one by one: kubectl label namespace NAME plainkube.io/guard-rails=warn (or audit, or deny)
 - name: Apply the guard rails
-  hosts: all
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
   gather_facts: false
   order: sorted
   tasks:
     - name: Open the sealed state, if there is one
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
     - name: Apply the guard rails as admission policies
-      ansible.builtin.import_role: {name: plainkube.cluster.guard_rails}
+      ansible.builtin.import_role: {name: plainkube.cluster.guard_rails, public: true}

@@ -2,12 +2,13 @@
 # Applies the quotas of tenants, from plainkube_tenants or a file: ansible-playbook playbooks/apply_quotas.yml -e quota_file=tenants.yml
 # It only connects to the API, not to the hosts. With --check --diff it shows what it would change.
 - name: Apply quotas
-  hosts: all
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Open the sealed state, if there is one
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
     - name: Apply the tenants document
-      ansible.builtin.import_role: {name: plainkube.cluster.quota}
+      ansible.builtin.import_role: {name: plainkube.cluster.quota, public: true}

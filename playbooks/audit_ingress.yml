@@ -3,11 +3,12 @@
 #   -e ingress_audit_report_html=ingresses.html
 # It only connects to the API, not to the hosts, and changes nothing in the cluster. For the next steps see docs/ingress-migration.md.
 - name: Audit Ingresses
-  hosts: all
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
   gather_facts: false
   order: sorted
   tasks:
     - name: Open the sealed state, if there is one
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
     - name: Audit every Ingress
-      ansible.builtin.import_role: {name: plainkube.cluster.ingress_audit}
+      ansible.builtin.import_role: {name: plainkube.cluster.ingress_audit, public: true}

@@ -3,11 +3,12 @@
 #   ansible-playbook playbooks/audit_workloads.yml -e workload_audit_report_html=audit.html
 # It only connects to the API, not to the hosts, and changes nothing in the cluster. It fails if a new finding is as severe as workload_audit_fail_on.
 - name: Audit the workloads
-  hosts: all
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
   gather_facts: false
   order: sorted
   tasks:
     - name: Open the sealed state, if there is one
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
     - name: Audit every workload
-      ansible.builtin.import_role: {name: plainkube.cluster.workload_audit}
+      ansible.builtin.import_role: {name: plainkube.cluster.workload_audit, public: true}

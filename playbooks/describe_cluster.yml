@@ -2,11 +2,12 @@
 # Shows what the inventory describes: name, versions, hosts, endpoint, kubeconfig, the ports that each
 # host's firewall must accept, and the artifacts for a mirror (tools/artifacts fill --only ...). For people and scripts.
 - name: Describe the cluster
-  hosts: all
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Compute the cluster's facts and versions
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: facts}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: facts, public: true}
 
     # The only reason to connect to hosts: a cluster that exists keeps its versions if the inventory sets none.
     - name: Find out which versions the cluster runs

@@ -7,11 +7,11 @@
 
 # A host that does not answer must not prevent the output of the others.
 - name: Explain the hosts
-  hosts: cluster_hosts:cluster_edge
+  hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
   tasks:
     - name: Explain the host
-      ansible.builtin.import_role: {name: plainkube.cluster.explain}
+      ansible.builtin.import_role: {name: plainkube.cluster.explain, public: true}
       vars:
         explain_only_host: "{{ host | default('all', true) }}"

@@ -7,12 +7,12 @@
 
 # A host that does not answer must not prevent the output of the others.
 - name: Explain a Service
-  hosts: cluster_nodes
+  hosts: _plainkube_nodes
   gather_facts: false
   order: sorted
   tasks:
     - name: Trace the packets to the Service
-      ansible.builtin.import_role: {name: plainkube.cluster.explain, tasks_from: service}
+      ansible.builtin.import_role: {name: plainkube.cluster.explain, tasks_from: service, public: true}
       vars:
         explain_service: "{{ service | default('', true) }}"
         explain_only_host: "{{ host | default('all', true) }}"

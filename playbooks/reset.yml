@@ -6,10 +6,10 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
 
 - name: Remove the cluster
-  hosts: cluster_and_edge
+  hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Reset the host
-      ansible.builtin.import_role: {name: plainkube.cluster.reset}
+      ansible.builtin.import_role: {name: plainkube.cluster.reset, public: true}

@@ -8,88 +8,88 @@
   vars: {cluster_shows_certificates: true}
 
 - name: Run the preflight checks
-  hosts: cluster_and_edge
+  hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Check every host
-      ansible.builtin.import_role: {name: plainkube.cluster.preflight, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.preflight, rolespec_validate: false, public: true}
       vars: {preflight_etcd_data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"}
 
 - name: Create the CAs and shared secrets
-  hosts: cluster_control_plane:cluster_etcd
+  hosts: _plainkube_control_plane:_plainkube_etcd
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Create the CAs, shared secrets and the admin kubeconfig
-      ansible.builtin.import_role: {name: plainkube.cluster.authorities, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.authorities, rolespec_validate: false, public: true}
     - name: Store the encrypted state on the etcd hosts
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: seal_state, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: seal_state, rolespec_validate: false, public: true}
 
 - name: Prepare the hosts
-  hosts: cluster_hosts
+  hosts: _plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Prepare the host
-      ansible.builtin.import_role: {name: plainkube.cluster.host, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.host, rolespec_validate: false, public: true}
 
 - name: Run etcd
-  hosts: cluster_etcd
+  hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Run the etcd member
-      ansible.builtin.import_role: {name: plainkube.cluster.etcd, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd, rolespec_validate: false, public: true}
 
 - name: Run the control plane
-  hosts: cluster_control_plane
+  hosts: _plainkube_control_plane
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Run API server, controller manager and scheduler
-      ansible.builtin.import_role: {name: plainkube.cluster.control_plane, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.control_plane, rolespec_validate: false, public: true}
 
 - name: Run the nodes and the pod network
-  hosts: cluster_nodes
+  hosts: _plainkube_nodes
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Run containerd
-      ansible.builtin.import_role: {name: plainkube.cluster.container_runtime, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.container_runtime, rolespec_validate: false, public: true}
     - name: Run the local proxy to the API servers
-      ansible.builtin.import_role: {name: plainkube.cluster.api_proxy, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.api_proxy, rolespec_validate: false, public: true}
     # Before the kubelet configures pods to use it.
     - name: Install the node-local DNS cache
-      ansible.builtin.import_role: {name: plainkube.cluster.node_dns, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.node_dns, rolespec_validate: false, public: true}
       when: plainkube_node_dns
     - name: Run the kubelet
-      ansible.builtin.import_role: {name: plainkube.cluster.node, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.node, rolespec_validate: false, public: true}
     - name: Run kube-proxy
-      ansible.builtin.import_role: {name: plainkube.cluster.kube_proxy, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.kube_proxy, rolespec_validate: false, public: true}
     - name: Install the pod network
-      ansible.builtin.import_role: {name: plainkube.cluster.network, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.network, rolespec_validate: false, public: true}
     - name: Enforce NetworkPolicies
-      ansible.builtin.import_role: {name: plainkube.cluster.network_policy, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.network_policy, rolespec_validate: false, public: true}
 
 - name: Label the nodes and run CoreDNS
-  hosts: cluster_first_control_plane
+  hosts: _plainkube_first_control_plane
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Label the nodes and run CoreDNS
-      ansible.builtin.import_role: {name: plainkube.cluster.dns, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.dns, rolespec_validate: false, public: true}
 
 # Without a pod network, no pod starts, and all following plays would wait in vain. Everything that a network may need is installed now.
 - name: Wait for your own pod network
-  hosts: cluster_nodes
+  hosts: _plainkube_nodes
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -98,48 +98,48 @@
       ansible.builtin.meta: end_play
       when: plainkube_network != 'none'
     - name: Wait until the nodes are ready with your own pod network
-      ansible.builtin.import_role: {name: plainkube.cluster.network, tasks_from: await, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.network, tasks_from: await, rolespec_validate: false, public: true}
 
 # After every node can run pods and resolve names. If another controller ran before, it is replaced one host at a time.
 - name: Install the ingress controller
-  hosts: cluster_first_control_plane
+  hosts: _plainkube_first_control_plane
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     # If none is selected, both roles remove what they installed.
     - name: Install Traefik
-      ansible.builtin.import_role: {name: plainkube.cluster.ingress_traefik, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.ingress_traefik, rolespec_validate: false, public: true}
       when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'nginx'
     - name: Install NGINX Ingress Controller
-      ansible.builtin.import_role: {name: plainkube.cluster.ingress_nginx, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.ingress_nginx, rolespec_validate: false, public: true}
       when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'traefik'
 
 # Hosts outside the cluster. Without edge hosts in the inventory, the play is skipped.
 - name: Run the edge load balancers
-  hosts: cluster_and_edge:!cluster_hosts
+  hosts: _plainkube_and_edge:!_plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Run the edge load balancer
-      ansible.builtin.import_role: {name: plainkube.cluster.edge, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.edge, rolespec_validate: false, public: true}
 
 # Near the end, so that an unavailable backup repository does not prevent repairs of the cluster.
 - name: Back up etcd
-  hosts: cluster_etcd
+  hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Schedule backups of etcd
-      ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, rolespec_validate: false, public: true}
 
 - name: Verify the cluster
-  hosts: cluster_hosts
+  hosts: _plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Verify the cluster
-      ansible.builtin.import_role: {name: plainkube.cluster.verify, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.verify, rolespec_validate: false, public: true}

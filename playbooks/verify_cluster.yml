@@ -4,32 +4,32 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
 
 - name: Find out which hosts answer
-  hosts: cluster_and_edge
+  hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Leave out workers that do not answer
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: answering}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: answering, public: true}
 
 - name: Verify the cluster
-  hosts: cluster_hosts
+  hosts: _plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Verify the cluster
-      ansible.builtin.import_role: {name: plainkube.cluster.verify}
+      ansible.builtin.import_role: {name: plainkube.cluster.verify, public: true}
       vars:
         # An explicit check must not rely on an earlier one.
         verify_maximum_age_hours: 0
         cluster_etcd_watch_seconds: 5
 
 - name: Verify the edge
-  hosts: cluster_and_edge:!cluster_hosts
+  hosts: _plainkube_and_edge:!_plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Verify the edge
-      ansible.builtin.import_role: {name: plainkube.cluster.edge, tasks_from: verify}
+      ansible.builtin.import_role: {name: plainkube.cluster.edge, tasks_from: verify, public: true}

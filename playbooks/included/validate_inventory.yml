@@ -1,20 +1,20 @@
 ---
 # The first plays of every playbook that needs the groups of the hosts.
 - name: Validate the inventory and variables
-  hosts: all
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     # This check reports all faults at once. Ansible's own would stop at the first wrong type.
     - name: Validate the inventory and group the hosts
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: validate, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: validate, rolespec_validate: false, public: true}
 
 - name: Open the sealed state
-  hosts: cluster_etcd
+  hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Open the sealed state, if there is one
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false}
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime, timezone
 from typing import Any
 
@@ -23,12 +23,17 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import foreign
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import (
+    contract_faults,
+    router_password_faults,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
     GROUP_VARIABLES,
     Inventory,
+    play_groups,
     zone_warnings,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
@@ -44,6 +49,8 @@ ARGUMENTS = {
 }
 # The same as in meta/runtime.yml, for which Ansible only prints a warning.
 OLDEST_ANSIBLE = (2, 19)
+# With these, hosts do not wait for each other, and run_once has no effect.
+UNORDERED_STRATEGIES = ("free", "host_pinned")
 
 # This is the first task of most playbooks, and Ansible imports its plugin in the main process.
 # With an ansible-core that is too old, the import fails, and the task explains why.
@@ -61,6 +68,25 @@ def refuse_old_ansible(version: str) -> None:
             f"plainkube.cluster needs ansible-core {oldest} or newer, but this is {version}. "
             "In AWX, choose an execution environment with a newer version: docs/awx.md."
         )
+
+
+def refuse_strategy(strategy: str) -> None:
+    """Raise AnsibleError if hosts would run tasks at their own pace."""
+    if strategy.endswith(UNORDERED_STRATEGIES):
+        raise AnsibleError(
+            f"plainkube.cluster does not work with the strategy {strategy}: hosts must wait for each other. "
+            "Run it with ANSIBLE_STRATEGY=linear in the environment, or set strategy: linear in your own play."
+        )
+
+
+def tag_warnings(selected: Collection[str], own: Iterable[str]) -> list[str]:
+    """Return a warning if --tags selects the validation only because it always runs. own: the tags of its task."""
+    if {"all", "untagged", *own}.difference(["always"]).intersection(selected):
+        return []
+    return [
+        f"plainkube.cluster has no tags: --tags {','.join(sorted(selected))} skips all its tasks except the validation "
+        "and those that you have tagged yourself. Run it without --tags: it only changes what differs."
+    ]
 
 
 def _certificate_faults(
@@ -89,26 +115,25 @@ class ActionModule(ActionBase):
         if arguments.error_messages:
             raise AnsibleError("validate_contract: " + "; ".join(arguments.error_messages))
 
+        refuse_strategy(str(self._task.get_play().strategy))
+
         specification = self._inputs("cluster")
-        given = {name: task_vars["hostvars"].raw_get(name) for name in task_vars["hostvars"]}
-        set_names = {host: [name for name in variables if name.startswith(PREFIX)] for host, variables in given.items()}
-        here = task_vars["inventory_hostname"]
+        here, groups = task_vars["inventory_hostname"], task_vars["groups"]
+        given_here = task_vars["hostvars"].raw_get(here)
         # Variables of the play and defaults of the role apply to all hosts, but hostvars contain neither.
-        everywhere = {
-            **self._role_file("cluster", "defaults/main.yml"),
-            **{name: value for name, value in task_vars.items() if name.startswith(PREFIX) and name not in given[here]},
-        }
-        set_names[here] = sorted({*set_names[here], *(name for name in everywhere if name.startswith(PREFIX))})
+        defaults = self._role_file("cluster", "defaults/main.yml")
+        of_play = {name: task_vars[name] for name in task_vars if name.startswith(PREFIX) and name not in given_here}
+        everywhere = {**defaults, **of_play}
+        own = self._rendered(here, everywhere, given_here, specification, [])
+        members = {name for variable in GROUP_VARIABLES.values() for name in groups.get(str(own.get(variable)), ())}
+        # The variables of other hosts may be in a vault that this run cannot open.
+        members = members or set(task_vars["ansible_play_hosts_all"])
+        given = {name: task_vars["hostvars"].raw_get(name) for name in task_vars["hostvars"] if name in members}
+        set_here = [name for name in of_play if name not in defaults or _differ(of_play[name], defaults[name])]
+        set_names = {host: [*set_here, *(name for name in given[host] if name.startswith(PREFIX))] for host in given}
 
         unrendered: list[Fault] = []
-        groups: Mapping[str, list[str]] = task_vars["groups"]
-        own = self._rendered(here, everywhere, given[here], specification, [])
-        members = {name for variable in GROUP_VARIABLES.values() for name in groups.get(str(own.get(variable)), ())}
-        hosts = {
-            name: self._rendered(name, everywhere, given[name], specification, unrendered)
-            for name in given
-            if name in members or not members
-        }
+        hosts = {name: self._rendered(name, everywhere, given[name], specification, unrendered) for name in given}
         playing = (
             frozenset(task_vars["ansible_play_hosts_all"])
             if arguments.validated_parameters["require_complete"]
@@ -124,19 +149,17 @@ class ActionModule(ActionBase):
         )
         if arguments.validated_parameters["certificates"]:
             faults += _certificate_faults(own, hosts, groups)
-        faults += self._role_input_faults(task_vars, hosts, given)
-        unknown, warnings = unknown_inputs(
-            {role: self._inputs(role) for role in self._roles()}, {name: list(given[name]) for name in hosts}
-        )
-        faults += unknown
+        input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
+        faults += input_faults
         result["changed"] = False
         if faults:
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
-        members_of_etcd = groups.get(str(own.get("plainkube_etcd_group")), [])
-        result["warnings"] = [*warnings, *zone_warnings(hosts, members_of_etcd)]
+        warnings += zone_warnings(hosts, groups.get(str(own.get("plainkube_etcd_group")), []))
+        result["warnings"] = [*warnings, *tag_warnings(task_vars["ansible_run_tags"], self._task.tags)]
         # The host that runs this task may not belong to the cluster.
         member = min(groups[str(own["plainkube_control_plane_group"])])
         result.update(derived_facts(hosts[member], hosts, groups))
+        result["_groups"] = play_groups(result["topology"]["kinds"], groups)
         result["msg"] = (
             f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
         )
@@ -155,25 +178,62 @@ class ActionModule(ActionBase):
         """Return the roles that have their own inputs: all but "cluster", which has those of the contract."""
         return [role for role in role_names() if role != "cluster"]
 
-    def _role_input_faults(
-        self, task_vars: Mapping[str, Any], hosts: Mapping[str, dict[str, Any]], given: Mapping[str, dict[str, Any]]
-    ) -> list[Fault]:
-        """Return the faults of role inputs that the inventory or the command line sets.
+    def _check_other_variables(
+        self,
+        task_vars: Mapping[str, Any],
+        own: Mapping[str, Any],
+        hosts: Mapping[str, dict[str, Any]],
+        given: Mapping[str, dict[str, Any]],
+        set_names: Mapping[str, list[str]],
+    ) -> tuple[list[Fault], list[str]]:
+        """Return faults and warnings about the variables that do not have the prefix of the contract."""
+        inputs = {role: self._inputs(role) for role in self._roles()}
+        specification = {name: option for options in inputs.values() for name, option in options.items()}
+        defaults = {name: value for role in inputs for name, value in self._defaults(role).items()}
+        values = self._values([*specification, *foreign.KUBESPRAY], task_vars, hosts, given)
+        old_names, unread = unknown_inputs(inputs, given)
+        edge_hosts = task_vars["groups"].get(str(own.get("plainkube_edge_group")), [])
+        faults = [
+            *role_input_faults(specification, values),
+            *router_password_faults(values, hosts, edge_hosts),
+            *old_names,
+        ]
+        return faults, [
+            *foreign.kubespray_warnings(values, hosts, set_names),
+            *foreign.mirror_warnings(defaults, values, hosts),
+            *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
+        ]
+
+    def _defaults(self, role: str) -> dict[str, Any]:
+        return self._role_file(role, "defaults/main.yml") or {}
+
+    def _values(
+        self,
+        names: list[str],
+        task_vars: Mapping[str, Any],
+        hosts: Mapping[str, dict[str, Any]],
+        given: Mapping[str, dict[str, Any]],
+    ) -> dict[str, dict[str, Any]]:
+        """Return each host's values of those variables that the inventory, the play or the command line sets.
 
         Values that refer to variables of the running role are skipped: the role checks them.
         """
-        specification = {name: option for role in self._roles() for name, option in self._inputs(role).items()}
-        here = task_vars["inventory_hostname"]
-        everywhere = {name: task_vars[name] for name in specification if name in task_vars and name not in given[here]}
-        inputs: dict[str, dict[str, Any]] = {}
+        given_here = task_vars["hostvars"].raw_get(task_vars["inventory_hostname"])
+        # The play's variables take precedence over the inventory.
+        everywhere = {
+            name: task_vars[name]
+            for name in names
+            if name in task_vars and (name not in given_here or _differ(task_vars[name], given_here[name]))
+        }
+        values: dict[str, dict[str, Any]] = {}
         for host, contract in hosts.items():
             variables = {**given[host], **contract, **everywhere}
             templar = self._templar.copy_with_new_env(available_variables=variables)
-            inputs[host] = {}
-            for name in specification.keys() & variables.keys():
+            values[host] = {}
+            for name in variables.keys() & names:
                 with contextlib.suppress(AnsibleError):
-                    inputs[host][name] = templar.template(variables[name])
-        return role_input_faults(specification, inputs)
+                    values[host][name] = templar.template(variables[name])
+        return values
 
     def _rendered(
         self,
@@ -204,6 +264,11 @@ class ActionModule(ActionBase):
                     )
                 )
         return rendered
+
+
+def _differ(one: Any, other: Any) -> bool:
+    """Return whether two values differ. The same object is not compared, which would decrypt it if it is in a vault."""
+    return one is not other and bool(one != other)
 
 
 def _catalogue(checksums: Any) -> tuple[dict[str, Any], list[Fault]]:

@@ -30,8 +30,9 @@ topology:
       C(control_plane), C(workers), C(nodes) (control plane and workers), C(ingress), C(edge), and C(all) (without the
       edge hosts).
     - C(kinds) has a list for each host by its name, with some of C(hosts), C(and_edge), C(etcd), C(control_plane),
-      C(first_control_plane), C(workers), C(nodes), C(ingress) and C(edge). Plays run on groups with these names and the
-      prefix C(cluster_). An edge host is not one of C(hosts). C(and_edge) has both.
+      C(first_control_plane), C(workers), C(nodes), C(ingress) and C(edge). An edge host is not one of C(hosts).
+      C(and_edge) has both. The role C(cluster) adds each host to groups with these names and the prefix C(cluster_),
+      except to those that have hosts in the inventory.
   type: dict
 needed_hosts:
   description: The names of the etcd and control-plane hosts. No run changes anything while one of them is unreachable.

@@ -12,8 +12,8 @@ author: Plainkube contributors (@plainkube)
 description:
   - Checks the groups and all C(plainkube_*) variables of all hosts of the cluster, and the types of all role variables
     that the inventory or the command line sets. Fails once, with all mistakes.
-  - Reports an unknown variable that starts with the name of a role, and suggests the most similar name. If there is
-    none, and the name of the role is a common word, as in C(node_exporter_version), this is only a warning.
+  - An unknown C(plainkube_*) variable is an error. Warns about unknown variables that start with the name of a role,
+    about Kubespray's addresses and networks, and about role variables that replace a C(plainkube_*) variable.
   - Variables that depend on facts or on the role itself are checked later, by the role.
   - Reports for each mistake the host (or C(inventory) if it concerns all hosts), the variable, what was found and
     expected, and what to do.

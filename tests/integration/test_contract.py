@@ -245,8 +245,6 @@ def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None
         'node-11: kube_proxy_mode: "ipvs" is not one of nftables, iptables. Choose one of them.',
         'node-11: verify_workload: "never" is not a boolean (true or false). '
         "Correct it. Text that YAML would read as a number or boolean needs quotes.",
-        "node-11: control_plane_apiserver_extra_flags: unknown variable. "
-        "Rename it to control_plane_apiserver_extra_arguments.",
     ]
 
 

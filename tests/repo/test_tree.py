@@ -147,7 +147,7 @@ def test_an_operator_without_sudo_can_use_the_sample_inventories(tmp_path: Path)
     # Without the second variable, Ansible would skip sudo when the test already runs as root.
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "ANSIBLE_BECOME_ALLOW_SAME_USER": "true"}
     command = (str(BIN / "ansible-playbook"), "-i", "inventories/single-node", "playbooks/apply_quotas.yml")
-    answer = ran(*command, environment=environment)
+    answer = ran(*command, "-e", '{"plainkube_tenants": {"profiles": {}}}', environment=environment)
     assert "the tenants document has one fault" in answer.stdout, answer.stdout + answer.stderr
     assert not asked.exists(), asked.read_text(encoding="utf-8")
 

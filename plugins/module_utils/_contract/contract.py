@@ -64,6 +64,8 @@ IPIP_OVERHEAD = 20
 # The minor release of Kubernetes in which mutating admission policies became generally available.
 MUTATING_POLICIES_SINCE = 36
 SHORTEST_BACKUP_PASSWORD = 12
+# Bytes of authentication data in a VRRP packet (RFC 2338).
+LONGEST_ROUTER_PASSWORD = 8
 ENVIRONMENT_VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 
 VersionFaults = Callable[[str, Mapping[str, str]], Iterable[str]]
@@ -110,6 +112,21 @@ def contract_faults(
     faults += _bgp_faults(shared)
     faults += _ingress_faults(inventory, shared)
     return [without_secret(fault) for fault in faults]
+
+
+def router_password_faults(
+    inputs: Mapping[str, Variables], contract: Mapping[str, Variables], edge_hosts: Iterable[str]
+) -> Iterator[Fault]:
+    """Yield VRRP passwords that keepalived refuses. It only runs on edge hosts with a shared address."""
+    routers = {
+        host: inputs[host]
+        for host in edge_hosts
+        if inputs[host].get("edge_address", contract[host].get("plainkube_edge_address"))
+    }
+    for hosts, password in each(routers, "edge_router_password"):
+        if len(str(password).encode()) > LONGEST_ROUTER_PASSWORD:
+            problem = f"is longer than {LONGEST_ROUTER_PASSWORD} characters (bytes), the limit of VRRP"
+            yield Fault(hosts, "edge_router_password", "", problem, "Shorten it.")
 
 
 def _backup_faults(shared: Variables) -> Iterator[Fault]:

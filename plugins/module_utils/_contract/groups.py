@@ -34,7 +34,7 @@ class Inventory:
     """An inventory as plain data.
 
     groups: the host names of each group. hosts: the effective plainkube_* values of each host of the cluster, defaults
-    included. set_names: the plainkube_* names that each host of the inventory sets. playing: the hosts of the play, if
+    included. set_names: the plainkube_* names that each of these hosts sets. playing: the hosts of the play, if
     every etcd and control-plane host must take part in it.
     """
 
@@ -69,6 +69,29 @@ def members_of(inventory: Inventory, shared: Variables, *roles: str) -> list[str
     """Return the hosts in the groups of these roles."""
     names = {name for role in roles for name in inventory.groups.get(str(shared.get(GROUP_VARIABLES[role])), ())}
     return sorted(names)
+
+
+def own_groups(host: str, names: Mapping[str, str], groups: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return the groups of a host's cluster that have members, or none if the host is not in a complete cluster.
+
+    names: the name of each role's group, according to the host's variables.
+    """
+    filled = {role: name for role, name in names.items() if groups.get(name)}
+    complete = names.keys() - filled.keys() <= OPTIONAL_GROUPS
+    return list(filled.values()) if complete and any(host in groups[name] for name in filled.values()) else []
+
+
+def play_groups(kinds: Mapping[str, Sequence[str]], groups: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
+    """Return the groups that each host joins for the run. kinds: those of each host, as in the topology.
+
+    The collection's plays run on _plainkube_KIND. cluster_KIND is for the user's plays, unless the inventory has hosts
+    in a group of that name.
+    """
+    return {
+        host: [f"_plainkube_{kind}" for kind in own]
+        + [f"cluster_{kind}" for kind in own if not groups.get(f"cluster_{kind}")]
+        for host, own in kinds.items()
+    }
 
 
 def name_faults(hosts: Iterable[str]) -> Iterator[Fault]:

@@ -101,32 +101,24 @@ def _new_name(name: str) -> str:
 
 def unknown_inputs(
     inputs: Mapping[str, Iterable[str]], set_names: Mapping[str, Iterable[str]]
-) -> tuple[list[Fault], list[str]]:
-    """Return faults and warnings for variables that have the prefix of a role but are not its inputs.
+) -> tuple[list[Fault], dict[str, str]]:
+    """Return faults for old names of inputs, and all other unknown variables with the prefix of a role, with that role.
 
-    inputs: the names that each role reads. set_names: the names that each host sets. If the prefix is a common word and
-    no input has a similar name, the variable may belong to other software (node_exporter_version): that is a warning.
+    inputs: the names that each role reads. set_names: the names that each host sets. The other variables are not
+    faults: they may belong to other software (node_exporter_version).
     """
     known = {name for names in inputs.values() for name in names}
-    faults, foreign = [], []
+    faults, unread = [], {}
     for name, hosts in _unknown(known, set_names):
         role = max((role for role in inputs if name.startswith(f"{role}_")), key=len, default="")
         if not role:
             continue
-        endings = [other.removeprefix(role) for other in known if other.startswith(f"{role}_")]
-        near = nearest(name.removeprefix(role), sorted(endings))
         if name in RENAMED or _new_name(name) in known:
             remedy = f"Rename it to {_new_name(name)}."
-        elif near:
-            remedy = f"Rename it to {role + near}."
-        elif "_" in role:
-            remedy = f"Remove it, or use an input from the README of the role {role}."
+            faults.append(Fault(together(hosts, set_names), name, "", "unknown variable", remedy))
         else:
-            foreign.append(name)
-            continue
-        faults.append(Fault(together(hosts, set_names), name, "", "unknown variable", remedy))
-    warning = f"No role of plainkube.cluster reads {', '.join(foreign)}. Ignore this if other software does."
-    return faults, [warning] if foreign else []
+            unread[name] = role
+    return faults, unread
 
 
 def _variable_of(path: str) -> str:

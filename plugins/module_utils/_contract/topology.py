@@ -70,7 +70,7 @@ def https_urls(hosts: Hosts, port: int, path: str = "") -> dict[str, str]:
 
 
 def host_kinds(hosts: Mapping[str, Hosts]) -> dict[str, list[str]]:
-    """Return the kinds of each host by its name: the groups that plays name, without the prefix cluster_.
+    """Return the kinds of each host by its name: the groups that plays name, without their prefix.
 
     An edge host is not one of the cluster's hosts; and_edge has both.
     """

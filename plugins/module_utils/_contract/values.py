@@ -46,7 +46,7 @@ BACKUP_REPOSITORY = re.compile(
     r"s3:https?://[^/\s]+/\S+|sftp:(//)?[^/\s:]+(:\d+/|[:/])\S+|rest:https?://[^/\s]+/\S*|/\S+"
 )
 # Without quotes and backslashes, which have a meaning in systemd's files. Passwords must percent-encode them.
-HTTP_PROXY = re.compile(r"http://([^\s:/@'\"\\]+(:[^\s:/@'\"\\]*)?@)?[A-Za-z0-9.-]+:[0-9]{1,5}")
+HTTP_PROXY = re.compile(r"http://([^\s:/@'\"\\]+(:[^\s:/@'\"\\]*)?@)?[A-Za-z0-9.-]+:[0-9]{1,5}/?")
 # The sandbox of the backup service hides these folders.
 HIDDEN_FROM_SERVICES = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
 # The CSR API signs no shorter ones; 90 days is the collection's own limit.

@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 # With an ignored tenancy_kubeconfig, the quotas would be applied to the wrong cluster.
 - name: Check that no variable has its old name
@@ -10,6 +10,13 @@
     quiet: true
   vars:
     __quota_old_names: "{{ query('ansible.builtin.varnames', '^tenancy_(deadline|delete_|document|file|force|kubeconfig|on_shrink|report_)') }}"
+  run_once: true
+
+- name: Check that there is a tenants document
+  ansible.builtin.assert:
+    that: quota_file | length > 0 or quota_document | length > 0
+    fail_msg: There is no tenants document. Set plainkube_tenants in the inventory, or quota_file to the path of a file. See docs/tenants.md.
+    quiet: true
   run_once: true
 
 - name: Apply quotas

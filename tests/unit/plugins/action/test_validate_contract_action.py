@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.action.validate_contract import refuse_old_ansible
+from ansible_collections.plainkube.cluster.plugins.action.validate_contract import (
+    refuse_old_ansible,
+    refuse_strategy,
+    tag_warnings,
+)
 
 
 def test_an_old_ansible_is_named_before_anything_else_fails() -> None:
@@ -12,3 +16,18 @@ def test_an_old_ansible_is_named_before_anything_else_fails() -> None:
         refuse_old_ansible("2.16.3")
     for version in ("2.19.0", "2.22.0rc1", "3.0.0"):
         refuse_old_ansible(version)
+
+
+def test_hosts_must_wait_for_each_other() -> None:
+    for strategy in ("free", "ansible.builtin.host_pinned", "mitogen_free"):
+        with pytest.raises(AnsibleError, match="ANSIBLE_STRATEGY=linear"):
+            refuse_strategy(strategy)
+    for strategy in ("linear", "debug", "mitogen_linear"):
+        refuse_strategy(strategy)
+
+
+@pytest.mark.parametrize(
+    ("selected", "warnings"), [("all", 0), ("untagged", 0), ("k8s", 0), ("etcd", 1), ("always", 1)]
+)
+def test_a_tag_on_the_whole_playbook_is_no_reason_to_warn(selected: str, warnings: int) -> None:
+    assert len(tag_warnings([selected], ["always", "k8s"])) == warnings

@@ -77,15 +77,12 @@ def test_inputs_of_roles_have_the_type_that_the_role_says(inputs: dict[str, Any]
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("control_plane_apiserver_extra_flags", "Rename it to control_plane_apiserver_extra_arguments."),
-        ("node_max_pods", "unknown variable. Rename it to node_maximum_pods."),
         ("dns_cache_entries", "Rename it to node_dns_entries."),
         # The nearest name means the opposite: the member whose data replaces that of all others.
         ("etcd_restore_member", "Rename it to etcd_replace_member."),
-        ("etcd_backup_hour", "use an input from the README of the role etcd_backup."),
     ],
 )
-def test_unknown_inputs_of_roles_are_named_with_the_nearest_one(name: str, words: str) -> None:
+def test_old_inputs_of_roles_are_named_with_the_new_one(name: str, words: str) -> None:
     inputs = {
         "control_plane": ["control_plane_apiserver_extra_arguments", "control_plane_scheduler_extra_arguments"],
         "dns": ["dns_cache_seconds"],
@@ -96,10 +93,10 @@ def test_unknown_inputs_of_roles_are_named_with_the_nearest_one(name: str, words
         "node": ["node_maximum_pods"],
     }
     good = ["node_maximum_pods", "plainkube_zone", "nodes"]
-    (fault,), warnings = specification.unknown_inputs(inputs, {"a": [*good, name], "b": good})
+    (fault,), unread = specification.unknown_inputs(inputs, {"a": [*good, name], "b": good})
     assert (fault.host, fault.variable) == ("a", name)
     assert words in str(fault)
-    assert warnings == []
+    assert unread == {}
 
 
 def test_an_old_name_of_the_contract_is_an_error_that_gives_the_new_one() -> None:
@@ -108,10 +105,10 @@ def test_an_old_name_of_the_contract_is_an_error_that_gives_the_new_one() -> Non
     assert "Rename it to plainkube_node_dns." in str(fault)
 
 
-def test_variables_that_may_be_of_something_else_are_warnings() -> None:
-    faults, (warning,) = specification.unknown_inputs({"node": ["node_maximum_pods"]}, {"a": ["node_exporter_version"]})
-    assert faults == []
-    assert "reads node_exporter_version" in warning
+@pytest.mark.parametrize(("name", "role"), [("node_max_pods", "node"), ("node_dns_x", "node_dns")])
+def test_variables_that_may_be_of_something_else_are_no_faults(name: str, role: str) -> None:
+    inputs = {"node": ["node_maximum_pods"], "node_dns": []}
+    assert specification.unknown_inputs(inputs, {"a": [name]}) == ([], {name: role})
 
 
 @pytest.mark.parametrize(("rate", "sound"), [(1, True), (0.5, True), ("0.5", False), ("2", False)])

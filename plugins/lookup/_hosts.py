@@ -1,0 +1,77 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lookup _hosts: returns the groups for a playbook's first play, without the other hosts of a shared inventory."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _hosts
+short_description: The inventory groups of the cluster (internal)
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal. Returns a pattern for C(hosts) of a playbook's first play. On C(all), Ansible would load the variables of
+    every host, and fail on a vault that belongs to other hosts.
+  - The names of the groups are variables. They are read from the first host that is in a cluster by its own variables.
+  - Returns C(all) if there is no such host, so that the play reports what is wrong.
+options: {}
+"""
+
+EXAMPLES = r"""
+- name: Run on the hosts of the cluster
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  tasks: []
+"""
+
+RETURN = r"""
+_raw:
+  description: The names of the groups.
+  type: list
+  elements: str
+"""
+
+import contextlib
+import functools
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.plugins.lookup import LookupBase
+from ansible.vars.manager import VariableManager
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES, own_groups
+
+
+@functools.cache
+def _from_sources(loader: Any, sources: tuple[str, ...]) -> Callable[[str], Mapping[str, Any]]:
+    """Return a function that loads a host's variables. Before the first play of a run, there are no hostvars."""
+    inventory = InventoryManager(loader, list(sources))
+    manager = VariableManager(loader, inventory)
+    return lambda name: manager.get_vars(host=inventory.get_host(name), include_hostvars=False)
+
+
+class LookupModule(LookupBase):
+    """The lookup plugin."""
+
+    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        """Return the names of the cluster's groups."""
+        variables = variables or {}
+        groups, hosts = variables["groups"], sorted(variables["ansible_play_hosts_all"])
+        # An inventory that is not shared does not have to be read again.
+        if {host for role in GROUP_VARIABLES for host in groups.get(role, ())}.issuperset(hosts):
+            return ["all"]
+        for host in hosts:
+            with contextlib.suppress(AnsibleError):
+                if found := own_groups(host, self._group_names(host, variables), groups):
+                    return found
+        return ["all"]
+
+    def _group_names(self, host: str, variables: Mapping[str, Any]) -> dict[str, str]:
+        """Return the group of each role according to a host. Raises AnsibleError if its variables cannot be loaded."""
+        if "hostvars" in variables:
+            given = variables["hostvars"].raw_get(host)
+        else:
+            given = _from_sources(self._loader, tuple(variables["ansible_inventory_sources"]))(host)
+        known = {**variables, **given}
+        templar = self._templar.copy_with_new_env(available_variables=known)
+        return {role: str(templar.template(known.get(name, role))) for role, name in GROUP_VARIABLES.items()}
