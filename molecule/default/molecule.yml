@@ -6,6 +6,7 @@ scenario:
   test_sequence:
     - destroy
     - create
+    - side_effect awkward.yml
     # Runs check mode on the empty hosts, then the first run, and searches their output for secrets.
     - side_effect ../shared/promises.yml
     - converge

@@ -26,6 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     unwanted_files,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, look
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_io import retire
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import enter
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
@@ -60,6 +61,7 @@ RECORD_ARGUMENTS = {
     "files": {"type": "list", "elements": "dict"},
     "units": {"type": "list", "elements": "dict", "options": ITEM_ARGUMENTS},
     "pruned": {"type": "list", "elements": "dict"},
+    "replaces": {"type": "list", "elements": "dict"},
 }
 
 
@@ -165,8 +167,9 @@ class ActionModule(AnsweringAction):
         again = {**facts["order"], "certificates": certificates_to_read_again(facts, own)}
         with self._turn() if change.interrupts else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
-            steps += [partial(switch, order), partial(create_missing_keys, again["certificates"]), partial(look, again)]
-            *_prepared, units, _created, found = self._on_host(*steps)
+            steps += [partial(switch, order), partial(retire, change.replaced)]
+            steps += [partial(create_missing_keys, again["certificates"]), partial(look, again)]
+            *_prepared, units, _retired, _created, found = self._on_host(*steps)
         self._kept(facts["order"], {**found, "certificates": {**facts["certificates"], **found["certificates"]}})
         # The host only knows change times of files. The reasons that this run has planned are clearer.
         return [{**unit, "reasons": change.interrupts.get(unit["name"], unit["reasons"])} for unit in units]

@@ -51,6 +51,7 @@ class ComponentChange:
         answers = [facts["certificates"][leaf.certificate] for leaf in leaves]
         self.certificates = LeafCertificates(leaves, answers, about["state_dir"], about["host"], about["check_mode"])
         self.files = file_changes(record["files"], facts)
+        self.replaced = [item for item in record["replaces"] if facts["replaces"][item["path"]]]
         self.plans: list[Plan] = unit_plans(wanted_units(self.units), facts, self._changed_paths())
 
     def _changed_paths(self) -> list[str]:
@@ -76,7 +77,8 @@ class ComponentChange:
     @property
     def interrupts(self) -> dict[str, list[str]]:
         """The units whose running process will be interrupted, with the reasons."""
-        return {plan.wanted.name: list(plan.reasons) for plan in self.plans if plan.disturbs}
+        replaced = {item["unit"]: ["a unit of our own replaces it"] for item in self.replaced}
+        return {plan.wanted.name: list(plan.reasons) for plan in self.plans if plan.disturbs} | replaced
 
     @property
     def links(self) -> dict[str, str]:
@@ -99,6 +101,7 @@ class ComponentChange:
             *artifacts,
             *certificates,
             *({"what": change.item["path"], "reasons": list(change.reasons)} for change in self.files),
+            *({"what": item["path"], "reasons": [f"removed, and {item['unit']} stopped"]} for item in self.replaced),
         ]
 
     def readable_paths(self) -> list[str]:
@@ -116,4 +119,7 @@ class ComponentChange:
         for change in self.files:
             text = texts.get(change.item["path"], "").encode("utf-8", "surrogateescape")
             found.append(files.diff(change.wanted, replace(change.found, content=text)))
+        for item in self.replaced:
+            before = "".join(f"{name}\n" for name in (item["unit"], item["path"], *item.get("also", ())))
+            found.append({"before_header": "of an earlier release", "after_header": "gone", "before": before, "after": ""})
         return [*found, make_diff(self.plans)] if any(plan.changed for plan in self.plans) else found

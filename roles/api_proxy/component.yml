@@ -7,25 +7,30 @@ api-proxy:
     - {port: "{api}", program: haproxy, purpose: local endpoint of the API}
   files:
     - {path: /etc/kubernetes/pki/ca.crt, content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt') }}", mode: "0644"}
-    - {template: etc/haproxy/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
+    - {template: etc/plainkube/api-proxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
+    - {template: etc/systemd/system/plainkube-api-proxy.service.j2, mode: "0600"}
   units:
-    - name: haproxy.service
+    - name: plainkube-api-proxy.service
       reload: true
       ready: [api-proxy]
       inputs:
-        - /etc/haproxy/haproxy.cfg
+        - /etc/plainkube/api-proxy.cfg
         - /etc/kubernetes/pki/ca.crt
+        - /usr/sbin/haproxy
+  replaces:
+    - {path: /etc/haproxy/haproxy.cfg, unit: haproxy.service}
   checks:
     api-proxy:
       type: unit
-      name: haproxy.service
-      unit: haproxy.service
+      name: plainkube-api-proxy.service
+      former: haproxy.service
+      unit: plainkube-api-proxy.service
     kube-api:
       type: http
       url: "{{ cluster_facts.api_endpoint }}/readyz"
       ca: /etc/kubernetes/pki/ca.crt
       contains: ok
-      unit: haproxy.service
+      unit: plainkube-api-proxy.service
       hint: no API server answers through the proxy of this host; see "kubectl does not answer" in docs/operations.md
   leaves:
     folders: [/etc/kubernetes]

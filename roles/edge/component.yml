@@ -4,7 +4,7 @@ edge-certificates:
   hosts: edge
   files: "{{ __edge_certificate_files }}"
   explained:
-    certificates: {/etc/haproxy/certificates/*.pem: "edge load balancer, as a server"}
+    certificates: {/etc/plainkube/edge/certificates/*.pem: "edge load balancer, as a server"}
 
 edge:
   purpose: balances client connections between healthy backends
@@ -16,22 +16,25 @@ edge:
     - {name: metrics, port: 8404, program: haproxy, only: edge, purpose: metrics of the edge load balancer}
   files:
     - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt') }}", mode: "0644"}
-    - {path: /etc/haproxy/certificates, state: directory, mode: "0700"}
-    - {template: etc/systemd/system/haproxy.service.j2, mode: "0600"}
-    - {template: etc/haproxy/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
+    - {path: /etc/plainkube/edge/certificates, state: directory, mode: "0700"}
+    - {template: etc/systemd/system/plainkube-edge.service.j2, mode: "0600"}
+    - {template: etc/plainkube/edge/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
   units:
-    - name: haproxy.service
+    - name: plainkube-edge.service
       reload: true
       ready: [edge-proxy]
       inputs:
-        - /etc/haproxy/haproxy.cfg
-        - /etc/haproxy/certificates
+        - /etc/plainkube/edge/haproxy.cfg
+        - /etc/plainkube/edge/certificates
         - /etc/plainkube/edge/ca.crt
+        - /usr/sbin/haproxy
+  replaces:
+    - {path: /etc/systemd/system/haproxy.service, unit: haproxy.service, also: [/etc/haproxy/haproxy.cfg, /etc/haproxy/certificates]}
   checks:
     edge-proxy:
       type: command
       argv: [/usr/local/lib/plainkube/edge-backends, --ask]
-      unit: haproxy.service
+      unit: plainkube-edge.service
       hint: see "Clients get errors from the edge load balancer" in docs/operations.md
 
 edge-backends:
@@ -77,7 +80,6 @@ edge-backends:
       unit: edge-backends.service
   leaves:
     folders:
-      - /etc/haproxy/certificates
       - /etc/plainkube/edge
       - /run/edge-backends
       - /usr/local/lib/plainkube/__pycache__
@@ -95,11 +97,15 @@ keepalived:
   ports:
     - {protocol: vrrp, from: [edge], only: edge_address, purpose: VRRP announcements for the shared address (IP protocol 112)}
   files:
-    - {template: etc/keepalived/keepalived.conf.j2, mode: "0600", secret: true, validate: /usr/sbin/keepalived --config-test --use-file=%s}
+    - {template: etc/plainkube/edge/keepalived.conf.j2, mode: "0600", secret: true, validate: /usr/sbin/keepalived --config-test --use-file=%s}
+    - {template: etc/systemd/system/plainkube-edge-address.service.j2, mode: "0600"}
   units:
-    - {name: keepalived.service, inputs: [/etc/keepalived/keepalived.conf], reload: true, ready: [edge-address]}
+    - {name: plainkube-edge-address.service, inputs: [/etc/plainkube/edge/keepalived.conf], reload: true, ready: [edge-address]}
+  replaces:
+    - {path: /etc/keepalived/keepalived.conf, unit: keepalived.service}
   checks:
     edge-address:
       type: unit
-      name: keepalived.service
-      unit: keepalived.service
+      name: plainkube-edge-address.service
+      former: keepalived.service
+      unit: plainkube-edge-address.service

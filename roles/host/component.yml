@@ -2,20 +2,26 @@
 host:
   purpose: kernel settings for Kubernetes
   hosts: hosts
+  verify: [sysctls]
   packages: "{{ host_packages }}"
   ports:
     - {port: "{ssh}", program: sshd, from: [controller], purpose: "SSH, for Ansible and administrators"}
     - {protocol: icmp, program: "", from: [hosts], purpose: "path MTU discovery (fragmentation needed): without it, large packets are lost"}
   files:
     - {template: etc/modules-load.d/plainkube.conf.j2, mode: "0644"}
-    # 95, so that files such as 90-dev-sec.conf do not disable forwarding again
     - {template: etc/sysctl.d/95-plainkube.conf.j2, mode: "0644"}
+    # It also counts as changed while the kernel has other values: see module_utils/_host/sysctls.py.
+    - {template: etc/sysctl.d/zz-plainkube.conf.j2, mode: "0644"}
     - {template: etc/security/limits.d/95-plainkube.conf.j2, mode: "0644"}
     - {template: etc/sysusers.d/plainkube.conf.j2, mode: "0644"}
   units:
     # Both start at every boot without being enabled.
     - {name: systemd-modules-load.service, enabled: false, inputs: [/etc/modules-load.d/plainkube.conf]}
-    - {name: systemd-sysctl.service, enabled: false, inputs: [/etc/sysctl.d/95-plainkube.conf]}
+    - name: systemd-sysctl.service
+      enabled: false
+      inputs: [/etc/sysctl.d/95-plainkube.conf, /etc/sysctl.d/zz-plainkube.conf]
+  checks:
+    sysctls: {type: sysctls}
   # Everything that does not belong to another component.
   explained:
     interfaces: {lo: loopback}

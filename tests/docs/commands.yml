@@ -144,15 +144,15 @@ last:
 
   # The edge
   - {command: cat /run/edge-backends/status.json, where: front}
-  - {command: journalctl -u haproxy -u edge-backends -n 50, where: front}
-  - {command: journalctl -u edge-backends -u haproxy -n 50, where: front}
+  - {command: journalctl -u plainkube-edge -u edge-backends -n 50, where: front}
+  - {command: journalctl -u edge-backends -u plainkube-edge -n 50, where: front}
   - {command: "curl http://<ingress host>:8082/ping", where: front, values: {<ingress host>: 10.89.84.11}}
-  - {command: 'echo "show info" | socat stdio /run/haproxy/admin.sock | grep CurrConns', where: front}
-  - {command: 'echo "show stat -1 4 -1" | socat stdio /run/haproxy/admin.sock | cut -d, -f1,2,18,37', where: front}
-  - command: echo "set server api/<server> state drain" | socat stdio /run/haproxy/admin.sock
+  - {command: 'echo "show info" | socat stdio /run/plainkube-edge/admin.sock | grep CurrConns', where: front}
+  - {command: 'echo "show stat -1 4 -1" | socat stdio /run/plainkube-edge/admin.sock | cut -d, -f1,2,18,37', where: front}
+  - command: echo "set server api/<server> state drain" | socat stdio /run/plainkube-edge/admin.sock
     where: front
     values: {<server>: alpha}
-  - {shell: 'echo "set server api/alpha state ready" | socat stdio /run/haproxy/admin.sock', where: front}
+  - {shell: 'echo "set server api/alpha state ready" | socat stdio /run/plainkube-edge/admin.sock', where: front}
   - ansible-playbook -i inventories/mine playbooks/site.yml --limit edge
 
   # Tenants, audits and guard rails
@@ -327,7 +327,7 @@ never:
   The lab's hosts do not have the program:
     - rsyslogd -N1 && systemctl restart rsyslog
     - setsebool -P haproxy_connect_any 1
-    - systemctl disable --now keepalived
-    - systemctl stop keepalived
+    - systemctl disable --now plainkube-edge-address
+    - systemctl stop plainkube-edge-address
     - tcpdump -ni nflog:100
     - wg show flannel-wg

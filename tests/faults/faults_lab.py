@@ -37,7 +37,7 @@ UNITS = [
     "kube-controller-manager.service",
     "kube-scheduler.service",
     "containerd.service",
-    "haproxy.service",
+    "plainkube-api-proxy.service",
     "kubelet.service",
     "kube-proxy.service",
     "kube-router.service",

@@ -22,7 +22,7 @@ CONNECTIONS_AFTER = 80
 ASK_HAPROXY = """
 import socket
 channel = socket.socket(socket.AF_UNIX)
-channel.connect("/run/haproxy/admin.sock")
+channel.connect("/run/plainkube-edge/admin.sock")
 channel.sendall(b"show stat -1 4 -1\\n")
 print(channel.makefile().read())
 """
@@ -85,7 +85,7 @@ def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(
 
 
 def test_a_configuration_that_haproxy_cannot_load_is_rolled_back(edge_lab: Lab) -> None:
-    lab, read = edge_lab, "cat /etc/haproxy/haproxy.cfg"
+    lab, read = edge_lab, "cat /etc/plainkube/edge/haproxy.cfg"
     before = lab.ssh(EDGE, read)
     with lab.asking("alpha", "api", f"//{lab.nodes[EDGE].address}:6443/api/v1/nodes/alpha") as findings:
         # The file is valid, but the host does not have the address.
@@ -111,7 +111,7 @@ def test_a_certificate_is_installed_replaced_and_removed(edge_lab: Lab, tmp_path
         run = lab.converge("--diff", extra={"plainkube_edge_services": [{"name": "api", "kind": "api"}, site]})
         assert "PRIVATE KEY" not in run.output
         assert ssl.get_server_certificate((lab.nodes[EDGE].address, 443), timeout=10) in pair.read_text()
-    modes = "find /etc/haproxy/certificates -printf '%m '"
+    modes = "find /etc/plainkube/edge/certificates -printf '%m '"
     assert lab.ssh(EDGE, modes).split() == ["700", "600"]
     lab.converge()
     assert lab.ssh(EDGE, modes).split() == ["700"]

@@ -50,7 +50,6 @@ def description() -> dict[str, Any]:
                             "ndots": "{{ plainkube_dns_ndots }}",
                             "connection": "{{ ansible_host | default(inventory_hostname) }}",
                             "port": "{{ ansible_port | default(22) }}",
-                            "user": "{{ ansible_user }}",
                             "key": "{{ ansible_ssh_private_key_file }}",
                             "arguments": "{{ ansible_ssh_common_args }}",
                             "lab": "{{ lab_kind | default('container') }}",
@@ -112,12 +111,17 @@ def connect(name: str) -> Host:
     file = Path(_ssh_files().name) / name
     # The options of ansible_ssh_common_args are all of the form -o Name=value.
     options = [word for word in facts["arguments"].split() if word != "-o"]
-    lines = [f"Host {name}", f"HostName {facts['connection']}", f"Port {facts['port']}", f"User {facts['user']}"]
+    lines = [f"Host {name}", f"HostName {facts['connection']}", f"Port {facts['port']}", "User root"]
     lines += [f"IdentityFile {facts['key']}", *(option.replace("=", " ", 1) for option in options)]
     # testinfra sets ControlMaster and ControlPersist, which have no effect without a path.
     lines += [f"ControlPath {file}.socket"]
     file.write_text("\n".join(lines) + "\n")
     return testinfra.get_host(f"ssh://{name}?ssh_config={file}&controlpersist=60")
+
+
+def install(host: Host, package: str) -> None:
+    """Install a package that a test needs on a node, and the cluster does not."""
+    host.check_output("dpkg --status %s || apt-get install --yes --no-install-recommends %s", package, package)
 
 
 def wait_for_service_account(core: client.CoreV1Api, name: str) -> None:

@@ -42,7 +42,7 @@ def test_a_pod_is_reached_through_the_edge(host: Host, shop: str, facts: dict[st
 
 @pytest.mark.on("edge")
 def test_the_edge_runs_nothing_of_a_node(host: Host) -> None:
-    for unit in ("haproxy", "edge-backends", "certificate-metrics.timer"):
+    for unit in ("plainkube-edge", "edge-backends", "certificate-metrics.timer"):
         assert host.service(unit).is_running
         assert host.service(unit).is_enabled
     for unit in ("kubelet", "containerd", "etcd", "kube-apiserver"):

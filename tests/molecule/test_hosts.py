@@ -19,11 +19,13 @@ from lab_cluster import Host, connect, description, members
 UNITS = {
     "etcd": ["etcd"],
     "control_plane": ["kube-apiserver", "kube-controller-manager", "kube-scheduler"],
-    "nodes": ["containerd", "kubelet", "kube-proxy", "kube-router", "node-dns", "node-dns-address", "haproxy"],
+    "nodes": ["containerd", "kubelet", "kube-proxy", "kube-router", "node-dns", "node-dns-address", "plainkube-api-proxy"],
 }
 SANDBOXED = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "node-dns"]
 # systemd-analyze security: 0 is fully sandboxed, 10 is unprotected.
 EXPOSURE_AT_MOST = 2.0
+# Of the HAProxy in molecule/default/awkward.yml.
+THEIR_PORT = 8999
 EVERY_ADDRESS = ("*", "0.0.0.0", "[::]")
 
 
@@ -116,7 +118,7 @@ def test_every_listener_is_in_exactly_one_record() -> None:
     purposes = {}
     for name in [*members("all"), *members("edge")]:
         expected = expected_on(description()[name]["traffic"], name)
-        for line in connect(name).check_output("ss -Htulpn").splitlines():
+        for line in connect(name).check_output(f"ss -Htulpn 'not sport = :{THEIR_PORT}'").splitlines():
             purposes[f"{name}: {line}"] = records_of(line, expected)
     assert ["etcd peer traffic"] in purposes.values(), "the search finds nothing, so it proves nothing"
     assert {listener: found for listener, found in purposes.items() if len(found) != 1} == {}

@@ -51,6 +51,14 @@ def test_check_mode_writes_nothing_on_empty_hosts(lab: Lab) -> None:
     assert printed_keys(run) == []
 
 
+def test_the_diff_of_a_first_run_shows_configuration_and_fits_into_awx(lab: Lab) -> None:
+    output = lab.converge("--check", "--diff").output
+    assert "--authorization-mode=" in output
+    assert "from __future__ import" not in output
+    assert "openAPIV3Schema" not in output
+    assert len(output.encode()) < 2**20
+
+
 def test_a_verbose_first_run_prints_no_secret(lab: Lab) -> None:
     run = lab.converge("--diff", "-vvv")
     assert run.changed == set(lab.nodes)

@@ -138,7 +138,7 @@ def test_metrics_cover_the_certificates_of_a_host_s_own_components() -> None:
 def test_metrics_cover_the_certificates_that_clients_of_the_edge_see() -> None:
     variables = next(iter(variables_of("host", "ha").values()))
     edge = watched_certificates({**variables, "cluster_kinds": ["and_edge", "edge"]})
-    assert {"/etc/haproxy/certificates/*.pem", "/etc/plainkube/edge/edge-backends.crt"} <= edge
+    assert {"/etc/plainkube/edge/certificates/*.pem", "/etc/plainkube/edge/edge-backends.crt"} <= edge
 
 
 def from_records(arguments: str, host: str, **variables: Any) -> Any:

@@ -19,10 +19,16 @@ all:
         etcd:
     workers:
       hosts:
-        beta: {ansible_host: 10.89.78.12, plainkube_address_ipv6: "fd00:10:89:78::12"}
+        # An awkward host: see ../awkward.yml.
+        "102":
+          ansible_host: 10.89.78.12
+          plainkube_address_ipv6: "fd00:10:89:78::12"
+          preflight_allow_swap: true
+          lab_sudo_asks: true
+          ansible_become_password: lab-sudo
     ingress:
       hosts:
-        beta:
+        "102":
     edge:
       hosts:
         front: {ansible_host: 10.89.78.20}

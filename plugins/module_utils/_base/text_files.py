@@ -18,11 +18,16 @@ def text_of(path: str) -> str:
         return ""
 
 
+def has_header(content: bytes) -> bool:
+    """Return whether the content of a file begins with this collection's header."""
+    return HEADER.encode() in content[:HEADER_BYTES]
+
+
 def is_ours(path: Path) -> bool:
     """Return whether a file has this collection's header. False for folders and unreadable files."""
     try:
         with path.open("rb") as stream:
-            return HEADER.encode() in stream.read(HEADER_BYTES)
+            return has_header(stream.read(HEADER_BYTES))
     except OSError:
         return False
 

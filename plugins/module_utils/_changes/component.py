@@ -25,7 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 )
 
 # The parts of a record that describe the state of a host.
-LISTS = ("artifacts", "certificates", "files", "units", "pruned")
+LISTS = ("artifacts", "certificates", "files", "units", "pruned", "replaces")
 
 
 @dataclass(frozen=True)
@@ -33,7 +33,7 @@ class Order:
     """What to look at on a host.
 
     artifacts: {name, version}; certificates: {certificate, key}; files: {path, state}; units: {name, inputs};
-    pruned: {path}.
+    pruned and replaces: {path}.
     """
 
     artifacts: list[dict[str, Any]] = field(default_factory=list)
@@ -41,6 +41,7 @@ class Order:
     files: list[dict[str, Any]] = field(default_factory=list)
     units: list[dict[str, Any]] = field(default_factory=list)
     pruned: list[dict[str, Any]] = field(default_factory=list)
+    replaces: list[dict[str, Any]] = field(default_factory=list)
 
     def and_also(self, other: Order) -> Order:
         """Return both orders as one, without duplicates."""
@@ -79,6 +80,7 @@ def order_of(record: Mapping[str, Any]) -> Order:
         ],
         units=[{"name": full_name(item["name"]), "inputs": item.get("inputs", [])} for item in record.get("units", [])],
         pruned=[{"path": item["path"]} for item in record.get("pruned", [])],
+        replaces=[{"path": item["path"]} for item in record.get("replaces", [])],
     )
 
 
@@ -129,7 +131,7 @@ def file_changes(items: Sequence[dict[str, Any]], facts: Mapping[str, Any]) -> l
         leftover = known.pop("leftover")
         found = files.Found(**{**known, "names": tuple(known["names"])})
         wanted = _wanted_file(item, found)
-        faults += filter(None, [files.kind_fault(wanted, found)])
+        faults += filter(None, [files.kind_fault(wanted, found), files.foreign_fault(wanted, found)])
         reasons = files.reasons(wanted, found) + (["leftover temporary file"] if leftover else [])
         if reasons:
             changes.append(FileChange(item, wanted, found, tuple(reasons)))

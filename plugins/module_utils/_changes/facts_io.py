@@ -14,6 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts impor
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
@@ -33,6 +34,7 @@ def look(order: dict[str, Any]) -> dict[str, Any]:
         "certificates": {item["certificate"]: certificates_io.look(item) for item in order["certificates"]},
         "files": {item["path"]: _file(item) for item in (*own, *order["files"])},
         "pruned": pruned,
+        "replaces": {item["path"]: is_ours(Path(item["path"])) for item in order.get("replaces", [])},
         "units": _units(order["units"]),
         "unfinished": undo.unfinished(),
     }

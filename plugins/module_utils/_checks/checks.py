@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.dns import attempt_dns, attempt_dns_chain
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd import (
     ETCD_WISHES,
@@ -40,6 +41,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results 
     attempt_seconds,
     reason_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import sysctls
 
 FIRST_PAUSE = 0.1
 LONGEST_PAUSE = 1.0
@@ -214,6 +216,8 @@ def attempt_unit(definition: Definition) -> Result:
         unit = show([name])[name]
     except UnitError as error:
         return Result(False, str(error), expected)
+    if unit.load == "not-found" and definition.get("former"):
+        return attempt_unit({"name": definition["former"]})
     return Result(unit.running, str(unit) if unit.running else explain_down(unit), expected)
 
 
@@ -234,6 +238,16 @@ def attempt_file(definition: Definition) -> Result:
     """Check that path exists."""
     there = Path(definition["path"]).exists()
     return Result(there, "it exists" if there else "it does not exist", f"{definition['path']} exists")
+
+
+def attempt_sysctls(_definition: Definition) -> Result:
+    """Check that the kernel has the values that the role host requires."""
+    wanted = sysctls.parse(text_of(sysctls.OUR_FILE))
+    wrong = sysctls.ineffective(wanted)
+    others = [f"{', '.join(lines)} from {path}" for path, lines in sysctls.contradictions(wanted).items()]
+    advice = f"remove {' and '.join(others)}, then run site.yml" if others else "run site.yml, which sets them again"
+    expected = f"the kernel has the values in {sysctls.OUR_FILE}"
+    return Result(not wrong, "; ".join(wrong) or f"{len(wanted)} values as expected", expected, advice=advice)
 
 
 def attempt_command(definition: Definition) -> Result:
@@ -316,10 +330,11 @@ KINDS: dict[str, Kind] = {
     "unfragmented": Kind(attempt_unfragmented, frozenset({"source", "host"}), frozenset({"bytes"})),
     "proxy_rules": Kind(attempt_proxy_rules, frozenset(), frozenset({"family"})),
     "http_all": Kind(attempt_http_all, frozenset({"requests"}), frozenset({"own_address"})),
-    "unit": Kind(attempt_unit, frozenset({"name"})),
+    "unit": Kind(attempt_unit, frozenset({"name"}), frozenset({"former"})),
     "tcp": Kind(attempt_tcp, frozenset({"host", "port"}), frozenset({"source"})),
     "command": Kind(attempt_command, frozenset({"argv"}), frozenset({"contains"})),
     "file": Kind(attempt_file, frozenset({"path"})),
+    "sysctls": Kind(attempt_sysctls, frozenset()),
     "dns": Kind(
         attempt_dns, frozenset({"server", "name"}), frozenset({"record", "port", "expect", "source", "name_in"})
     ),

@@ -48,13 +48,18 @@ def users() -> list[dict[str, str]]:
 
 
 def leavings() -> dict[str, dict[str, list[str]]]:
-    """Return what components leave on a host, by the names of the components and of their units."""
+    """Return what components leave on a host, by the names of the components and of their units.
+
+    What an earlier release left is under the path of the file whose header proves it.
+    """
     found: dict[str, dict[str, list[str]]] = {}
     for name, record in records().items():
         units = [unit["name"].rpartition(".")[0] for unit in record.get("units", ())]
         for known in {name, *units} if "leaves" in record else ():
             for kind, names in record["leaves"].items():
                 found.setdefault(known, {}).setdefault(kind, []).extend(names)
+        for item in record.get("replaces", ()):
+            found[item["path"]] = {"folders": [*record.get("leaves", {}).get("folders", ()), *item.get("also", ())]}
     return found
 
 

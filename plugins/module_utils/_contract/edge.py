@@ -20,7 +20,7 @@ Service = Mapping[str, Any]
 # HAProxy's limits. A server with weight 0 gets no new requests and keeps its connections.
 WEIGHTS = range(257)
 EVERY_ADDRESS = ("0.0.0.0", "::")
-CERTIFICATES = "/etc/haproxy/certificates"
+CERTIFICATES = "/etc/plainkube/edge/certificates"
 API_CHECK = "/readyz"
 
 NAME = re.compile(r"[a-z]([a-z0-9-]{0,40}[a-z0-9])?")

@@ -18,6 +18,7 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
 
 FILE, DIRECTORY, ABSENT = "file", "directory", "absent"
 STATES = (FILE, DIRECTORY, ABSENT)
@@ -40,6 +41,10 @@ MODE = re.compile(r"[0-7]{4}")
 PLACEHOLDER = "%s"
 TEMPLATE_SUFFIX = ".j2"
 DEFAULT_DIRECTORY_MODE = "0755"
+# Our own source code, which a diff does not show.
+PROGRAMS = "/usr/local/lib/plainkube/"
+# Paths that no other software uses. Preflight refuses a host that has another Kubernetes or etcd.
+OUR_PLACES = re.compile(r"plainkube|^/etc/(kubernetes|etcd)/|^/var/lib/kubelet/")
 
 
 class FilesError(PlainkubeError):
@@ -82,6 +87,9 @@ class Found:
     # Used if the content was not sent to the controller.
     digest: str = ""
     size: int = 0
+    # Whether the file has our header, and which of its settings are not in effect.
+    managed: bool = False
+    ineffective: tuple[str, ...] = ()
 
     def holds(self, content: bytes) -> bool:
         """Return whether the file has this content."""
@@ -247,6 +255,18 @@ def kind_fault(wanted: Wanted, found: Found) -> str:
     return f"{wanted.path} is {kind}, but should be {KINDS_IN_WORDS[wanted.state]}. Check it and move it away."
 
 
+def is_foreign(path: str, found: Found) -> bool:
+    """Return whether somebody else has written the file at a path where ours would have our header."""
+    return found.kind == FILE and bool(found.size or found.content) and not found.managed and not OUR_PLACES.search(path)
+
+
+def foreign_fault(wanted: Wanted, found: Found) -> str:
+    """Return why a component must not replace a file, or an empty string."""
+    if not (has_header(wanted.content or b"") and is_foreign(wanted.path, found)):
+        return ""
+    return f"{wanted.path} was not written by plainkube.cluster, which needs this path. Move it away, then run this again."
+
+
 def reasons(wanted: Wanted, found: Found) -> list[str]:
     """Return descriptions of what differs; empty if the path is in its desired state."""
     if wanted.state == ABSENT:
@@ -258,6 +278,8 @@ def reasons(wanted: Wanted, found: Found) -> list[str]:
         differences.append(f"was a link to {found.target}")
     elif wanted.content is not None and not found.holds(wanted.content):
         differences.append("content")
+    else:
+        differences += found.ineffective
     if found.kind != LINK:
         if wanted.uid != found.uid:
             differences.append(f"owner {found.owner} -> {wanted.owner}")
@@ -297,7 +319,7 @@ def mounts_below(path: str, mountinfo: str) -> list[str]:
 
 
 def diff(wanted: Wanted, found: Found) -> dict[str, str]:
-    """Return the difference of one path for Ansible's callbacks. Of secret or binary files, only the size is shown."""
+    """Return the difference of one path for callbacks. Of secrets, programs and binary files, only the size is shown."""
     before, after = _found_text(wanted, found), _wanted_text(wanted, found)
     if before == after:
         before, after = _lines(_found_attributes(found)), _lines(_wanted_attributes(wanted))
@@ -328,9 +350,9 @@ def _wanted_attributes(wanted: Wanted) -> str:
 def _found_text(wanted: Wanted, found: Found) -> str:
     if found.kind == FILE:
         # A file that is removed may be secret: its item does not tell.
-        if wanted.state == ABSENT or wanted.secret:
-            return f"({'secret, ' if wanted.secret else ''}{found.size or len(found.content)} bytes)\n"
-        return _content_text(found.content, False)
+        if wanted.state == ABSENT or _hidden(wanted):
+            return f"({_hidden(wanted)}{found.size or len(found.content)} bytes)\n"
+        return _content_text(found.content)
     if found.kind == DIRECTORY and wanted.state == ABSENT:
         return "".join(f"{name}\n" for name in ("directory", *found.names))
     return ""
@@ -339,15 +361,20 @@ def _found_text(wanted: Wanted, found: Found) -> str:
 def _wanted_text(wanted: Wanted, found: Found) -> str:
     if wanted.content is None:
         return ""
-    text = _content_text(wanted.content, wanted.secret)
+    text = f"({_hidden(wanted)}{len(wanted.content)} bytes)\n" if _hidden(wanted) else _content_text(wanted.content)
     if found.kind == FILE and not found.holds(wanted.content) and text == _found_text(wanted, found):
         return text.replace(")\n", ", different content)\n")
     return text
 
 
-def _content_text(content: bytes, secret: bool) -> str:
-    if secret:
-        return f"(secret, {len(content)} bytes)\n"
+def _hidden(wanted: Wanted) -> str:
+    """Return why a diff shows only the size of a file, as the start of that text, or an empty string."""
+    if wanted.secret:
+        return "secret, "
+    return "program, " if wanted.path.startswith(PROGRAMS) else ""
+
+
+def _content_text(content: bytes) -> str:
     try:
         text = content.decode("utf-8")
     except UnicodeDecodeError:

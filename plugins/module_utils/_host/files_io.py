@@ -22,7 +22,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io i
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header, text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, sysctls
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, Found, Wanted
 
 VALIDATOR_SECONDS = 60
@@ -105,6 +106,8 @@ def look(wanted: Wanted) -> Found:
         gid=status.st_gid,
         content=content,
         names=names,
+        managed=has_header(content),
+        ineffective=tuple(sysctls.ineffective(sysctls.parse(text_of(str(path))))) if str(path) == sysctls.OUR_FILE else (),
     )
 
 

@@ -23,7 +23,7 @@ STORE = "/opt/plainkube"
 UNIT_FOLDER = "/etc/systemd/system"
 UNIT_SUFFIXES = (".service", ".timer", ".socket", ".path", ".target", ".mount", ".slice")
 SYSUSERS = "/etc/sysusers.d/plainkube.conf"
-# Units of the distribution that run with our configuration.
+# Units of the distribution that earlier releases ran with our configuration.
 CONFIGURED_UNITS = {
     "/etc/haproxy/haproxy.cfg": "haproxy.service",
     "/etc/keepalived/keepalived.conf": "keepalived.service",
@@ -253,7 +253,8 @@ def sysusers_names(text: str) -> dict[str, str]:
 def components(facts: Facts) -> set[str]:
     """Return the components that we installed: their unit has our header, or their program is in our store."""
     units = {unit.name.rsplit(".", 1)[0] for unit in facts.units}
-    return units | {posixpath.basename(path) for path in facts.links}
+    earlier = {path for path in facts.header_files if path in facts.leavings}
+    return units | earlier | {posixpath.basename(path) for path in facts.links}
 
 
 def mount_points(mountinfo: str) -> list[str]:

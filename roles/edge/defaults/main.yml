@@ -5,8 +5,8 @@ edge_address: "{{ plainkube_edge_address }}"
 edge_interface: "{{ plainkube_edge_interface }}"
 edge_certificate_days: "{{ plainkube_certificate_days }}"
 edge_packages:
-  Debian: [haproxy, openssl]
-  RedHat: [haproxy, openssl]
+  Debian: [haproxy, iproute2, openssl, socat]
+  RedHat: [haproxy, iproute, openssl, socat]
 edge_address_packages:
   Debian: [keepalived]
   RedHat: [keepalived]

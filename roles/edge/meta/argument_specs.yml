@@ -29,8 +29,8 @@ argument_specs:
         type: dict
         description: Distribution packages to install, by family of the distribution as Ansible names it.
         default:
-          Debian: [haproxy, openssl]
-          RedHat: [haproxy, openssl]
+          Debian: [haproxy, iproute2, openssl, socat]
+          RedHat: [haproxy, iproute, openssl, socat]
       edge_address_packages:
         type: dict
         description:

@@ -48,7 +48,7 @@
 - name: List the installed server certificates
   # The module find would warn about hosts on which the folder does not exist yet.
   ansible.builtin.command:
-    argv: [find, /etc/haproxy, -path, "*/certificates/*.pem"]
+    argv: [find, /etc/plainkube/edge, -path, "*/certificates/*.pem"]
   register: __edge_there
   check_mode: false
   changed_when: false

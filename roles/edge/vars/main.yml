@@ -1,6 +1,6 @@
 ---
 __edge_folder: /etc/plainkube/edge
-__edge_socket: /run/haproxy/admin.sock
+__edge_socket: /run/plainkube-edge/admin.sock
 __edge_state_file: /var/lib/edge-backends/servers.state
 __edge_status_file: /run/edge-backends/status.json
 __edge_log: /dev/log
@@ -43,7 +43,7 @@ __edge_backends:
   socket: "{{ __edge_socket }}"
   state_file: "{{ __edge_state_file }}"
   status_file: "{{ __edge_status_file }}"
-  haproxy_file: /etc/haproxy/haproxy.cfg
+  haproxy_file: "{{ __edge_folder }}/haproxy.cfg"
   # Data from the cluster is validated against these.
   nodes: "{{ cluster_facts.topology.nodes }}"
   pod_networks: "{{ cluster_facts.pod_cidrs }}"

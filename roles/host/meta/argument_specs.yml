@@ -22,6 +22,7 @@ argument_specs:
         type: dict
         description:
           - sysctl values, in addition to those that the role sets, or instead of them. To leave a key unchanged on the host, set it to an empty value.
+          - The values that Kubernetes needs win over the host's other files. Every run restores them if something has changed them.
         default: {}
       host_limits:
         type: dict

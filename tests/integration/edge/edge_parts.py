@@ -175,7 +175,7 @@ class Edge:
         }
         environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
         environment.filters["hash"] = lambda text, kind: hashlib.new(kind, text.encode()).hexdigest()
-        template = (ROLE / "templates" / "etc" / "haproxy" / "haproxy.cfg.j2").read_text(encoding="utf-8")
+        template = (ROLE / "templates" / "etc" / "plainkube" / "edge" / "haproxy.cfg.j2").read_text(encoding="utf-8")
         text = environment.from_string(template).render(variables)
         self.configuration.write_text(text + "\n", encoding="utf-8")
 

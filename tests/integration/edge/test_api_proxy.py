@@ -18,7 +18,7 @@ import pytest
 from edge_parts import HAPROXY, HERE, Identities, Process, answers, wait_until
 from server_ports import free_port
 
-TEMPLATE = HERE.parents[2] / "roles/api_proxy/templates/etc/haproxy/haproxy.cfg.j2"
+TEMPLATE = HERE.parents[2] / "roles/api_proxy/templates/etc/plainkube/api-proxy.cfg.j2"
 
 
 class ApiServer:
@@ -72,7 +72,7 @@ class Proxy:
         )
         for place, here in (
             ("/etc/kubernetes/pki/ca.crt", str(identities.ca)),
-            ("/run/haproxy/admin.sock", str(folder / "admin.sock")),
+            ("/run/plainkube-api-proxy/admin.sock", str(folder / "admin.sock")),
             ("/dev/log local0", "stderr local0"),
             ("    user haproxy\n", ""),
         ):

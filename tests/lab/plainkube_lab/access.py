@@ -14,7 +14,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from .model import Lab, LabError, Node
+from .model import USER, Lab, LabError, Node
 from .system import cache_folder, private_folder, run, say, write_private
 
 HOST_KEY = "etc/ssh/ssh_host_ed25519_key"
@@ -52,7 +52,8 @@ def identity_files(
         "etc/hosts": (0o644, hosts.encode()),
         HOST_KEY: (0o600, host_key),
         f"{HOST_KEY}.pub": (0o644, host_key_public),
-        "root/.ssh/authorized_keys": (0o600, login),
+        "etc/ssh/authorized_keys": (0o644, login),
+        "etc/sudoers.d/lab": (0o440, f"{USER} ALL=(ALL) {'' if node.sudo_asks else 'NOPASSWD: '}ALL\n".encode()),
     }
     if node.kind == "vm":  # podman gives a container its name, address and name servers
         files["etc/hostname"] = (0o644, f"{node.name}\n".encode())

@@ -10,41 +10,18 @@ import tempfile
 from pathlib import Path
 
 from .access import lab_cache, pack_tree
-from .model import LABEL, SUITES, LabError
+from .model import LABEL, SUDO_PASSWORD, SUITES, USER, LabError
 from .podman import podman
 from .system import locked, private_folder, run, say, step
 
 ROOTFS = Path(__file__).resolve().parent.parent / "rootfs"
 PACKAGES = {
-    # A basic server plus the packages that the roles install, so that timings do not depend on a package mirror.
-    "common": [
-        "ca-certificates",
-        "conntrack",
-        "curl",
-        "dbus",
-        "ebtables",
-        "ethtool",
-        "haproxy",
-        "iproute2",
-        "ipset",
-        "iptables",
-        "kmod",
-        "nftables",
-        "openssh-server",
-        "openssl",
-        "procps",
-        "python3",
-        "restic",
-        "socat",
-        "sudo",
-        "systemd",
-        "systemd-sysv",
-        "udev",
-    ],
+    # The least that a host needs, so that the roles must install all else, as on a user's host.
+    "common": ["openssh-server", "python3", "sudo", "systemd", "systemd-sysv"],
     "container": [],
-    "vm": ["initramfs-tools", "linux-image-cloud-amd64", "zstd"],
+    "vm": ["initramfs-tools", "linux-image-cloud-amd64", "udev", "zstd"],
 }
-# Timers would disturb measurements, and starting services is up to the roles.
+# Timers would disturb measurements.
 DISABLED = [
     "apt-daily.timer",
     "apt-daily-upgrade.timer",
@@ -52,13 +29,13 @@ DISABLED = [
     "e2scrub_all.timer",
     "e2scrub_reap.service",
     "fstrim.timer",
-    "haproxy.service",
-    "nftables.service",
 ]
 HOOKS = {
     "common": [
         # Each node gets its own host keys and machine-id.
         'rm -f "$1"/etc/ssh/ssh_host_* && : > "$1"/etc/machine-id',
+        # The password is only for sudo: sshd accepts none.
+        f'chroot "$1" useradd --create-home --shell /bin/bash {USER} && echo {USER}:{SUDO_PASSWORD} | chroot "$1" chpasswd',
         # Using dpkg's path-exclude instead would start a Python program for each package.
         'for folder in doc info locale man; do rm -rf "$1/usr/share/$folder"/*; done',
         "for unit in "

@@ -13,6 +13,9 @@ KINDS = ("container", "vm")
 SUITES = ("bookworm", "trixie")
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?")
 LABEL = "io.plainkube.lab"
+# The user as whom Ansible logs in.
+USER = "admin"
+SUDO_PASSWORD = "lab-sudo"
 
 
 def mac_address(address: str) -> str:
@@ -36,6 +39,7 @@ class Node:
     memory: int = 4096
     cpus: int = 2
     address_ipv6: str = ""
+    sudo_asks: bool = False
 
     @property
     def container(self) -> str:
@@ -135,6 +139,7 @@ def _parse_host(lab: str, host: str, variables: dict[str, Any]) -> tuple[Node | 
         memory=number("lab_memory", 4096, 256, 65536),
         cpus=number("lab_cpus", 2, 1, 64),
         address_ipv6=address_ipv6,
+        sudo_asks=bool(variables.get("lab_sudo_asks")),
     )
     return (None if faults else node), faults
 

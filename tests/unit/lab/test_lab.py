@@ -131,7 +131,8 @@ def test_only_a_process_that_names_its_pid_file_is_taken_for_the_machine(tmp_pat
 
 def test_an_identity_keeps_private_things_private() -> None:
     files = access.identity_files(VM, "0" * 32, b"key", b"public", b"login")
-    assert files[access.HOST_KEY][0] == files["root/.ssh/authorized_keys"][0] == 0o600
+    assert files[access.HOST_KEY][0] == 0o600
+    assert files["etc/sudoers.d/lab"] == (0o440, b"admin ALL=(ALL) NOPASSWD: ALL\n")
     assert "etc/hostname" in files
     network = files["etc/systemd/network/10-lab.network"][1].decode()
     assert "Address=10.89.77.20/24\nGateway=10.89.77.1\n" in network

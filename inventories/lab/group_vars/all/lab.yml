@@ -3,7 +3,8 @@
 # Each lab has a name (lab_name in hosts.yml), and keeps everything in a folder with that name.
 lab_folder: "{{ lookup('env', 'XDG_CACHE_HOME') or lookup('env', 'HOME') ~ '/.cache' }}/plainkube/lab/labs/{{ lab_name }}"
 
-ansible_user: root
+ansible_user: admin
+ansible_become: true
 ansible_ssh_private_key_file: "{{ lab_folder }}/../../id_ed25519"
 ansible_ssh_common_args: >-
   -o UserKnownHostsFile={{ lab_folder }}/known_hosts

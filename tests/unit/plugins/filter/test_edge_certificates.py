@@ -11,7 +11,7 @@ import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.plainkube.cluster.plugins.filter.edge_certificates import edge_certificates
 
-OLD, NEW = "/etc/haproxy/certificates/old-1.pem", "/etc/haproxy/certificates/web-1.pem"
+OLD, NEW = "/etc/plainkube/edge/certificates/old-1.pem", "/etc/haproxy/certificates/web-1.pem"
 
 
 def service(folder: Path) -> dict[str, Any]:

@@ -205,8 +205,8 @@ def test_connections_to_pods_are_not_used_twice(service: dict[str, Any], reuses:
 def test_each_certificate_has_a_file_of_its_own() -> None:
     (certificates,) = chosen({**HTTP, "certificates": [PAIR, PAIR]}, "certificates")
     assert [pair["path"] for pair in certificates] == [
-        "/etc/haproxy/certificates/web-1.pem",
-        "/etc/haproxy/certificates/web-2.pem",
+        "/etc/plainkube/edge/certificates/web-1.pem",
+        "/etc/plainkube/edge/certificates/web-2.pem",
     ]
 
 
