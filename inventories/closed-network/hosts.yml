@@ -1,5 +1,6 @@
 ---
 # Hosts without access to public networks: packages, binaries and images all come from the internal host mirror.example.org.
+# Nodes without a default route need a permanent route to plainkube_service_cidr, such as `ip route add 10.96.0.0/16 dev eth0`.
 all:
   children:
     etcd:

@@ -34,8 +34,16 @@ NETWORK = {
     "pod_cidr_ipv6": {"type": "str", "default": ""},
     "node_cidr_size": {"type": "int", "required": True},
     "node_cidr_size_ipv6": {"type": "int", "default": 0},
+    "service_cidrs": {"type": "list", "elements": "str", "default": []},
     "overhead": {"type": "int", "required": True},
     "mtu": {"type": "int", "required": True},
+}
+RESERVED_MEMORY = {
+    "system": {"type": "str", "default": "0"},
+    "kube": {"type": "str", "default": ""},
+    "eviction": {"type": "str", "default": "0"},
+    "maximum_pods": {"type": "int", "default": 110},
+    "nodes": {"type": "int", "default": 0},
 }
 HOST = {
     "etcd": {"type": "bool", "required": True},
@@ -58,6 +66,8 @@ HOST = {
     "kubernetes_version": {"type": "str", "required": True},
     "minimum_kernel": {"type": "str", "required": True},
     "allow_cgroup_v1": {"type": "bool", "default": False},
+    "reserved_memory": {"type": "dict", "options": RESERVED_MEMORY},
+    "allow_network_overlap": {"type": "bool", "default": False},
     "allow_swap": {"type": "bool", "default": False},
     "maximum_clock_offset_seconds": {"type": "float", "default": 2},
     "expect_time_service": {"type": "bool", "default": True},

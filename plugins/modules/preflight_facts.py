@@ -55,7 +55,7 @@ options:
             type: str
             required: true
           process:
-            description: Name of the program that will use the port, and may already do so.
+            description: Name of the program that will use the port. In one of the cluster's units, it may already.
             type: str
             required: true
       etcd_members:
@@ -96,6 +96,12 @@ options:
             description: Prefix length of each node's part of the IPv6 network.
             type: int
             default: 0
+          service_cidrs:
+            description: The Service networks, one for each address family.
+            type: list
+            elements: str
+            default: []
+            version_added: 0.4.0
           overhead:
             description: Bytes that it adds to a packet between hosts.
             type: int
@@ -153,6 +159,36 @@ options:
         description: Accept cgroup v1.
         type: bool
         default: false
+      reserved_memory:
+        description: The memory that the kubelet keeps from pods. A node must have more.
+        type: dict
+        version_added: 0.4.0
+        suboptions:
+          system:
+            description: For the system, as a quantity such as V(512Mi).
+            type: str
+            default: "0"
+          kube:
+            description: For Kubernetes. If empty, as the filter C(kube_reserved) calculates it.
+            type: str
+            default: ""
+          eviction:
+            description: The threshold for evictions, as a quantity or a percentage.
+            type: str
+            default: "0"
+          maximum_pods:
+            description: The number of pods, for that filter.
+            type: int
+            default: 110
+          nodes:
+            description: The number of nodes on a control-plane host, else V(0), for that filter.
+            type: int
+            default: 0
+      allow_network_overlap:
+        description: Accept pod and Service networks that overlap something that the host reaches.
+        type: bool
+        default: false
+        version_added: 0.4.0
       allow_swap:
         description: Accept swap.
         type: bool
@@ -255,9 +291,22 @@ facts:
         V(unknown) if something else than this collection has installed it.
       type: dict
     listeners:
-      description: The processes that listen on O(host.ports), with C(address), C(port), C(process) and C(pid).
+      description: >-
+        The processes that listen on O(host.ports), with C(address), C(port), C(process), C(pid), their C(unit), and
+        whether that is one of the cluster's (C(ours)).
       type: list
       elements: dict
+    mounts:
+      description: Each C(path) that the cluster cannot use, with its C(mount) and the C(option) V(ro) or V(noexec).
+      type: list
+      elements: dict
+      version_added: 0.4.0
+    routing:
+      description: >-
+        The C(interfaces) and C(routes) that overlap the pod or Service networks, the ways to C(services) and etcd's
+        C(peers), and the address from which the C(controller) connects. Only C(error) if they cannot be read.
+      type: dict
+      version_added: 0.4.0
     folders:
       description: Free space and inodes of each folder, its device, and whether it already has contents.
       type: list

@@ -28,4 +28,18 @@ def untested(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield a warning about a distribution that is accepted without tests, unless the host is already a node."""
     if facts["family"] in FAMILIES and not TESTED.match(facts["distribution"]) and not facts["kubernetes_version"]:
         remedy = f"Use {TESTED_IN_WORDS}, or try it in a test cluster before you depend on it."
-        yield f"{facts['distribution']} is accepted, but not tested", remedy
+        if facts["family"] == "rhel":
+            problem = f"{facts['distribution']} is accepted, but this collection has never run on the RHEL family"
+            yield problem, f"{remedy} Backups to a repository need restic, which is only in EPEL: enable that first."
+        else:
+            yield f"{facts['distribution']} is accepted, but not tested", remedy
+
+
+def selinux(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    """Yield a warning if SELinux enforces its policy, unless the host is already a node."""
+    if facts["selinux_enforcing"] and not facts["kubernetes_version"]:
+        remedy = (
+            "HAProxy needs at least `setsebool -P haproxy_connect_any 1`. To only log denials, run `setenforce 0` and "
+            "set SELINUX=permissive in /etc/selinux/config."
+        )
+        yield "SELinux is enforcing, but this collection has never run with it and sets no labels", remedy

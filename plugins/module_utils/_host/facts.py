@@ -35,6 +35,11 @@ REMNANTS: tuple[tuple[str, str], ...] = (
     ("/var/lib/cri-dockerd", "a kubelet on Docker (cri-dockerd)"),
 )
 UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
+# Services of the distribution that earlier releases have configured.
+CONFIGURED_UNITS = {
+    "haproxy.service": "/etc/haproxy/haproxy.cfg",
+    "keepalived.service": "/etc/keepalived/keepalived.conf",
+}
 # containerd uses the first configuration in alphabetical order. Those after the collection's own are ignored.
 NETWORK_FOLDER = "/etc/cni/net.d"
 OWN_NETWORK = "10-plainkube.conflist"
@@ -118,6 +123,16 @@ def _kernel_address(text: str, little_endian: bool) -> str:
     address = ipaddress.ip_address(packed)
     mapped = address.ipv4_mapped if isinstance(address, ipaddress.IPv6Address) else None
     return str(mapped or address)
+
+
+def service_of(cgroups: str) -> str:
+    """Return the service of a process from the text of /proc/PID/cgroup: the kubelet for a pod, empty for none."""
+    paths = [line.split(":", 2)[2] for line in cgroups.splitlines() if line.count(":") > 1]
+    if any("kubepods" in path for path in paths):
+        return "kubelet.service"
+    # In a container, the path can begin with a service of the machine around it.
+    services = [part for path in paths for part in path.rpartition("/system.slice/")[2].split("/")]
+    return next((part for part in reversed(services) if part.endswith(".service")), "")
 
 
 def name_servers(resolv_conf: str) -> list[str]:

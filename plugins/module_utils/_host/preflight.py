@@ -11,18 +11,17 @@ import ipaddress
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import distributions, firewall
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import preflight_resources as resources
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import preflight_routes as routes
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_FOLDER, OWN_NETWORK
 
 ARCHITECTURES = ("x86_64", "aarch64")
 CGROUP_CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
-MINIMUM_INODES = 20000
-# A folder that already has its data needs only a tenth of the minimum as a reserve.
-RESERVE_OF_FILLED_FOLDERS = 0.1
-WILDCARD_ADDRESSES = ("0.0.0.0", "::")
 
 Facts = Mapping[str, Any]
 # The problem, and what to do.
@@ -73,6 +72,8 @@ def evaluate(
     for check in SHARED_FAULT_CHECKS:
         report.faults += _together(answering, check)
     report.warnings += _together(answering, distributions.untested)
+    report.warnings += _together(answering, distributions.selinux)
+    _add_obstacles(report, answering)
     report.warnings += _together(answering, firewall.reload_warnings)
     report.faults += _stopped_api_servers(answering)
     report.faults += _twins(answering)
@@ -82,6 +83,27 @@ def evaluate(
     if inventory is not None:
         _add_missing_nodes(report, answering, inventory)
     return report
+
+
+def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
+    """Add what prevents a first installation. A cluster that exists only gets warnings, so that runs can repair it."""
+    exists = any(facts["kubernetes_version"] or facts["etcd_data"]["own_unit"] for facts in hosts.values())
+    addresses = {facts["asked"][key] for facts in hosts.values() for key in ("address", "address_ipv6")} - {""}
+    checks: tuple[Callable[[Facts], Iterator[Words]], ...] = (
+        resources.reserves,
+        resources.mounts,
+        resources.namesakes,
+        routes.unreadable,
+        partial(routes.overlaps, cluster_addresses=addresses),
+        partial(routes.missing_service_route, version=4),
+        routes.etcd_sources,
+    )
+    for check in checks:
+        (report.warnings if exists else report.faults).extend(_together(hosts, check))
+    # The cluster's own programs use only IPv4 Services.
+    report.warnings += _together(hosts, partial(routes.missing_service_route, version=6))
+    if not exists:
+        report.warnings += _together(hosts, routes.summary_routes)
 
 
 # Checks of a single host
@@ -130,62 +152,6 @@ def _control_groups(facts: Facts) -> Iterator[Words]:
     if missing:
         remedy = "The kubelet needs them. Enable them on the kernel's command line (cgroup_enable=...)."
         yield f"missing cgroup controllers: {', '.join(missing)}", remedy
-
-
-def _memory(facts: Facts) -> Iterator[Words]:
-    wanted = facts["asked"]["minimum_memory_mib"]
-    if facts["memory_mib"] < wanted:
-        remedy = "Add memory, or lower preflight_minimum_memory_mib if you are sure that it is enough."
-        yield f"only {facts['memory_mib']} MiB of memory, less than the required {wanted} MiB", remedy
-
-
-def _swap(facts: Facts) -> Iterator[Words]:
-    asked = facts["asked"]
-    if facts["swap"] and _is_node(asked) and not asked["allow_swap"]:
-        remedy = "Run `swapoff -a` and remove it from /etc/fstab, or accept it with preflight_allow_swap: true."
-        yield f"swap is enabled on {', '.join(facts['swap'])}", remedy
-
-
-def _disk(facts: Facts) -> Iterator[Words]:
-    """Folders on one file system share its space, so their minimums are added up."""
-    needs: dict[int, list[tuple[Facts, float]]] = {}
-    for folder in facts["folders"]:
-        share = RESERVE_OF_FILLED_FOLDERS if folder["filled"] else 1
-        needs.setdefault(folder["device"], []).append((folder, folder["minimum_mib"] * share))
-    for folders in needs.values():
-        first = folders[0][0]
-        paths = ", ".join(folder["path"] for folder, _need in folders)
-        wanted = round(sum(need for _folder, need in folders))
-        if first["free_mib"] < wanted:
-            remedy = (
-                "Free some space or enlarge the file system. preflight_minimum_disk_mib has the minimum of each folder."
-            )
-            yield f"only {first['free_mib']} MiB free for {paths}, less than the required {wanted} MiB", remedy
-        if first["inodes"] and first["free_inodes"] < MINIMUM_INODES:
-            remedy = "Remove small files there, or create the file system again with more inodes."
-            yield f"only {first['free_inodes']} inodes free for {paths}, less than {MINIMUM_INODES}", remedy
-
-
-def _ports(facts: Facts) -> Iterator[Words]:
-    for wanted in facts["asked"]["ports"]:
-        for listener in facts["listeners"]:
-            if listener["process"] != wanted["process"] and _collide(wanted, listener):
-                who = (
-                    f"{listener['process']} (process {listener['pid']})"
-                    if listener["process"]
-                    else "an unknown process"
-                )
-                place = f"port {listener['port']} on {listener['address']}"
-                yield (
-                    f"{place} is in use by {who}, but {wanted['process']} needs it",
-                    f"Stop that process, or give it another port. To find it: ss -ltnp sport = {listener['port']}",
-                )
-
-
-def _collide(wanted: Facts, listener: Facts) -> bool:
-    same_port = int(wanted["port"]) == listener["port"]
-    addresses = (wanted["address"], listener["address"])
-    return same_port and (addresses[0] == addresses[1] or any(address in WILDCARD_ADDRESSES for address in addresses))
 
 
 def _address(facts: Facts) -> Iterator[Words]:
@@ -245,7 +211,13 @@ def _etcd_data(facts: Facts) -> Iterator[Words]:
 def _remnants(facts: Facts) -> Iterator[Words]:
     by_installer: dict[str, list[str]] = {}
     for remnant in facts["remnants"]:
-        by_installer.setdefault(remnant["of"], []).append(remnant["path"])
+        if remnant.get("package"):
+            remove = "apt-get purge" if facts["family"] == "debian" else "dnf remove"
+            problem = f"the package {remnant['package']} has installed {remnant['path']}, but the cluster has its own"
+            remedy = f"Run `{remove} {remnant['package']}`. This also removes what depends on it, such as Docker."
+            yield problem, remedy
+        else:
+            by_installer.setdefault(remnant["of"], []).append(remnant["path"])
     for installer, paths in by_installer.items():
         remedy = "Run its own uninstaller (kubeadm reset, k3s-uninstall.sh...) and delete what is left."
         yield f"remains of {installer}: {', '.join(paths)}", remedy
@@ -289,10 +261,10 @@ FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _system,
     _kernel,
     _control_groups,
-    _memory,
-    _swap,
-    _disk,
-    _ports,
+    resources.memory,
+    resources.swap,
+    resources.disk,
+    resources.ports,
     _address,
     _packages,
     _etcd_data,
@@ -543,14 +515,19 @@ def _clock_faults(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
     clocks["the controller"] = (0.0, 0.0)
     # The median was measured too, with an uncertainty of its own.
     median, vague = sorted(clocks.values())[(len(clocks) - 1) // 2]
+    if len(hosts) == 1:
+        # Two clocks have no majority. The host is right if a time service synchronizes it.
+        ((name, facts),) = hosts.items()
+        median, vague = clocks[name if facts["time_synchronized"] else "the controller"]
     allowed = {name: facts["asked"]["maximum_clock_offset_seconds"] for name, facts in hosts.items()}
     allowed["the controller"] = min(allowed.values())
     for name, (offset, uncertainty) in clocks.items():
         apart, unknown = offset - median, uncertainty + vague
         if abs(apart) - unknown > allowed[name]:
             direction = "ahead of" if apart > 0 else "behind"
+            others = "the others" if len(hosts) > 1 else f"that of {next(other for other in clocks if other != name)}"
             problem = (
-                f"the clock is {abs(apart):.1f} s {direction} the others (measured to within {unknown:.1f} s), "
+                f"the clock is {abs(apart):.1f} s {direction} {others} (measured to within {unknown:.1f} s), "
                 f"more than the allowed {allowed[name]:g} s"
             )
             remedy = "Run a time service there and wait until timedatectl shows a synchronized clock."

@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import socket
+import subprocess
 import tempfile
 import threading
 import time
@@ -23,7 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall, identity, packages_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall, identity, packages_io, routes_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers, listeners
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.system_io import (
@@ -66,6 +67,51 @@ def folder_facts(minimum_disk_mib: dict[str, int]) -> list[dict[str, Any]]:
             }
         )
     return facts
+
+
+def unusable_mounts(host: dict[str, Any]) -> list[dict[str, str]]:
+    """Return the folders that are read-only, or noexec although they get programs. Data folders may be noexec."""
+    node = host["control_plane"] or host["worker"]
+    programs = ["/usr/local/lib/plainkube", *([ROOT] if node or host["etcd"] else [])]
+    written = ["/etc", "/var/lib/plainkube", *programs]
+    written += ["/usr/local/bin"] if node or host["etcd"] else []
+    written += [host["etcd_data_dir"]] if host["etcd"] else []
+    written += ["/opt/cni/bin", "/var/lib/containerd", "/var/lib/kubelet", "/var/log"] if node else []
+    found = []
+    for option, flag, paths in (("ro", os.ST_RDONLY, written), ("noexec", os.ST_NOEXEC, programs)):
+        for path in paths:
+            here = nearest_existing(path).resolve()
+            if os.statvfs(here).f_flag & flag:
+                found.append({"path": path, "option": option, "mount": mount_of(here)})
+    return found
+
+
+def mount_of(path: Path) -> str:
+    """Return the mount point of a resolved path. Unlike os.path.ismount, this also finds bind mounts."""
+    points = {line.split()[1].replace("\\040", " ") for line in text_of("/proc/self/mounts").splitlines()}
+    return next((str(folder) for folder in (path, *path.parents) if str(folder) in points), "/")
+
+
+def with_owner(listener: dict[str, Any]) -> dict[str, Any]:
+    """Return a listener with its service, and whether that is one of the cluster's."""
+    unit = host_facts.service_of(text_of(f"/proc/{listener['pid']}/cgroup"))
+    files = [f"/etc/systemd/system/{unit}", host_facts.CONFIGURED_UNITS.get(unit, "")]
+    return {**listener, "unit": unit, "ours": any(is_ours(Path(path)) for path in files)}
+
+
+def package_of(path: str) -> str:
+    """Return the package that has installed a file, or an empty string."""
+    # dpkg knows files below /usr/lib by the name that their package uses, which can be /lib.
+    for command in (
+        ["dpkg-query", "--search", path, path.removeprefix("/usr")],
+        ["rpm", "--query", "--queryformat=%{NAME}: ", "--file", path],
+    ):
+        if shutil.which(command[0]):
+            said = subprocess.run(command, capture_output=True, text=True, check=False).stdout
+            named = re.search(r"(?m)^([\w.+-]+)(:\w+)?: ", said)
+            if named:
+                return named[1]
+    return ""
 
 
 def package_facts(programs: Iterable[str]) -> dict[str, Any]:
@@ -135,7 +181,7 @@ def remnants(own_units: Iterable[str]) -> list[dict[str, str]]:
             str(Path(folder, unit).resolve()) for folder in host_facts.UNIT_FOLDERS if Path(folder, unit).exists()
         }
         strangers = [path for path in sorted(places) if not is_ours(Path(path))]
-        found += [{"path": path, "of": "another installer or package"} for path in strangers]
+        found += [{"path": path, "of": "another installer", "package": package_of(path)} for path in strangers]
     return found
 
 
@@ -205,6 +251,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     asked = host["resolv_conf"]
     resolver = host_facts.resolver_file(asked, text_of(asked), text_of(host_facts.RESOLVED_FILE))
     foreign = foreign_networks()
+    network = present_network(foreign)
     link = host_links.link_of(host["address"])
     measure = host["etcd"] and not check_mode and not (data["database"] or data["version_2"] or data["proxy"])
     facts = {
@@ -213,7 +260,9 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         **package_facts(host["programs"]),
         "kernel_modules": kernel_module_states(host["kernel_modules"]),
         "folders": folder_facts(host["minimum_disk_mib"]),
-        "listeners": listeners({port["port"] for port in host["ports"]}),
+        "listeners": [with_owner(found) for found in listeners({port["port"] for port in host["ports"]})],
+        "mounts": unusable_mounts(host),
+        "routing": routes_io.routing(host, has_pods="pod_cidr" in network),
         "resolver_file": resolver,
         "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
         "node_dns_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
@@ -231,14 +280,14 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "remnants": remnants(order["own_units"]),
         # If the kubelet is ours, the user has added them on purpose.
         "foreign_networks": [] if is_ours(Path("/etc/systemd/system/kubelet.service")) else foreign,
-        "network": present_network(foreign),
+        "network": network,
         "firewall_flushed_by": firewall.flushed_by(firewall.shown_unit(), text_of),
         "identity": identity.identity(text_of),
         "link": {"name": link[0], "mtu": link[1]} if link else {},
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
     family = FAMILIES.get(facts["family"], facts["family"])
-    # With the names of Ansible's own facts, so that later roles do not have to gather them.
+    # For later roles, so that they do not have to gather facts.
     known = {
         "hostname": facts["hostname"],
         "os_family": family,

@@ -41,6 +41,7 @@ def system_facts() -> dict[str, Any]:
         "swap": [line.split()[0] for line in text_of("/proc/swaps").splitlines()[1:]],
         "addresses": host_facts.local_ipv4_addresses(text_of("/proc/net/fib_trie"))
         + host_facts.local_ipv6_addresses(text_of("/proc/net/if_inet6")),
+        "selinux_enforcing": text_of("/sys/fs/selinux/enforce").strip() == "1",
         "time_synchronized": time_synchronized(),
     }
 

@@ -61,7 +61,7 @@ argument_specs:
           process:
             type: str
             description:
-              - Name of the program that may already use the port.
+              - Name of the program that may already use the port, in one of the cluster's units.
             required: true
       preflight_etcd_data_dir:
         type: path
@@ -79,7 +79,12 @@ argument_specs:
       preflight_allow_swap:
         type: bool
         description:
-          - Accept swap. The kubelet needs a setting for this too.
+          - Accept swap on nodes, and let the kubelet start with it.
+        default: false
+      preflight_allow_network_overlap:
+        type: bool
+        description:
+          - Accept pod and Service networks that overlap an interface, a route or a name server of a node. The cluster cannot reach those addresses.
         default: false
       preflight_maximum_clock_offset_seconds:
         type: float

@@ -14,6 +14,15 @@ __preflight_unused_folders: >-
   {{ ([] if cluster_is_etcd else ['/var/lib/etcd']) + ([] if __preflight_is_node else ['/var/lib/containerd', '/var/lib/kubelet'])
      + (['/opt'] if cluster_is_edge else []) }}
 
+# What the role node will configure. Its defaults are not loaded yet; a test compares them with these.
+# A value that depends on facts about the host is not known yet, and counts as 0.
+__preflight_reserved_memory:
+  system: "{{ node_system_reserved['memory'] | default('0') if node_system_reserved is defined else '512Mi' }}"
+  kube: "{{ node_kube_reserved['memory'] | default('0') if node_kube_reserved is defined else '' }}"
+  eviction: "{{ node_eviction_hard['memory.available'] | default('0') if node_eviction_hard is defined else '200Mi' }}"
+  maximum_pods: "{{ node_maximum_pods | default(110) }}"
+  nodes: "{{ cluster_facts.topology.nodes | length if cluster_is_control_plane else 0 }}"
+
 __preflight_host:
   etcd: "{{ cluster_is_etcd }}"
   control_plane: "{{ cluster_is_control_plane }}"
@@ -30,6 +39,7 @@ __preflight_host:
     pod_cidr_ipv6: "{{ plainkube_pod_cidr_ipv6 }}"
     node_cidr_size: "{{ plainkube_node_cidr_size }}"
     node_cidr_size_ipv6: "{{ plainkube_node_cidr_size_ipv6 if cluster_facts.dual_stack else 0 }}"
+    service_cidrs: "{{ cluster_facts.service_cidrs }}"
     overhead: "{{ cluster_facts.network.overhead }}"
     mtu: "{{ plainkube_pod_mtu }}"
   kernel_modules: "{{ preflight_kernel_modules }}"
@@ -45,6 +55,8 @@ __preflight_host:
   kubernetes_version: "{{ plainkube_kubernetes_version }}"
   minimum_kernel: "{{ preflight_minimum_kernel }}"
   allow_cgroup_v1: "{{ preflight_allow_cgroup_v1 }}"
+  reserved_memory: "{{ __preflight_reserved_memory }}"
+  allow_network_overlap: "{{ preflight_allow_network_overlap }}"
   allow_swap: "{{ preflight_allow_swap }}"
   maximum_clock_offset_seconds: "{{ preflight_maximum_clock_offset_seconds }}"
   expect_time_service: "{{ preflight_expect_time_service }}"

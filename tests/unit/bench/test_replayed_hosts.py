@@ -26,14 +26,14 @@ from replayed_hosts import Host, answers
 from replayed_ssh import calls_in
 
 NETWORK: dict[str, Any] = {"kind": "bridge", "backend": "vxlan", "pod_cidr": "10.244.0.0/16", "pod_cidr_ipv6": ""}
-NETWORK |= {"node_cidr_size": 24, "node_cidr_size_ipv6": 0, "overhead": 0, "mtu": 0}
+NETWORK |= {"node_cidr_size": 24, "node_cidr_size_ipv6": 0, "overhead": 0, "mtu": 0, "service_cidrs": []}
 ASKED: dict[str, Any] = {
     **dict.fromkeys(("etcd", "control_plane", "worker"), True),
-    **dict.fromkeys(("allow_cgroup_v1", "allow_swap", "expect_time_service"), False),
+    **dict.fromkeys(("allow_cgroup_v1", "allow_swap", "allow_network_overlap", "expect_time_service"), False),
     **dict.fromkeys(("node_dns_address", "dns_service_ip", "address_ipv6", "kubernetes_version"), ""),
     **{"etcd_data_dir": "/var/lib/etcd", "minimum_kernel": "5.13", "minimum_memory_mib": 1700},
     **{"maximum_clock_offset_seconds": 2.0, "fsync_p99_warning_milliseconds": 10.0},
-    **{"programs": [], "minimum_disk_mib": {}, "dns_servers": []},
+    **{"programs": [], "minimum_disk_mib": {}, "dns_servers": [], "reserved_memory": None},
     **{"resolv_conf": "/etc/resolv.conf", "ports": [], "kernel_modules": [], "network": NETWORK},
 }
 HOSTS = {"one": "198.51.100.1", "two": "198.51.100.2"}

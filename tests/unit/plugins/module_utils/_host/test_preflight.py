@@ -33,6 +33,7 @@ ASKED: dict[str, Any] = {
         "node_cidr_size_ipv6": 0,
         "overhead": 50,
         "mtu": 0,
+        "service_cidrs": ["10.96.0.0/16"],
     },
     "kernel_modules": ["overlay", "nf_tables"],
     "programs": ["conntrack"],
@@ -45,6 +46,8 @@ ASKED: dict[str, Any] = {
     "minimum_kernel": "5.13",
     "allow_cgroup_v1": False,
     "allow_swap": False,
+    "allow_network_overlap": False,
+    "reserved_memory": {"system": "512Mi", "kube": "", "eviction": "200Mi", "maximum_pods": 110, "nodes": 0},
     "maximum_clock_offset_seconds": 2.0,
     "expect_time_service": True,
     "fsync_p99_warning_milliseconds": 10.0,
@@ -78,9 +81,9 @@ SOUND: dict[str, Any] = {
         {"path": "/var/lib/etcd", "minimum_mib": 2000, **FOLDER},
     ],
     "listeners": [
-        {"address": "192.0.2.11", "port": 6443, "process": "kube-apiserver", "pid": 1},
-        {"address": "127.0.0.1", "port": 6443, "process": "haproxy", "pid": 2},
-        {"address": "::", "port": 10250, "process": "kubelet", "pid": 3},
+        {"address": "192.0.2.11", "port": 6443, "process": "kube-apiserver", "pid": 1, "ours": True},
+        {"address": "127.0.0.1", "port": 6443, "process": "haproxy", "pid": 2, "ours": True},
+        {"address": "::", "port": 10250, "process": "kubelet", "pid": 3, "ours": True},
     ],
     "resolver_file": "/etc/resolv.conf",
     "name_servers": ["192.0.2.53"],
@@ -101,6 +104,9 @@ SOUND: dict[str, Any] = {
     "cluster_nodes": {"a": True, "b": True, "c": False},
     "stopped_by_restore": False,
     "remnants": [],
+    "mounts": [],
+    "routing": {"interfaces": [], "routes": [], "services": {}, "peers": {}, "controller": ""},
+    "selinux_enforcing": False,
     "foreign_networks": [],
     "network": {
         "kind": "flannel",
@@ -153,7 +159,12 @@ def test_an_installed_cluster_passes_in_silence() -> None:
         ({"kernel_modules.overlay": "missing"}, ["missing kernel modules: overlay"]),
         ({"cgroup_version": 1}, ["cgroup v1", "preflight_allow_cgroup_v1"]),
         ({"cgroup_controllers": ["cpu", "cpuset", "pids"]}, ["missing cgroup controllers: memory"]),
-        ({"memory_mib": 1000}, ["1000 MiB", "1700 MiB"]),
+        ({"memory_mib": 1500}, ["1500 MiB", "1700 MiB"]),
+        ({"swap": ["/dev/zram0"]}, ["`swapoff -a` and remove the package that sets up zram"]),
+        (
+            {"remnants": [{"path": "/usr/lib/systemd/system/containerd.service", "package": "containerd.io"}]},
+            ["`apt-get purge containerd.io`", "Docker"],
+        ),
         ({"swap": ["/dev/sda2"]}, ["/dev/sda2", "swapoff"]),
         (
             {"addresses": ["127.0.0.1", "198.51.100.7", "fe80::1"]},
@@ -254,7 +265,8 @@ def test_an_untested_distribution_is_a_warning_until_the_host_is_a_node(
     changes = {"distribution": distribution, "family": family}
     new = {"kubernetes_version": "", **changes}
     report = evaluate({"a": host(new), "b": host(new, number=12), "c": host(changes, number=13)})
-    said = f"a, b: {distribution} is accepted, but not tested. Use Debian 12 or 13"
+    but = "this collection has never run on the RHEL family" if family == "rhel" else "not tested"
+    said = f"a, b: {distribution} is accepted, but {but}. Use Debian 12 or 13"
     assert report.faults == []
     assert [str(warning)[: len(said)] for warning in report.warnings] == ([] if tested else [said])
 
@@ -422,7 +434,7 @@ def test_links_of_different_sizes_are_a_warning_with_what_all_can_take() -> None
 )
 def test_ports_are_for_the_expected_process(listener: tuple[str, int, str], collides: bool) -> None:
     address, port, process = listener
-    report = report_of({"listeners": [{"address": address, "port": port, "process": process, "pid": 7}]})
+    report = report_of({"listeners": [{"address": address, "port": port, "process": process, "pid": 7, "ours": True}]})
     assert bool(report.faults) == collides
     if collides:
         assert f"port {port}" in str(report.faults[0])
@@ -474,9 +486,14 @@ def test_a_controller_apart_from_all_hosts_is_the_one_that_is_wrong() -> None:
     assert "behind" in str(report.faults[0])
 
 
-def test_one_host_that_differs_from_the_controller_is_the_one_that_is_wrong() -> None:
-    report = evaluate({"a": host({"clock.offset_seconds": 120.0})})
-    assert [finding.host for finding in report.faults] == ["a"]
+@pytest.mark.parametrize("offset", [120.0, -120.0])
+@pytest.mark.parametrize(
+    ("synchronized", "wrong", "right"), [(False, "a", "the controller"), (True, "the controller", "a")]
+)
+def test_a_single_host_is_right_if_its_clock_is_synchronized(offset, synchronized, wrong, right) -> None:
+    (fault,) = evaluate({"a": host({"clock.offset_seconds": offset, "time_synchronized": synchronized})}).faults
+    assert fault.host == wrong
+    assert f"that of {right} " in fault.problem
 
 
 def test_clocks_that_a_busy_machine_could_not_measure_are_forgiven() -> None:
