@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action objects: renders API objects on the controller and applies them from there, without connecting to hosts."""
+"""Action objects: renders API objects on the controller and applies them from there."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import objects, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.object_set import ObjectSet, Outcome
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
@@ -27,7 +27,7 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(ApiAction):
     _requires_connection = False
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -40,13 +40,13 @@ class ActionModule(AnsweringAction):
         kubeconfig = argument_or_variable(
             arguments["kubeconfig"], "cluster_admin_kubeconfig", "kubeconfig", self._templar, task_vars
         )
-        api = connect(kubeconfig, self._task.check_mode)
-        if api is None:
-            outcome = Outcome(created=wanted)
-        else:
-            outcome = ObjectSet(api, arguments["name"], self._task.check_mode).converge(
-                wanted, arguments["deadline"], arguments["replaces"]
-            )
+        with connect(kubeconfig, self._task.check_mode, self.login(task_vars)) as api:
+            if api is None:
+                outcome = Outcome(created=wanted)
+            else:
+                outcome = ObjectSet(api, arguments["name"], self._task.check_mode).converge(
+                    wanted, arguments["deadline"], arguments["replaces"]
+                )
         return {
             "changed": outcome.changed,
             "created": [title(thing) for thing in outcome.created],

@@ -10,6 +10,10 @@ class ModuleDocFragment:
 requirements:
   - kubernetes (Python)
   - PyYAML
+notes:
+  - With the admin kubeconfig of the inventory's cluster and without O(host), O(context) and O(proxy), a task on the
+    controller ignores the environment's C(K8S_AUTH_*) and proxy variables. If the API does not answer the controller,
+    it connects through SSH to a control-plane host.
 options:
   kubeconfig:
     description:

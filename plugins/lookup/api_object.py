@@ -38,6 +38,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.control_plane_hosts import Login
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable
 
 
@@ -45,11 +46,13 @@ class LookupModule(LookupBase):
     """The lookup plugin."""
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[dict[str, Any]]:
+        if not terms:
+            return []
         variables = variables or {}
         try:
             kubeconfig = argument_or_variable(None, "cluster_admin_kubeconfig", "kubeconfig", self._templar, variables)
-            api = connect(kubeconfig, bool(variables.get("ansible_check_mode")))
-            return [(api.get(_path(term)) or {}) if api else {} for term in terms]
+            with connect(kubeconfig, bool(variables.get("ansible_check_mode")), Login(self._templar, variables)) as api:
+                return [(api.get(_path(term)) or {}) if api else {} for term in terms]
         except PlainkubeError as error:
             raise AnsibleLookupError(str(error)) from error
 

@@ -41,6 +41,8 @@ options:
       - Namespace of the workload. It is deleted at the end.
       - The module refuses an existing namespace that it did not create.
       - The namespace for O(network_policies) has the same name with C(-policy) at its end.
+      - While an aggregated API such as metrics-server is down, Kubernetes cannot finish deleting namespaces. The next
+        ones then get names that end in C(-next-1) and so on.
     type: str
     default: plainkube-verify
   uid:
@@ -123,6 +125,11 @@ uid:
   returned: if the kubeconfig can be read, except in check mode
   type: str
   version_added: 0.4.0
+namespace:
+  description: Name of the workload's namespace.
+  returned: if the kubeconfig can be read, except in check mode
+  type: str
+  version_added: 0.4.0
 proven:
   description: Whether the cluster has passed the test, now or recently. Then nothing of the workload is left.
   returned: state is running or proven
@@ -167,7 +174,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Api,
     Forbidden,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import NoAccess, PodAccess
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import (
+    NoAccess,
+    PodAccess,
+    ignore_environment,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.policy_check import PolicyCheck
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import (
     FIELD_MANAGER,
@@ -185,14 +196,18 @@ class Workload:
 
     def __init__(self, options: dict[str, Any]) -> None:
         self.api = Api({"kubeconfig": options["kubeconfig"]})
-        self.namespace = options["namespace"]
-        self.scratch = ScratchNamespace(self.api, self.namespace)
-        self.policy_scratch = ScratchNamespace(self.api, f"{self.namespace}-policy")
+        self.scratch = ScratchNamespace(self.api, options["namespace"])
+        self.policy_scratch = ScratchNamespace(self.api, f"{options['namespace']}-policy")
         self.uid: str = options["uid"]
         self.dual_stack = options["dual_stack"]
         self.wanted = options["nodes"]
         self.deadline = time.monotonic() + options["deadline"]
         self.options = options
+
+    @property
+    def namespace(self) -> str:
+        """The name of the workload's namespace."""
+        return self.scratch.name
 
     def is_replaced(self) -> bool:
         """Return whether somebody has deleted the namespace of this run. Another one may have its name now."""
@@ -228,8 +243,8 @@ class Workload:
     def create(self) -> None:
         """Create the objects, after removing those of an interrupted run."""
         options = self.options
-        while self.scratch.remove():
-            self.wait("it is still being removed")
+        while left := self.scratch.vacate():
+            self.wait("; ".join(left))
         image, host_port = options["image"], options["host_port"]
         self.uid = self.scratch.make(image, options["lifetime"], workload.namespace_labels(host_port))
         classes = workload.ingress_classes(options["ingress"])
@@ -365,6 +380,7 @@ class Workload:
 def act(run: Workload) -> dict[str, Any]:
     """Bring the workload into its state, and return the module's result. Raises PlainkubeError."""
     state = run.options["state"]
+    run.scratch.find()
     if state == "absent":
         run.remove()
         return {}
@@ -387,9 +403,9 @@ def result_of(options: dict[str, Any]) -> dict[str, Any]:
     """Return the module's result, even if the test fails: the task that cleans up needs the UID."""
     run = Workload(options)
     try:
-        return {**act(run), "uid": run.uid}
+        return {**act(run), "uid": run.uid, "namespace": run.namespace}
     except PlainkubeError as error:
-        return {"failed": True, "msg": str(error), "uid": run.uid}
+        return {"failed": True, "msg": str(error), "uid": run.uid, "namespace": run.namespace}
 
 
 def main() -> None:
@@ -418,6 +434,7 @@ def main() -> None:
         module.fail_json(msg=missing_required_lib("kubernetes"))
     if module.check_mode:
         module.exit_json(changed=False, proven=False, **NOTHING)
+    ignore_environment()
     try:
         answer = result_of(module.params)
     except PlainkubeError as error:

@@ -4,10 +4,24 @@
 
 from __future__ import annotations
 
+import hashlib
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, nullcontext
+from pathlib import Path
 from typing import Any
 
+from ansible import constants as C
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import HAS_KUBERNETES, Api, NoWayIn
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
+    DIRECT,
+    HAS_KUBERNETES,
+    Api,
+    NoWayIn,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.control_plane_hosts import Login, Miss
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.tunnel import tunnel
 
 try:
     from kubernetes.config import kube_config
@@ -16,19 +30,88 @@ except ImportError:
     # connect() checks HAS_KUBERNETES first.
     pass
 
+# A firewall that drops packets costs this much, once in a run.
+DIRECT_SECONDS = 3.0
+# An API server that restarts is back within this time.
+PATIENCE_SECONDS = 6.0
+PAUSE_SECONDS = 0.5
 
-def connect(kubeconfig: str, check: bool) -> Api | None:
-    """Return a connection to the API, or None in check mode if there is no API yet. Raises PlainkubeError."""
+
+class NoRoute(PlainkubeError):
+    """The API answers neither the controller nor a control-plane host."""
+
+    def __init__(self, url: str, silence: str, misses: list[Miss]) -> None:
+        lines = [f"The controller cannot connect to the API server at {url}: {silence}", *(m.words for m in misses)]
+        advice = "Check that the API servers are running, and that the controller reaches their port or, with SSH, "
+        super().__init__(". ".join(line.rstrip(".") for line in lines) + f". {advice}their hosts: docs/bastion.md")
+        self.no_cluster_yet = bool(misses) and all(miss.has_no_server for miss in misses)
+
+
+@contextmanager
+def connect(kubeconfig: str, check: bool, login: Login) -> Iterator[Api | None]:
+    """Yield a connection to the API, or None in check mode if it is known that there is no API yet.
+
+    Raises PlainkubeError.
+    """
     if not HAS_KUBERNETES:
         raise PlainkubeError("The Python package kubernetes is missing on the controller: pip install kubernetes")
-    try:
-        api = Api({"kubeconfig": kubeconfig})
-    except NoWayIn:
-        if check:
-            return None
-        raise
+    with ExitStack() as stack:
+        api = None
+        try:
+            api = _client(kubeconfig, stack.enter_context(route_to(kubeconfig, login, check)))
+        except NoWayIn:
+            if not check:
+                raise
+        except NoRoute as error:
+            if not (check and error.no_cluster_yet):
+                raise
+        yield api
+
+
+@contextmanager
+def route_to(kubeconfig: str, login: Login, check: bool) -> Iterator[str]:
+    """Yield the route to the API: DIRECT, or the URL of a tunnel through a control-plane host that lasts as long.
+
+    Later tasks of the run begin with the route that has worked. Raises NoRoute, and NoWayIn without a kubeconfig.
+    """
+    note = Path(C.DEFAULT_LOCAL_TMP, "api-route-" + hashlib.sha256(kubeconfig.encode()).hexdigest()[:16])
+    # The note names a host, or is empty if the API has answered directly.
+    known = note.read_text(encoding="utf-8") if note.exists() else None
+    command: list[str] = []
+    if known != "" and login.is_for(kubeconfig):
+        host, command = _search(_client(kubeconfig, DIRECT), login, known or "", check)
+        write_atomically(str(note), host.encode(), 0o600)
+    with tunnel(command) if command else nullcontext(DIRECT) as route:
+        yield route
+
+
+def _search(api: Api, login: Login, known: str, check: bool) -> tuple[str, list[str]]:
+    """Return the host that reaches the API and the command of its relay; both empty if the controller does."""
+    if known:
+        host, command, _misses = login.relay_to(api.url, known)
+        if host:
+            return host, command
+    end = time.monotonic() + PATIENCE_SECONDS
+    while silence := api.silence(DIRECT_SECONDS):
+        host, command, misses = login.relay_to(api.url)
+        if host:
+            return host, command
+        error = NoRoute(api.url, silence, misses)
+        if check and error.no_cluster_yet:
+            raise error
+        if time.monotonic() > end:
+            # The last try has the usual timeout, because a slow connection is better than none.
+            if api.silence():
+                raise error
+            break
+        time.sleep(PAUSE_SECONDS)
+    return "", []
+
+
+def _client(kubeconfig: str, route: str) -> Api:
+    api = Api({"kubeconfig": kubeconfig}, route=route)
     hold_in_memory(api.pool)
-    return None if check and not api.answers() else api
+    return api
 
 
 def hold_in_memory(pool: Any) -> None:

@@ -277,8 +277,10 @@ def _words(item: object, error: ApiError) -> str:
     """Return which object the API refused, why, and what to do."""
     if isinstance(error, Unreachable):
         return (
-            f"The API server does not answer: {error.reason}. Check that the API servers are running, then run this "
-            "again."
+            f"The API server does not answer the controller: {error.reason}. Check that the API servers are running, "
+            "then run this again."
         )
     name = title(item) if isinstance(item, dict) else error.request.words
+    if "failed calling webhook" in error.reason:
+        return f"{name}: {error.reason.rstrip('.')}. Repair or remove this admission webhook, then run this again."
     return f"{name}: {error.reason.rstrip('.')}. {objects.remedy(error.status, error.reason)}".rstrip()

@@ -7,15 +7,13 @@ from __future__ import annotations
 import shlex
 from abc import abstractmethod
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiModuleAction
 
 
-class ShippedDataAction(AnsweringAction):
+class ShippedDataAction(ApiModuleAction):
     """Sends shipped data to a module as arguments. A task can override them."""
-
-    MODULE: ClassVar[str]
 
     @abstractmethod
     def shipped(self) -> dict[str, Any]:
@@ -23,7 +21,7 @@ class ShippedDataAction(AnsweringAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         shipped = self.shipped()
-        answer = self.on_host(self.MODULE, {**shipped, **self._task.args}, task_vars)
+        answer = self.run_module({**shipped, **self._task.args}, task_vars)
         # Remove the data from the output, where it would hide the task's own arguments.
         for name in shipped:
             answer.get("invocation", {}).get("module_args", {}).pop(name, None)

@@ -60,6 +60,9 @@ ENVIRONMENT = {
     "validate_certs": "K8S_AUTH_VERIFY_SSL",
     "proxy": "K8S_AUTH_PROXY",
 }
+# The route to the inventory's own cluster: DIRECT, or the URL of a tunnel. Modules get it in this environment variable.
+ROUTE = "_PLAINKUBE_API_ROUTE"
+DIRECT = "direct"
 
 AT_ONCE = 8
 TRIES = 7
@@ -296,16 +299,21 @@ def pause_before(attempt: int, retry_after: str | None, chance: float) -> float:
 class Api:
     """A client for one API server that uses plain data."""
 
-    def __init__(self, options: Mapping[str, Any], at_once: int = AT_ONCE) -> None:
-        """Connect with a module's parameters, K8S_AUTH_*, or the pod's service account. Raises PlainkubeError."""
+    def __init__(self, options: Mapping[str, Any], at_once: int = AT_ONCE, route: str = "") -> None:
+        """Connect as configuration_of() describes. Raises PlainkubeError."""
         self.at_once = at_once
         self.requests = 0
         self.writes = 0
         self._counting = threading.Lock()
-        self._configuration = _configuration(options)
+        self._configuration = configuration_of(options, route)
         self._configuration.connection_pool_maxsize = at_once
         self.pool = client.ApiClient(self._configuration).rest_client.pool_manager
-        self._host = self._configuration.host.rstrip("/")
+        self._host: str = self._configuration.host.rstrip("/")
+
+    @property
+    def url(self) -> str:
+        """The URL of the API server."""
+        return self._host
 
     def list(self, path: str, limit: int = 500, **query: Any) -> Iterator[Object]:
         """Yield the objects of a collection. Only one page is in memory at a time.
@@ -436,13 +444,14 @@ class Api:
         """
         return self._ask(verb, path, body, query, JSON)
 
-    def answers(self) -> bool:
-        """Return whether an API server answers. Tries once."""
+    def silence(self, seconds: float = CONNECT_SECONDS) -> str:
+        """Return why the API server does not answer, or nothing if it does. Tries once. seconds: to connect."""
+        timeout = urllib3.Timeout(connect=seconds, read=PROBE_SECONDS)
         try:
-            self.pool.request("GET", f"{self._host}/readyz", retries=False, timeout=PROBE_SECONDS)
-        except urllib3.exceptions.HTTPError:
-            return False
-        return True
+            self.pool.request("GET", f"{self._host}/readyz", retries=False, timeout=timeout)
+        except urllib3.exceptions.HTTPError as error:
+            return "timed out" if "timed out" in str(error) else _plain(error)
+        return ""
 
     def get_text(self, path: str) -> str:
         """Return a plain-text answer of the API server, such as its metrics or a log. Raises ApiError."""
@@ -478,6 +487,9 @@ class Api:
                     return answer.status, _decoded(answer.data, accept == TEXT)
                 retry_after = answer.headers.get("Retry-After")
                 trouble = f"the API answered {answer.status} {_decoded(answer.data).get('message', '')}".rstrip()
+                # The server works, and so do requests that the webhook does not see.
+                if "failed calling webhook" in trouble and attempt + 1 == TRIES:
+                    return answer.status, _decoded(answer.data)
             except urllib3.exceptions.HTTPError as error:
                 trouble = f"no answer from {self._host}: {_plain(error)}"
             except json.JSONDecodeError as error:
@@ -521,13 +533,17 @@ def _plain(error: BaseException) -> str:
     return re.sub(r"^.*?object at 0x[0-9a-f]+>: |^HTTPS?ConnectionPool\([^)]*\): ", "", str(error))
 
 
-def _configuration(options: Mapping[str, Any]) -> Any:
-    """Return the client's configuration: from parameters, K8S_AUTH_*, a kubeconfig, or the pod's service account."""
-    given = {
-        name: options[name] if options.get(name) is not None else os.environ.get(ENVIRONMENT[name])
-        for name in ARGUMENTS
-    }
+def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
+    """Return the client's configuration: from parameters, K8S_AUTH_*, a kubeconfig, or the pod's service account.
+
+    With a route, by default that in ROUTE, K8S_AUTH_* and the environment's proxy are ignored: they are for others.
+    """
+    route = route or os.environ.get(ROUTE, "")
+    defaults = {} if route else {name: os.environ.get(variable) for name, variable in ENVIRONMENT.items()}
+    given: Object = {name: defaults.get(name) if options.get(name) is None else options[name] for name in ARGUMENTS}
     configuration = client.Configuration()
+    if route:
+        configuration.proxy, configuration.no_proxy = None if route == DIRECT else route, None
     kubeconfig = given["kubeconfig"]
     try:
         if isinstance(kubeconfig, Mapping):
@@ -545,6 +561,8 @@ def _configuration(options: Mapping[str, Any]) -> Any:
         configuration.host = given["host"]
     if given["api_key"]:
         configuration.api_key = {"authorization": f"Bearer {given['api_key']}"}
+        # The hook would put the kubeconfig's token back.
+        configuration.refresh_api_key_hook = None
     for name, attribute in (("ca_cert", "ssl_ca_cert"), ("client_cert", "cert_file"), ("client_key", "key_file")):
         if given[name]:
             setattr(configuration, attribute, given[name])
@@ -564,6 +582,8 @@ def _load_file(path: str | None, context: str | None, configuration: Any) -> Non
                 f"kubeconfig {path}: the file does not exist. The admin kubeconfig is in plainkube_state_dir on the "
                 "controller that ran site.yml. If the state is sealed, set plainkube_state_passphrase"
             )
+    elif os.environ.get("KUBECONFIG"):
+        path = os.environ["KUBECONFIG"]
     elif "KUBERNETES_SERVICE_HOST" in os.environ and not Path("~/.kube/config").expanduser().exists():
         config.load_incluster_config(client_configuration=configuration)
         return

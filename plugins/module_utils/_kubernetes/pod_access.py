@@ -7,14 +7,16 @@ They are tried once. Api would repeat them, and wait for a timeout each time if 
 
 from __future__ import annotations
 
+import os
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import DIRECT, ROUTE, configuration_of
 
 try:
-    from kubernetes import client, config
+    from kubernetes import client
     from kubernetes.client.rest import ApiException
     from kubernetes.stream import stream
 
@@ -30,12 +32,22 @@ class NoAccess(PlainkubeError):
     """A pod could not be reached through the API. The message is the HTTP status."""
 
 
+def ignore_environment() -> None:
+    """Make this process connect as its kubeconfig and its route say, whatever K8S_AUTH_* and proxy variables are set.
+
+    The library for WebSockets reads the proxy variables itself, and the client has no option against that.
+    """
+    os.environ.setdefault(ROUTE, DIRECT)
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        del os.environ[name]
+
+
 class PodAccess:
     """Access to the pods of one namespace. Each thread needs its own."""
 
     def __init__(self, kubeconfig: str, namespace: str) -> None:
         with _IMPORTING:
-            self._core = client.CoreV1Api(config.new_client_from_config(kubeconfig))
+            self._core = client.CoreV1Api(client.ApiClient(configuration_of({"kubeconfig": kubeconfig})))
         self._namespace = namespace
 
     def log(self, pod: str) -> str:

@@ -28,16 +28,20 @@ class PolicyCheck:
         """Take the nodes that can be used, and the seconds within which each step must succeed."""
         self.kubeconfig = kubeconfig
         self.scratch = scratch
-        self.namespace = scratch.name
         self.api = scratch.api
         self.nodes = policy_matrix.nodes_for(nodes)
         self.seconds = seconds
+
+    @property
+    def namespace(self) -> str:
+        """The name of the temporary namespace."""
+        return self.scratch.name
 
     def start(self, image: str) -> None:
         """Create the pods and their Service, without waiting for them. Raises PlainkubeError."""
         if not self.nodes:
             raise PlainkubeError("the cluster has no nodes yet")
-        self.wait(lambda: ["the namespace of an earlier run is still being removed"] if self.scratch.remove() else [])
+        self.wait(self.scratch.vacate)
         uid = self.scratch.make(image)
         account = RESOURCES["ServiceAccount"].path(self.namespace, "default")
         self.wait(lambda: [] if self.api.get(account) else ["the namespace has no service account yet"])
@@ -50,6 +54,7 @@ class PolicyCheck:
 
         domain: the DNS domain of the cluster.
         """
+        self.scratch.find()
         self.wait(self.missing)
         addresses = {pod["metadata"]["name"]: [entry["ip"] for entry in pod["status"]["podIPs"]] for pod in self.pods()}
         [service] = self.api.list(RESOURCES["Service"].path(self.namespace))

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import itertools
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -16,6 +18,7 @@ FIELD_MANAGER = "plainkube"
 MARK = {"app.kubernetes.io/managed-by": "plainkube", "app.kubernetes.io/name": "probe"}
 # Longer than any test takes.
 LIFETIME_SECONDS = 1800
+UNAVAILABLE_API = "NamespaceDeletionDiscoveryFailure"
 
 Object = dict[str, Any]
 
@@ -42,36 +45,73 @@ def owned_by(job: Mapping[str, Any], things: Sequence[Object]) -> list[Object]:
     return [{**thing, "metadata": {**thing["metadata"], "ownerReferences": [owner]}} for thing in things]
 
 
+def obstacles(namespace: Mapping[str, Any]) -> dict[str, str]:
+    """Return what keeps a deleted namespace from going: the message of each condition, by its type."""
+    conditions = namespace.get("status", {}).get("conditions") or ()
+    return {item["type"]: item.get("message", "") for item in conditions if item["status"] == "True"}
+
+
 class ScratchNamespace:
-    """A temporary namespace in a cluster."""
+    """A temporary namespace in a cluster.
+
+    While an aggregated API such as metrics-server is down, deleted namespaces are emptied but keep their names. The
+    next one is then called NAME-next-1, and so on. At most one of them is not deleted.
+    """
 
     def __init__(self, api: Api, name: str) -> None:
         self.api = api
+        self.first_name = name
         self.name = name
         self.job: Object = {}
+
+    def _all(self) -> dict[str, Object]:
+        """Return the temporary namespaces of this name and its successors, also deleted ones, by name."""
+        marked = ",".join(f"{key}={value}" for key, value in MARK.items())
+        found = self.api.list(RESOURCES["Namespace"].path(), labelSelector=marked)
+        ours = re.compile(rf"{re.escape(self.first_name)}(-next-\d+)?")
+        return {item["metadata"]["name"]: item for item in found if ours.fullmatch(item["metadata"]["name"])}
+
+    def _in_use(self) -> list[Object]:
+        return [item["metadata"] for item in self._all().values() if not item["metadata"].get("deletionTimestamp")]
+
+    def find(self) -> None:
+        """Take the name of the namespace that an earlier task has made, if there is one."""
+        self.name = next((metadata["name"] for metadata in self._in_use()), self.first_name)
 
     def uid(self) -> str:
         """Return the UID of the namespace, or an empty string if it does not exist or is being deleted."""
         found = self.api.get(RESOURCES["Namespace"].path(name=self.name))
         return "" if found is None or found["metadata"].get("deletionTimestamp") else str(found["metadata"]["uid"])
 
-    def remove(self) -> bool:
-        """Delete the namespace with its content. Returns whether it still exists; the API server deletes in the
-        background.
+    def remove(self) -> None:
+        """Delete the namespace with its content. The API server completes this in the background.
 
         Raises PlainkubeError for a namespace that was not created as a temporary one.
         """
-        found = self.api.get(RESOURCES["Namespace"].path(name=self.name))
-        if found is None:
-            return False
-        if not MARK.items() <= (found["metadata"].get("labels") or {}).items():
+        self._refuse_foreign(self.first_name)
+        for metadata in self._in_use():
+            self.api.delete({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": metadata["name"]}})
+
+    def vacate(self) -> list[str]:
+        """Remove what earlier runs have left, and take a free name. Returns what must be waited for before make()."""
+        self.remove()
+        left = self._all()
+        names = itertools.chain([self.first_name], (f"{self.first_name}-next-{n}" for n in itertools.count(1)))
+        waiting = {name: obstacles(item) for name, item in left.items() if UNAVAILABLE_API not in obstacles(item)}
+        self.name = next(iter(waiting), None) or next(name for name in names if name not in left)
+        self._refuse_foreign(self.name)
+        return [
+            ": ".join([f"namespace {name} of an earlier run is still being removed", *reasons.values()])
+            for name, reasons in waiting.items()
+        ]
+
+    def _refuse_foreign(self, name: str) -> None:
+        found = self.api.get(RESOURCES["Namespace"].path(name=name))
+        if found and not MARK.items() <= (found["metadata"].get("labels") or {}).items():
             raise PlainkubeError(
-                f"namespace {self.name} exists, but was not created for this test, which would delete it with its "
+                f"namespace {name} exists, but was not created for this test, which would delete it with its "
                 "content: choose another name"
             )
-        if not found["metadata"].get("deletionTimestamp"):
-            self.api.delete({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.name}})
-        return True
 
     def make(self, image: str, lifetime: int = LIFETIME_SECONDS, labels: Mapping[str, str] | None = None) -> str:
         """Create the namespace and the Job that ends it, and return the namespace's UID. Raises ApiError."""

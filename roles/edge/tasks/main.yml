@@ -9,18 +9,12 @@
   when: ansible_check_mode
 
 - name: Read the target Services from the API
-  kubernetes.core.k8s_info:
-    kubeconfig: "{{ cluster_admin_kubeconfig }}"
-    kind: Service
-    namespace: "{{ __edge_service.namespace }}"
-    name: "{{ __edge_service.service }}"
-  loop: "{{ __edge_cluster_services }}"
-  loop_control: {loop_var: __edge_service, label: "{{ __edge_service.namespace }}/{{ __edge_service.service }}"}
-  register: __edge_found
-  delegate_to: localhost
+  ansible.builtin.set_fact:
+    __edge_found: "{{ query('plainkube.cluster.api_object', *__edge_titles) | select | list }}"
   vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    ansible_become: false
+    __edge_titles: >-
+      {{ __edge_cluster_services | map(attribute='namespace') | zip(__edge_cluster_services | map(attribute='service'))
+         | map('join', '/') | map('regex_replace', '^', 'Service ') | list }}
   when: not ansible_check_mode or __edge_api.healthy
 
 - name: Check that the target Services exist
@@ -30,7 +24,7 @@
     quiet: true
   vars:
     __edge_faults: >-
-      {{ edge_services | plainkube.cluster.edge_cluster_faults(__edge_found.results | map(attribute='resources') | flatten) }}
+      {{ edge_services | plainkube.cluster.edge_cluster_faults(__edge_found) }}
   when: not ansible_check_mode or __edge_api.healthy
 
 - name: Apply the RBAC rules of edge-backends

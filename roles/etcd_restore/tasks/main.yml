@@ -69,17 +69,7 @@
   when: cluster_is_control_plane
 
 - name: Delete the Node objects of lost hosts
-  kubernetes.core.k8s:
-    kubeconfig: "{{ cluster_admin_kubeconfig }}"
-    api_version: v1
-    kind: Node
-    name: "{{ __etcd_restore_node }}"
-    state: absent
-  loop: "{{ etcd_restore_lost_nodes }}"
-  loop_control:
-    loop_var: __etcd_restore_node
-  delegate_to: localhost
+  plainkube.cluster._delete_nodes:
+    names: "{{ etcd_restore_lost_nodes }}"
   run_once: true
-  vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    ansible_become: false
+  when: etcd_restore_lost_nodes | length > 0

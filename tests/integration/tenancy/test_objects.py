@@ -222,13 +222,13 @@ def test_check_mode_says_what_would_be_made_where_there_is_no_api(playbook: Play
     missing, silent = (tmp_path / f"{name}.conf" for name in ("missing", "silent"))
     url = f"https://127.0.0.1:{free_port()}"
     silent.write_text(playbook.server.kubeconfig.read_text().replace(playbook.server.url, url))
-    *foretold, refused = playbook.run(
+    foretold, unknown, refused = playbook.run(
         step(*wanted, kubeconfig=str(missing), **CHECK),
         step(*wanted, kubeconfig=str(silent), **CHECK),
         step(*wanted, kubeconfig=str(missing)),
     )
-    for done in foretold:
-        assert done["created"] == [f"Namespace {NAMESPACE}", f"ConfigMap {NAMESPACE}/web"]
+    assert foretold["created"] == [f"Namespace {NAMESPACE}", f"ConfigMap {NAMESPACE}/web"]
+    assert unknown["failed"] and f"no answer from {url}" in unknown["msg"]
     assert "+  page: hello" in playbook.output
     assert "the file does not exist" in refused["msg"]
 

@@ -134,6 +134,24 @@ def test_an_older_run_gives_way_to_a_newer_one(controlled: ApiServer) -> None:
     until(lambda: not left(controlled), "the newer run cannot remove its own workload")
 
 
+def test_an_aggregated_api_that_is_down_does_not_stop_later_runs(controlled: ApiServer) -> None:
+    service = {"namespace": "default", "name": "missing"}
+    spec = {"group": "down.test", "version": "v1", "groupPriorityMinimum": 1, "versionPriority": 1, "service": service}
+    down = {"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": "v1.down.test"}}
+    controlled.kubectl("create", "--filename=-", stdin=json.dumps({**down, "spec": spec}))
+    try:
+        until(lambda: "Stale" in controlled.kubectl("api-resources", check=False).title(), "the API is not missed")
+        older, newer = start(controlled, namespace="stuck"), start(controlled, namespace="stuck")
+        assert (older.result["namespace"], newer.result["namespace"]) == ("stuck", "stuck-next-1"), newer.message
+        later = {"kubeconfig": str(controlled.kubeconfig), "namespace": "stuck", "uid": older.result["uid"]}
+        assert "probably by a newer run" in run_module("verify_workload", {**later, "state": "proven"}).message
+        proven = run_module("verify_workload", {**later, "uid": newer.result["uid"], "state": "proven"})
+        assert proven.result["proven"], proven.message
+        assert "Terminating" in controlled.kubectl("get", "namespace", "stuck-next-1")
+    finally:
+        controlled.kubectl("delete", "apiservice", "v1.down.test")
+
+
 def prove(server: ApiServer, namespace: str) -> Answer:
     arguments = {"kubeconfig": str(server.kubeconfig), "namespace": namespace, "state": "proven"}
     # There are no kubelets here, so do not wait for the pods of any node.

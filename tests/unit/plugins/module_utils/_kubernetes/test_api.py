@@ -253,6 +253,45 @@ def test_the_way_in_comes_from_parameters_and_the_environment(monkeypatch: pytes
         Api({"kubeconfig": str(tmp_path / "none")})
 
 
+OWN = {
+    "clusters": [{"name": "c", "cluster": {"server": "https://127.0.0.1:3"}}],
+    "contexts": [{"name": "c", "context": {"cluster": "c", "user": "u"}}],
+    "users": [{"name": "u", "user": {"token": "own"}}],
+    "current-context": "c",
+}
+
+
+def test_the_environment_does_not_redirect_a_route(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("K8S_AUTH_HOST", "K8S_AUTH_PROXY", "K8S_AUTH_API_KEY", "https_proxy"):
+        monkeypatch.setenv(name, "http://127.0.0.1:2")
+    monkeypatch.setenv("no_proxy", "")
+    api = Api({"kubeconfig": OWN}, route=kubernetes_api.DIRECT)
+    assert (api.url, api._credentials()) == ("https://127.0.0.1:3", {"authorization": "Bearer own"})
+    assert api.pool.proxy is None
+    monkeypatch.setenv("no_proxy", "*")
+    assert Api({"kubeconfig": OWN}, route="http://127.0.0.1:4").pool.proxy.port == 4
+
+
+def test_a_token_counts_more_than_that_of_the_kubeconfig() -> None:
+    assert Api({"kubeconfig": OWN, "api_key": "given"})._credentials() == {"authorization": "Bearer given"}
+
+
+def test_in_a_pod_kubeconfig_counts_more_than_the_pod(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    (tmp_path / "own").write_text(json.dumps(OWN))
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+    monkeypatch.setenv("KUBECONFIG", str(tmp_path / "own"))
+    assert Api({}).url == "https://127.0.0.1:3"
+
+
+def test_a_failing_webhook_is_not_an_outage(api_with: Callable[..., tuple[Api, Pool]]) -> None:
+    refusal = Answer(500, {"message": 'Internal error occurred: failed calling webhook "policy": connection refused'})
+    api, _pool = api_with(*[refusal] * TRIES, Answer(200, {}))
+    first, second = api.at_the_same_time(api.delete, [QUOTA, QUOTA], at_once=1)
+    assert type(first) is ApiError and 'webhook "policy"' in str(first)
+    assert second is True
+
+
 def test_a_kubeconfig_s_secrets_are_known() -> None:
     user = {"token": "abc", "client-key-data": "def", "password": ""}
     assert secrets_in({"kubeconfig": {"users": [{"name": "me", "user": user}, {"name": "you", "user": None}]}}) == {

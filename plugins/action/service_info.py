@@ -1,0 +1,21 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action service_info: runs the module with a route to the API."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiModuleAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import NoRoute
+
+
+class ActionModule(ApiModuleAction):
+    MODULE = "service_info"
+    _supports_async = True
+
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        try:
+            return super().answer(task_vars)
+        except NoRoute as error:
+            return {"changed": False, "service": {}, "nodes": {}, "unreadable": [f"the API: {error}"]}
