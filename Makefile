@@ -7,6 +7,8 @@ INVENTORY ?= inventories/lab
 # auto (download, or build with Go if upstream does not answer), go, download, or the URL or folder of a mirror
 ARTIFACTS ?= auto
 SCENARIO ?=
+TIMES ?= 1
+TESTS ?= tests/unit
 VENV := .venv/bin
 # Many container images set this, and then Python compiles Ansible again for each of its thousand processes.
 export PYTHONDONTWRITEBYTECODE :=
@@ -50,6 +52,11 @@ test: dev ## Run everything that CI runs
 .PHONY: unit
 unit: dev ## Run the unit tests
 	@$(VENV)/pytest tests/unit
+
+.PHONY: fuzz
+fuzz: dev ## Try new generated cases in the unit tests. SEED=... repeats a run, TIMES=10 tries ten times as many, TESTS=... selects others
+	@seed=$(or $(SEED),$$RANDOM$$RANDOM); echo "Seed $$seed. To repeat: make fuzz SEED=$$seed TIMES=$(TIMES) TESTS='$(TESTS)'"; \
+	PLAINKUBE_TIMES=$(TIMES) $(VENV)/pytest -m hypothesis --hypothesis-seed=$$seed $(TESTS)
 
 .PHONY: lint
 lint: dev ## Run ansible-lint, yamllint, ruff and mypy

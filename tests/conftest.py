@@ -11,14 +11,37 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from hypothesis import configuration, settings
+from hypothesis import HealthCheck, configuration, settings
+from hypothesis.internal.conjecture import providers
 
-# Keep the Hypothesis database with the other caches. No deadline: a busy machine must not fail a test.
 configuration.set_hypothesis_home_dir(Path(__file__).resolve().parents[1] / ".cache" / "hypothesis")
-settings.register_profile("plainkube", deadline=None)
-# CI always tries the same cases, so a failure comes from the change under test. Local runs try new cases.
-settings.register_profile("ci", deadline=None, derandomize=True)
-settings.load_profile("ci" if os.environ.get("CI") else "plainkube")
+# Every machine tries the same cases, whatever earlier runs found and however busy it is. make fuzz tries new ones.
+settings.register_profile(
+    "plainkube", derandomize=True, database=None, deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
+settings.load_profile("plainkube")
+# Hypothesis also draws from the constants of all imported source files, and has no setting against it. The cases would
+# depend on the path of the checkout, on the tests that ran before, and on changes of unrelated code.
+pytest.MonkeyPatch().setattr(providers, "_get_local_constants", providers.Constants)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Let a seed on the command line take effect, which derandomize would override."""
+    if config.getoption("hypothesis_seed", None) is not None:
+        settings.register_profile("seeded", settings.get_profile("plainkube"), derandomize=False)
+        settings.load_profile("seeded")
+
+
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+    """Multiply the number of generated cases by PLAINKUBE_TIMES, also for tests that set their own number."""
+    times = int(os.environ.get("PLAINKUBE_TIMES") or 1)
+    for test in {getattr(item.function, "__func__", item.function) for item in items}:
+        if own := getattr(test, "_hypothesis_internal_use_settings", None):
+            test._hypothesis_internal_use_settings = settings(
+                own,
+                max_examples=own.max_examples * times,
+                suppress_health_check=[*own.suppress_health_check, HealthCheck.too_slow],
+            )
 
 
 class WebServer:

@@ -8,7 +8,9 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.reset_permission import (
+    announcement,
     doomed,
+    how_to_confirm,
     identity_faults,
     owner_fault,
     quorum_fault,
@@ -29,17 +31,6 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-def announcement(cluster: str, hosts: list[str], folder: StateFolder, remove_state: bool) -> str:
-    """Return the description of what the reset removes."""
-    return (
-        f"This removes the cluster {cluster} from {', '.join(hosts)}: all pods and their local data, the etcd "
-        "database, certificates and keys, configuration, programs and users of Kubernetes. It cannot be undone. The "
-        f"controller's folder {folder.path} with the keys of all CAs is {'removed too' if remove_state else 'kept'}. "
-        "Packages and the journal's logs are kept, and sysctl values until the next boot. To see the details, run it "
-        "with --check --diff."
-    )
-
-
 class ActionModule(AnsweringAction):
     _requires_connection = False
 
@@ -49,13 +40,13 @@ class ActionModule(AnsweringAction):
         playing = sorted(task_vars["ansible_play_hosts_all"])
         faults = self._faults(arguments, folder, playing, task_vars["hostvars"])
         cluster, confirm = arguments["cluster_name"], arguments["confirm"]
-        said = announcement(cluster, playing, folder, arguments["remove_state"])
+        in_job = "awx_job_id" in task_vars or "tower_job_id" in task_vars
+        said = announcement(cluster, playing, folder, arguments["remove_state"], in_job)
         if faults:
-            raise Faults("Nothing was changed.", faults)
+            survey = " In a job, answer the survey instead of adding -e." if in_job else ""
+            raise Faults(f"Nothing was changed.{survey}", faults)
         if confirm != cluster and not self._task.check_mode:
-            found = f" (not {confirm})" if confirm else ""
-            remedy = f"Nothing was changed yet. To confirm, add the name of the cluster: -e confirm={cluster}{found}"
-            return {"failed": True, "msg": f"{said} {remedy}"}
+            return {"failed": True, "msg": f"{said} {how_to_confirm(cluster, confirm, in_job)}"}
         return {"changed": False, "msg": said}
 
     @staticmethod

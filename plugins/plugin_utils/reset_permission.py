@@ -51,6 +51,27 @@ def doomed(name: str, facts: Mapping[str, Any]) -> Doomed:
     return Doomed(host, facts["etcd_name"], facts["etcd_data"], facts["members"], facts["silent"])
 
 
+def announcement(cluster: str, hosts: Sequence[str], folder: StateFolder, remove_state: bool, in_job: bool) -> str:
+    """Return the description of what the reset removes. in_job: this is a job of AWX."""
+    keys = f"The controller's folder {folder.path} with the keys of all CAs"
+    # In a job, only a folder outside of the home directory can be a volume that outlasts it.
+    if in_job and Path.home() in folder.path.parents:
+        keys = "The etcd hosts' sealed state with the keys of all CAs"
+    return (
+        f"This removes the cluster {cluster} from {', '.join(hosts)}: all pods and their local data, the etcd "
+        "database, certificates and keys, configuration, programs and users of Kubernetes. It cannot be undone. "
+        f"{keys} is {'removed too' if remove_state else 'kept'}. Packages and the journal's logs are kept, and sysctl "
+        f"values until the next boot.{'' if in_job else ' To see the details, run it with --check --diff.'}"
+    )
+
+
+def how_to_confirm(cluster: str, given: str, in_job: bool) -> str:
+    """Return how to confirm a reset that did not get the name of the cluster."""
+    how = "start the job again, and enter the name of the cluster in the survey: "
+    how = how if in_job else "add the name of the cluster: -e confirm="
+    return f"Nothing was changed yet. To confirm, {how}{cluster}" + (f" (not {given})" if given else "")
+
+
 def override(names: Iterable[str]) -> str:
     """Return how to reset hosts that cannot be verified."""
     hosts = ", ".join(f'"{name}"' for name in sorted(names))

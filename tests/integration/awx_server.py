@@ -35,8 +35,8 @@ FIELDS = {
     "organizations": "",
     "execution_environments": "organization image credential pull",
     "credential_types": "kind inputs injectors managed",
-    "credentials": "organization credential_type inputs",
-    "projects": "organization scm_type scm_url scm_branch scm_update_on_launch default_environment",
+    "credentials": "organization user team credential_type inputs",
+    "projects": "organization scm_type scm_url scm_branch scm_update_on_launch default_environment credential",
     "inventories": "organization kind host_filter variables",
     "inventory_sources": "inventory source source_path source_project overwrite overwrite_vars update_on_launch",
     "job_templates": "organization job_type inventory project playbook execution_environment diff_mode job_slice_count"
@@ -49,6 +49,7 @@ FIELDS = {
 # Fields that reference an object of another kind.
 REFERENCES = {
     "organization": "organizations",
+    "credential": "credentials",
     "credential_type": "credential_types",
     "execution_environment": "execution_environments",
     "project": "projects",
@@ -66,6 +67,12 @@ UNIQUE = {
     "workflow_approval_templates": ("id",),
     "workflow_job_template_nodes": ("identifier", "workflow_job_template"),
 }
+# Some of AWX's own credential types: kind, inputs.
+MANAGED = {
+    "Machine": ("ssh", "username password ssh_key_data ssh_key_unlock become_method become_password"),
+    "Source Control": ("scm", "username password ssh_key_data ssh_key_unlock"),
+    "Container Registry": ("registry", "host username password verify_ssl"),
+}
 # A subset of what AWX supports: one start time with a time zone, and one rule with an interval.
 RULE = re.compile(r"DTSTART:\d{8}T\d{6}Z RRULE:FREQ=(DAILY|WEEKLY);INTERVAL=\d+(;BYDAY=[A-Z,]+)?")
 SURVEY_TYPES: dict[str, Any] = {
@@ -76,7 +83,7 @@ SURVEY_TYPES: dict[str, Any] = {
 
 
 class Refused(Exception):
-    """A request that AWX rejects with status 400."""
+    """A request that AWX rejects with status 400. Its argument is a message, or the whole body of the answer."""
 
 
 class Awx:
@@ -90,7 +97,15 @@ class Awx:
         self.writes: list[str] = []
         self.last_id = 0
         self.create("organizations", {"name": "Default"})
-        self.create("credential_types", {"name": "Machine", "kind": "ssh", "inputs": {}, "injectors": {}})
+        for name, (kind, fields) in MANAGED.items():
+            inputs = {"fields": [{"id": field} for field in fields.split()]}
+            self.create(
+                "credential_types", {"name": name, "kind": kind, "inputs": inputs, "injectors": {}, "managed": True}
+            )
+
+    def kind_of(self, credential: int) -> str:
+        """Return the kind of a credential's type."""
+        return str(self.objects["credential_types"][self.objects["credentials"][credential]["credential_type"]]["kind"])
 
     def create(self, kind: str, given: Object) -> Object:
         """Create an object and return it."""
@@ -110,6 +125,8 @@ class Awx:
             if given.get(name) and given[name] not in self.objects[target]:
                 raise Refused(f"{name}: invalid pk {given[name]}, object does not exist")
         wanted = {**existing, **given}
+        if len(wanted.get("name", "")) > 512:
+            raise Refused({"name": ["Ensure this field has no more than 512 characters."]})
         if check := CHECKS.get(kind):
             check(self, wanted)
         keys = UNIQUE.get(kind, ("name", "organization"))
@@ -143,6 +160,8 @@ class Awx:
         kinds = TEMPLATE_KINDS if kind == "unified_job_templates" else [kind]
         objects = [(kind, made) for kind in kinds for made in self.objects[kind].values()]
         for name, value in query.items():
+            if name == "organization__isnull":
+                name, value = "organization", ""
             if any(name not in made for _kind, made in objects):
                 raise Refused(f"{kind} has no field named {name}")
             objects = [(kind, made) for kind, made in objects if str(made[name]) == value]
@@ -151,6 +170,8 @@ class Awx:
 
 def check_credential_type(_awx: Awx, wanted: Object) -> None:
     """Reject injectors that reference undefined inputs."""
+    if not wanted["managed"] and wanted["kind"] not in ("cloud", "net"):
+        raise Refused({"kind": [f"Must be 'cloud' or 'net', not {wanted['kind']}"]})
     fields = wanted["inputs"].get("fields", [])
     for field in fields:
         if unknown := set(field) - {"id", "label", "type", "secret", "multiline", "help_text", "format", "default"}:
@@ -167,6 +188,30 @@ def check_credential_type(_awx: Awx, wanted: Object) -> None:
                 raise Refused(f"{name} uses an undefined field ({error})") from error
             if "example" not in shown:
                 raise Refused(f"{name} is the same for all credentials: {text}")
+
+
+def check_credential(awx: Awx, wanted: Object) -> None:
+    """Reject a credential without exactly one owner, or with inputs that its type does not have."""
+    owners = [name for name in ("user", "team", "organization") if wanted[name]]
+    if not owners:
+        raise Refused({"detail": ["Missing 'user', 'team', or 'organization'."]})
+    if len(owners) > 1 and wanted["id"] not in awx.objects["credentials"]:
+        raise Refused({"detail": ["Only one of 'user', 'team', or 'organization' should be provided."]})
+    fields = awx.objects["credential_types"][wanted["credential_type"]]["inputs"]["fields"]
+    if unknown := set(wanted["inputs"]) - {field["id"] for field in fields}:
+        raise Refused({"inputs": [f"Additional properties are not allowed ({unknown} was unexpected)"]})
+
+
+def check_execution_environment(awx: Awx, wanted: Object) -> None:
+    """Reject a credential that is not for a registry."""
+    if wanted["credential"] and awx.kind_of(wanted["credential"]) != "registry":
+        raise Refused({"credential": ["Only Container Registry credentials can be associated with it"]})
+
+
+def check_project(awx: Awx, wanted: Object) -> None:
+    """Reject a credential that is not for source control."""
+    if wanted["credential"] and awx.kind_of(wanted["credential"]) != "scm":
+        raise Refused({"credential": ["Credential kind must be 'scm'."]})
 
 
 def check_job_template(awx: Awx, wanted: Object) -> None:
@@ -197,6 +242,9 @@ def check_step(awx: Awx, wanted: Object) -> None:
 
 CHECKS: dict[str, Callable[[Awx, Object], None]] = {
     "credential_types": check_credential_type,
+    "credentials": check_credential,
+    "execution_environments": check_execution_environment,
+    "projects": check_project,
     "job_templates": check_job_template,
     "schedules": check_schedule,
     "workflow_job_template_nodes": check_step,
@@ -223,6 +271,8 @@ def check_survey(survey: Object) -> None:
             raise Refused(f"default of {question['variable']} has another type")
         if question["type"].startswith("multi") and not question.get("choices"):
             raise Refused(f"{question['variable']} must specify choices")
+        if question["type"] == "multiplechoice" and question.get("default", "") not in question["choices"]:
+            raise Refused("Default choice must be answered from the choices listed.")
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -254,7 +304,7 @@ class Handler(BaseHTTPRequestHandler):
                 parts = address.path.removeprefix(API).strip("/").split("/")
                 status, content = self.done(parts, dict(parse_qsl(address.query)), body)
             except Refused as error:
-                status, content = 400, {"__all__": [str(error)]}
+                status, content = 400, error.args[0] if isinstance(error.args[0], dict) else {"__all__": [str(error)]}
             except KeyError:
                 status, content = 404, {"detail": "Not found."}
         if self.command != "GET" and status < 400:
@@ -309,6 +359,8 @@ class Handler(BaseHTTPRequestHandler):
             self.awx.objects[kind][link]["credential_type"] == made["credential_type"] for link in links
         ):
             raise Refused("Cannot assign multiple credentials of one type.")
+        if kind == "credentials" and self.awx.kind_of(made["id"]) not in ("ssh", "vault", "cloud", "net", "kubernetes"):
+            raise Refused({"error": f"Cannot assign a Credential of kind `{self.awx.kind_of(made['id'])}`."})
         links.append(made["id"])
         return 204, None
 

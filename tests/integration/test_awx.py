@@ -31,6 +31,8 @@ SITE = {
     "awx_setup_credentials": [
         {"name": "SSH", "credential_type": "Machine", "inputs": {"username": "admin"}},
         {"name": "State", "credential_type": "Plainkube sealed state", "inputs": {"passphrase": PASSPHRASE}},
+        {"name": "Git", "credential_type": "Source Control", "inputs": {"username": "awx", "password": PASSPHRASE}},
+        {"name": "Images", "credential_type": "Container Registry", "inputs": {"host": "registry.example.org"}},
     ],
 }
 
@@ -70,6 +72,9 @@ def way(awx: Awx, workflow: str) -> list[str]:
 
 def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path) -> None:
     awx = Awx({str(path.relative_to(ROOT)) for path in playbooks(ROOT)})
+    # Somebody has created this one by hand.
+    [machine] = awx.found("credential_types", {"name": "Machine"})
+    awx.create("credentials", {"name": "SSH", "credential_type": machine["id"], "user": 1, "inputs": {}})
     port = free_port()
     server = serve(awx, port)
     try:
@@ -84,6 +89,25 @@ def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path
     finally:
         server.shutdown()
     check_what_there_is(awx)
+    check_credentials(awx)
+    check_restore_survey(awx)
+
+
+def check_credentials(awx: Awx) -> None:
+    """Check that each credential exists once, and that the project and the image have theirs."""
+    names = {number: credential["name"] for number, credential in awx.objects["credentials"].items()}
+    assert sorted(names.values()) == ["Git", "Images", "SSH", "State"]
+    for kind, name in {"projects": "Git", "execution_environments": "Images"}.items():
+        assert [names[made["credential"]] for made in awx.objects[kind].values()] == [name]
+
+
+def check_restore_survey(awx: Awx) -> None:
+    """Check that the name of the cluster is enough to restore the newest backup."""
+    [workflow] = awx.found("workflow_job_templates", {"name": "plainkube: restore etcd from a backup"})
+    questions = awx.surveys["workflow_job_templates", workflow["id"]]["spec"]
+    assert [question["variable"] for question in questions if question["required"]] == ["etcd_restore_confirm"]
+    defaults = {question["variable"]: question["default"] for question in questions if question["default"]}
+    assert defaults == {"etcd_restore_from": "repository"}
 
 
 def check_what_there_is(awx: Awx) -> None:

@@ -19,7 +19,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas 
     replaced_in,
     stand_in,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import KINDS_ANNOTATION, Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import (
+    KINDS_ANNOTATION,
+    TENANT_LABEL,
+    Object,
+)
 
 
 @dataclass(frozen=True)
@@ -41,17 +45,18 @@ Chain = list[Write]
 def order(plan: Plan) -> tuple[list[Chain], list[Chain]]:
     """Return two rounds of write chains, without refused items.
 
-    Chains in a round may run in parallel, the writes in a chain run in order. The first round reduces limits, the
-    second raises them, so no budget is exceeded in between, whatever the order within a round.
+    Chains in a round may run in parallel, the writes in a chain run in order. After the first round, every new limit
+    applies, and no quota counts for a tenant that loses its namespace. The second round raises and lifts limits. So no
+    budget is exceeded in between, whatever the order within a round.
     """
     by_namespace: dict[str, list[Item]] = {}
-    capped = {live.namespace for live, _tenant in plan.kept if live.kind == "ResourceQuota"}
+    capped = {live.namespace: tenant for live, tenant in plan.kept if live.kind == "ResourceQuota"}
     for item in plan.items:
         if not item.reason:
             by_namespace.setdefault(item.where, []).append(item)
     first, second = [], []
     for namespace, items in by_namespace.items():
-        down, up = _chains(items, namespace in capped)
+        down, up = _chains(items, capped.get(namespace, ""))
         if down:
             first.append(down)
         if up:
@@ -59,7 +64,8 @@ def order(plan: Plan) -> tuple[list[Chain], list[Chain]]:
     return first, second
 
 
-def _chains(items: Sequence[Item], stays_capped: bool) -> tuple[Chain, Chain]:
+def _chains(items: Sequence[Item], kept_for: str) -> tuple[Chain, Chain]:
+    """Return the chains of one namespace. kept_for: the tenant of its unchanged quotas, if it has any."""
     of_kind: dict[str, list[Item]] = {}
     going: list[Item] = []
     for item in items:
@@ -73,28 +79,24 @@ def _chains(items: Sequence[Item], stays_capped: bool) -> tuple[Chain, Chain]:
     namespaces = of_kind.get("Namespace", [])
     last = {"ResourceQuota": 0, "LimitRange": 1, "Namespace": 9}
     farewell = [Write(item, item.wanted) for item in sorted(going, key=lambda item: last.get(item.kind, 2))]
+    owner = next((item.tenant for found in of_kind.values() for item in found), kept_for)
+    old = [item for item in going if item.kind == "ResourceQuota"]
+    leaving = [Write(item, _uncounted(item), False) for item in old if item.tenant not in ("", owner)]
     if not (quotas or limits or namespaces or any(kind in of_kind for kind in EXTRAS)):
         # The namespace no longer has a tenant, so removed quotas make room for others. If other quotas stay, a removal
         # makes no room, because it only lifts a restriction.
-        return ([], farewell) if stays_capped else (farewell, [])
+        return (leaving, farewell) if kept_for else (farewell, [])
     replaced = replaced_in(quotas)
-    shrinking = [item for item in quotas if _smaller(item)]
-    tightening = bool(shrinking) or any(_demands_more(item) for item in quotas)
-    # If they succeed other quotas, they restrict at once what those did, and count for the tenant later.
-    before = {item.tenant for item in going if item.kind == "ResourceQuota"}
-    following = [item for item in quotas if item.action == "create" and (replaced or before - {item.tenant})]
-    down: Chain = [Write(item, counted_later(item), False) for item in following]
-    making_room = [item for item in quotas if item.action != "replace" and (_smaller(item) or _moves(item))]
-    down += [Write(item, _between(item), _between(item) == adopted(item)) for item in making_room]
-    down += _stand_ins(replaced)
-    if shrinking or replaced:
+    tightening = any(_smaller(item) or _demands_more(item) for item in quotas)
+    down = _restrictions(quotas, bool(kept_for or old)) + _stand_ins(replaced)
+    if down and (tightening or replaced):
         down = [Write(item, item.wanted) for item in limits] + down
         limits = []
+    down += leaving
     done = {id(write.item) for write in down if write.completes}
     grown: Chain = [Write(item, adopted(item)) for item in quotas if id(item) not in done and item.action != "replace"]
     if replaced:
-        # With the stand-ins in place, the old quotas no longer limit anything, but they still count for the tenant
-        # before.
+        # With the stand-ins in place, the old quotas no longer limit anything.
         grown = [write for write in farewell if write.item.kind == "ResourceQuota"] + grown
         farewell = [write for write in farewell if write.item.kind != "ResourceQuota"]
     for item in replaced:
@@ -109,6 +111,29 @@ def _chains(items: Sequence[Item], stays_capped: bool) -> tuple[Chain, Chain]:
     # A removed kind stays recorded as long as some of its objects may exist.
     up += [Write(item, item.wanted) for item in namespaces if _with_kinds(item) != item.wanted]
     return down, up
+
+
+def _restrictions(quotas: Sequence[Item], has_others: bool) -> Chain:
+    """Return the writes that make the new limits of a namespace apply without raising any.
+
+    has_others: the namespace also has quotas that stay unchanged or are removed.
+    """
+    chain: Chain = []
+    for item in quotas:
+        # A limit that is new to this quota can reduce what another one allows now.
+        adds = _demands_more(item) and (has_others or any(other.live for other in quotas if other is not item))
+        if item.action == "create":
+            chain += [Write(item, counted_later(item), False)] if adds else []
+        elif item.action != "replace" and (adds or _smaller(item) or _moves(item)):
+            between = _between(item, adds)
+            chain.append(Write(item, between, between == adopted(item)))
+    return chain
+
+
+def _uncounted(item: Item) -> Object:
+    """Return a quota that will be removed, with its present limits but without a tenant."""
+    metadata = {"name": item.name, "namespace": item.namespace, "labels": {TENANT_LABEL: ""}}
+    return {"apiVersion": "v1", "kind": item.kind, "metadata": metadata, **(item.live.body if item.live else {})}
 
 
 def _stand_ins(replaced: Sequence[Item]) -> Chain:
@@ -141,11 +166,11 @@ def _demands_more(item: Item) -> bool:
     return any(name not in item.live_hard for name in item.wanted_hard)
 
 
-def _between(item: Item) -> Object:
-    """Return a quota with the smaller of the old and new values, if it exists."""
+def _between(item: Item, adds: bool) -> Object:
+    """Return a quota with the smaller of the old and new values. adds: also with the resources that are new to it."""
     wanted = adopted(item) or {}
     current = item.live_hard
-    hard = dict(current)
+    hard = {**item.wanted_hard, **current} if adds else dict(current)
     for name in _smaller(item):
         hard[name] = item.wanted_hard[name]
     owned = {path[2] for path in (item.live.owned if item.live else ()) if path[:2] == ("spec", "hard")}

@@ -257,8 +257,8 @@ class Writer:
             # Quotas that could not shrink leave no room for others to grow.
             for chain in chains:
                 for write in chain:
-                    if self._refused(write.item) and write.item.tenant in self._budgeted:
-                        self._held_up.add(write.item.tenant)
+                    if self._refused(write.item):
+                        self._held_up |= self._budgeted & {write.item.tenant, quotas.label_of(write.item)}
 
     def _refused(self, item: Item) -> bool:
         outcome = self.outcomes.get(id(item))

@@ -6,6 +6,7 @@ controller_execution_environments:
   - name: "{{ awx_setup_name }}"
     organization: "{{ awx_setup_organization }}"
     image: "{{ awx_setup_execution_environment }}"
+    credential: "{{ awx_setup_credentials | selectattr('credential_type', 'equalto', 'Container Registry') | map(attribute='name') | first | default(omit) }}"
 
 # AWX sets the values of injectors when a job starts.
 controller_credential_types:
@@ -51,7 +52,7 @@ controller_credential_types:
         ingress_audit_kubeconfig: !unsafe "{{ tower.filename }}"
         quota_kubeconfig: !unsafe "{{ tower.filename }}"
 
-controller_credentials: "{{ awx_setup_credentials }}"
+controller_credentials: "{{ awx_setup_credentials | map('combine', {'organization': awx_setup_organization}) }}"
 
 # The project and the inventory are not updated when a job starts, so that exactly what was approved is applied.
 controller_projects:
@@ -60,6 +61,7 @@ controller_projects:
     scm_type: git
     scm_url: "{{ awx_setup_project_url }}"
     scm_branch: "{{ awx_setup_project_branch }}"
+    credential: "{{ awx_setup_credentials | selectattr('credential_type', 'equalto', 'Source Control') | map(attribute='name') | first | default(omit) }}"
 
 controller_inventories:
   - name: "{{ awx_setup_name }}"
@@ -81,7 +83,7 @@ __awx_setup_common: &common
   project: "{{ awx_setup_name }}"
   inventory: "{{ awx_setup_name }}"
   execution_environment: "{{ awx_setup_name }}"
-  credentials: "{{ awx_setup_credentials | map(attribute='name') or omit }}"
+  credentials: "{{ awx_setup_credentials | rejectattr('credential_type', 'in', ['Source Control', 'Container Registry']) | map(attribute='name') or omit }}"
   # Job slicing would give each slice only some hosts, but a playbook needs all members of etcd.
   job_slice_count: 1
   allow_simultaneous: false
@@ -188,6 +190,24 @@ controller_templates:
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'reset_confirm', 'reset_remove_state', 'reset_remove_snapshots', 'reset_unverified_hosts') }}
 
+# The role's own default is a file on the controller, which a job does not have.
+__awx_setup_backup_questions:
+  - question_name: Where the backup is
+    question_description: >-
+      repository: a backup in the backup repository or, if the cluster has none, a local snapshot of the etcd hosts. member: the data of the etcd host
+      that you name below. hosts: a file on each etcd host. kept: the data that an earlier restore replaced. controller: a file that is mounted into jobs.
+    variable: etcd_restore_from
+    type: multiplechoice
+    choices: "repository\nmember\nhosts\nkept\ncontroller"
+    required: false
+    default: repository
+  - question_name: ID or time of the backup
+    question_description: If empty, the newest backup. With hosts or controller, the path of the file. With kept, the token of the earlier restore.
+    variable: etcd_restore_snapshot
+    type: text
+    required: false
+    default: ""
+
 controller_workflows:
   - name: "{{ awx_setup_name }}: change the cluster"
     description: Update the project, show what would change, and apply it after an approval
@@ -211,9 +231,12 @@ controller_workflows:
     organization: "{{ awx_setup_organization }}"
     allow_simultaneous: false
     survey_enabled: true
-    survey_spec: >-
-      {{ lookup('plainkube.cluster.survey', 'etcd_restore_confirm', 'etcd_restore_from', 'etcd_restore_snapshot', 'etcd_restore_from_member',
-      'etcd_restore_cluster_id', 'etcd_restore_undo', 'etcd_restore_lost_nodes', required=['etcd_restore_confirm']) }}
+    survey_spec:
+      name: ""
+      description: ""
+      spec: >-
+        {{ lookup('plainkube.cluster.survey', 'etcd_restore_confirm', required=['etcd_restore_confirm']).spec + __awx_setup_backup_questions
+        + lookup('plainkube.cluster.survey', 'etcd_restore_from_member', 'etcd_restore_cluster_id', 'etcd_restore_undo', 'etcd_restore_lost_nodes').spec }}
     simplified_workflow_nodes:
       - {identifier: check, unified_job_template: "{{ awx_setup_name }}: check a restore of etcd", success_nodes: [approve]}
       - identifier: approve

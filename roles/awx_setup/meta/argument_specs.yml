@@ -39,8 +39,9 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - The credentials of all templates, one for each type. Missing ones are created.
-          - If the list is empty, templates keep the credentials that were selected in AWX.
+          - The credentials, one for each type. Missing ones are created in the organization.
+          - The project gets the one of type V(Source Control), the execution environment that of type V(Container Registry), and all templates the others.
+          - If there are no others, templates keep the credentials that were selected in AWX.
         default: []
         options:
           name:

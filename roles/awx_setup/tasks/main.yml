@@ -8,25 +8,35 @@
   ansible.builtin.meta: end_role
   when: ansible_check_mode
 
-- name: Create the execution environment
-  awx.awx.execution_environment:
-  module_defaults: {awx.awx.execution_environment: "{{ __awx_setup_entry }}"}
-  loop: "{{ controller_execution_environments }}"
-  loop_control: &entry {loop_var: __awx_setup_entry, label: "{{ __awx_setup_entry.name }}"}
-
 - name: Create the credential types
   awx.awx.credential_type:
   module_defaults: {awx.awx.credential_type: "{{ __awx_setup_entry }}"}
   loop: "{{ controller_credential_types }}"
-  loop_control: *entry
+  loop_control: &entry {loop_var: __awx_setup_entry, label: "{{ __awx_setup_entry.name }}"}
+
+# A credential that belongs to a user is not found in the organization. It would be created again, and its name would become ambiguous.
+- name: Look for credentials that belong to a user
+  ansible.builtin.set_fact:
+    __awx_setup_personal: >-
+      {{ query('awx.awx.controller_api', 'credentials', query_params={'organization__isnull': 'true'}, return_all=true, max_objects=100000)
+      | map(attribute='name') }}
 
 - name: Create missing credentials
   awx.awx.credential:
     update_secrets: false
-  module_defaults: {awx.awx.credential: "{{ __awx_setup_entry }}"}
+  module_defaults:
+    awx.awx.credential: >-
+      {{ dict(__awx_setup_entry | dictsort | rejectattr('0', 'equalto', 'organization'))
+      if __awx_setup_entry.name in __awx_setup_personal else __awx_setup_entry }}
   loop: "{{ controller_credentials }}"
   loop_control: *entry
   no_log: true
+
+- name: Create the execution environment
+  awx.awx.execution_environment:
+  module_defaults: {awx.awx.execution_environment: "{{ __awx_setup_entry }}"}
+  loop: "{{ controller_execution_environments }}"
+  loop_control: *entry
 
 - name: Create the project
   awx.awx.project:

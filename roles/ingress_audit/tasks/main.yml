@@ -33,3 +33,11 @@
   ansible.builtin.debug:
     var: __ingress_audit_result.summary
   run_once: true
+
+# One result for each, because AWX shows only the beginning of a long one.
+- name: List the new findings
+  ansible.builtin.debug:
+    msg: "{{ __ingress_audit_finding }}"
+  loop: "{{ __ingress_audit_result.findings | plainkube.cluster._finding_lines }}"
+  loop_control: {loop_var: __ingress_audit_finding, label: "{{ __ingress_audit_finding | split(':') | first }}"}
+  run_once: true

@@ -43,3 +43,11 @@
       findings: "{{ __workload_audit_result.summary.by_severity }}"
       resolved: "{{ __workload_audit_result.summary.resolved }}"
   run_once: true
+
+# One result for each, because AWX shows only the beginning of a long one.
+- name: List the new findings
+  ansible.builtin.debug:
+    msg: "{{ __workload_audit_finding }}"
+  loop: "{{ __workload_audit_result.findings | plainkube.cluster._finding_lines }}"
+  loop_control: {loop_var: __workload_audit_finding, label: "{{ __workload_audit_finding | split(':') | first }}"}
+  run_once: true

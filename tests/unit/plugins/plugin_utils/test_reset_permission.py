@@ -14,7 +14,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.reset_permission import (
     Doomed,
+    announcement,
     doomed,
+    how_to_confirm,
     identity_faults,
     owner_fault,
     quorum_fault,
@@ -172,3 +174,16 @@ def test_a_member_under_another_name_is_known_by_its_address() -> None:
     leaving = host("n1", n1=True, n2=False, n3=True)
     renamed = [{**member, "name": f"old-{member['name']}"} for member in leaving.members]
     assert "Without n1, only 1 of" in quorum_fault(ETCD, [replace(leaving, members=renamed)])
+
+
+def test_a_job_is_told_about_its_survey_and_the_sealed_state() -> None:
+    folder = StateFolder(str(Path.home() / ".plainkube/shop"))
+    in_job, in_shell = (
+        announcement("shop", ["n1"], folder, False, job) + how_to_confirm("shop", "shp", job) for job in (True, False)
+    )
+    assert "sealed state with the keys of all CAs is kept" in in_job
+    assert in_job.endswith("in the survey: shop (not shp)")
+    for words in (f"{folder.path} with the keys of all CAs is kept", "--check", "-e confirm=shop (not shp)"):
+        assert words in in_shell
+        assert words not in in_job
+    assert "/srv/state with" in announcement("shop", ["n1"], StateFolder("/srv/state"), False, True)

@@ -248,6 +248,34 @@ def test_a_namespace_is_never_without_the_cap_that_it_has_before_and_after(
     assert quotas.build(document, found, state).items == []
 
 
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ({"r": ((), 1)}, ("blue", {"q": ((), 1)})),
+        ({"r": ((), 1)}, ("red", {"q": ((), 0)})),
+        ({"r": ((), 1)}, ("red", {"r": ((), 1), "q": ((), 0)})),
+        ({"r": ((), 1), "q": ((), 1)}, ("blue", {"q": ((), 1)})),
+        ({"r": ((), 1), "q": (("BestEffort",), 1)}, ("blue", {"q": ((), 1)})),
+    ],
+    ids=["moved and renamed", "renamed", "second quota", "moved with one less", "moved with other scopes"],
+)
+def test_room_is_made_in_one_namespace_before_another_one_grows(before: Any, after: Any) -> None:
+    for seed in range(20):
+        test_a_namespace_is_never_without_the_cap_that_it_has_before_and_after.hypothesis.inner_test(
+            {"n1": ("red", {}), "n2": ("red", before), "n3": ("red", {"q": ((), 0)})},
+            {"n1": ("red", {}), "n2": after, "n3": ("red", {"q": ((), 1)})},
+            random.Random(seed),
+            stop=seed % 5,
+        )
+
+
+def test_a_limit_that_passes_to_another_quota_applies_in_the_first_round() -> None:
+    before = {"quotas": {"q": {"hard": {"secrets": 1}}, "r": {"hard": {"pods": 5}}}}
+    plan = plan_between(before, {"quotas": {"q": {"hard": {"secrets": 1, "pods": 1}}}})
+    [[first]], _second = quota_order.order(plan)
+    assert first.thing and first.thing["spec"]["hard"] == {"secrets": "1", "pods": "1"}
+
+
 @given(before=shares, after=shares)
 def test_a_plan_carried_out_leaves_nothing_to_do(
     before: dict[str, tuple[str, dict[str, int]]], after: dict[str, tuple[str, dict[str, int]]]

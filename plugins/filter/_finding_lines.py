@@ -1,0 +1,62 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Filter _finding_lines: the new findings of an audit, for the output of a run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
+
+DOCUMENTATION = r"""
+name: _finding_lines
+short_description: One line for each of the first new findings of an audit
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal. Do not use it in a task.
+options:
+  _input:
+    description: The findings of the workload audit or the Ingress audit, most severe first.
+    type: list
+    elements: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: List the new findings
+  ansible.builtin.debug:
+    msg: "{{ audit.findings | plainkube.cluster._finding_lines }}"
+"""
+
+RETURN = r"""
+_value:
+  description: At most 50 lines of limited length, and one that counts the rest.
+  type: list
+  elements: str
+"""
+
+LISTED = 50
+LONGEST = 600
+
+
+def finding_lines(findings: Sequence[Mapping[str, Any]]) -> list[str]:
+    new = [finding for finding in findings if finding.get("state", "new") == "new"]
+    lines = [shortened(printable(_line(finding)), LONGEST) for finding in new[:LISTED]]
+    if len(new) > LISTED:
+        lines.append(f"{len(new) - LISTED} more: to see them, audit fewer namespaces or write a report")
+    return lines
+
+
+def _line(finding: Mapping[str, Any]) -> str:
+    name = "/".join(filter(None, [finding["namespace"], finding["name"]]))
+    parts = f" ({'; '.join(finding['parts'])})" if finding["parts"] else ""
+    return f"{finding['severity']}: {finding['kind']} {name}: {finding['rule']}{parts}"
+
+
+class FilterModule:
+    """Registers the filter."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_finding_lines": finding_lines}
