@@ -87,7 +87,8 @@ etcd:
       hint: start the members that are not healthy; without a majority, see "The quorum is lost and one member is left" in docs/etcd.md
     etcd-others:
       type: etcd_members
-      endpoints: "{{ cluster_facts.etcd_endpoints }}"
+      # The running member answers on loopback, whichever address it was started with.
+      endpoints: "{{ cluster_facts.etcd_endpoints + ['https://127.0.0.1:' ~ cluster_ports.etcd.client] }}"
       own: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/health.crt
@@ -99,7 +100,7 @@ etcd:
       hint: start the other members first (journalctl -u etcd on their hosts), then run this again
     etcd-leads:
       type: etcd_leads
-      endpoint: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
+      endpoint: "https://127.0.0.1:{{ cluster_ports.etcd.client }}"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/health.crt
       key: /etc/etcd/pki/health.key

@@ -7,6 +7,7 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
     Definition,
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
 
 ETCD_WISHES = ("all", "others_safe")
+LOOPBACK = "127.0.0.1"
 ADD_MEMBER = "add it with playbooks/replace_etcd_member.yml"
 
 
@@ -41,6 +43,7 @@ def attempt_etcd_members(definition: Definition) -> Result:
 
     A member is healthy if it has a leader and can commit.
     """
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.addresses import stale_peer_urls
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 
@@ -56,7 +59,8 @@ def attempt_etcd_members(definition: Definition) -> Result:
         judge_restart(view, own, connection.endpoints) if others_safe else judge_all(view, connection.endpoints)
     )
     members = "; ".join(f"{seen.title} {'healthy' if seen.healthy else seen.health_reason}" for seen in view.members)
-    return Result(not fault, f"{fault} ({members})" if fault else members, expected, advice=advice)
+    warnings = () if others_safe else tuple(stale_peer_urls(view, connection.endpoints))
+    return Result(not fault, f"{fault} ({members})" if fault else members, expected, advice=advice, warnings=warnings)
 
 
 def judge_restart(view: View, own: str, endpoints: Sequence[str]) -> tuple[str, str]:
@@ -64,12 +68,16 @@ def judge_restart(view: View, own: str, endpoints: Sequence[str]) -> tuple[str, 
 
     endpoints: those of the members in the inventory.
     """
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.addresses import has_host
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum import restart_refusal
 
-    seen = next((seen for seen in view.members if seen.endpoint == own), None)
+    # After a change of its address, a member has its old endpoint until this restart.
+    alone = len(view.members) == 1 and urlsplit(view.members[0].endpoint).hostname == LOOPBACK
+    moved = [seen for seen in view.members if alone or has_host(seen, own)]
+    seen = next((seen for seen in view.members if seen.endpoint == own), moved[0] if len(moved) == 1 else None)
     if seen is None:
         return f"etcd's member list has no member at {own}", ADD_MEMBER
-    gone, advice = judge_gone(view, endpoints)
+    gone, advice = judge_gone(view, [*endpoints, seen.endpoint])
     return restart_refusal(view, seen) or gone, advice
 
 

@@ -120,6 +120,11 @@ class MemberApi:
         """Promote a learner to a voting member."""
         self._tell("cluster/member/promote", {"ID": str(id)}, ["member", "promote", f"{id:x}"], deadline)
 
+    def update(self, id: int, peer_url: str, deadline: float | None = None) -> None:
+        """Change the URL at which the other members reach a member."""
+        words = ["member", "update", f"{id:x}", f"--peer-urls={peer_url}"]
+        self._tell("cluster/member/update", {"ID": str(id), "peerURLs": [peer_url]}, words, deadline)
+
     def remove(self, id: int, deadline: float | None = None) -> None:
         """Remove a member."""
         self._tell("cluster/member/remove", {"ID": str(id)}, ["member", "remove", f"{id:x}"], deadline)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -24,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.reset impo
 
 UNIT_FOLDER = Path("/etc/systemd/system")
 ETCD_UNIT = "/etc/systemd/system/etcd.service"
+MEMBERS_FILE = "/etc/etcd/members.env"
 FSTAB, MOUNTS = "/etc/fstab", "/proc/self/mountinfo"
 
 
@@ -48,6 +50,12 @@ def stopped_by_restore(path: str) -> bool:
     return Path(layout(str(real), real.is_mount(), "").claim).exists() and unit.exists() and not enabled.is_symlink()
 
 
+def recorded_peer_url(environment: str) -> str:
+    """Return the member's peer URL from the text of members.env, empty while that file names several members."""
+    found = re.search(r"^ETCD_INITIAL_CLUSTER=[^,=]+=([^,=\n]+)$", environment, re.MULTILINE)
+    return found[1] if found else ""
+
+
 def etcd_data(path: str) -> dict[str, Any]:
     """Return the state of the member's data folder. path: empty if the host is not an etcd host."""
     snap = Path(path, "member", "snap")
@@ -66,6 +74,7 @@ def etcd_data(path: str) -> dict[str, Any]:
         and not database
         and (snap.exists() or Path(path, "member", "wal").exists() or old_root),
         "proxy": bool(path) and Path(path, "proxy").exists(),
+        "peer_url": recorded_peer_url(text_of(MEMBERS_FILE)) if path else "",
         "own_unit": is_ours(Path(ETCD_UNIT)),
         "open_restore": open_restore(path) if path else "",
     }

@@ -294,6 +294,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "memtotal_mb": facts["memory_mib"],
         "etcd_installed_version": version_behind("/usr/local/bin/etcd"),
         "etcd_has_data": data["log"],
+        "etcd_peer_url": data["peer_url"],
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],

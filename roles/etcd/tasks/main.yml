@@ -2,9 +2,9 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
 
-- name: Prepare a member that is new or changes its version
+- name: Prepare a member that is new, or changes its version or address
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
-  when: __etcd_is_not_inspected or __etcd_changes_version or not __etcd_found['etcd_has_data']
+  when: __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or not __etcd_found['etcd_has_data']
 
 - name: Run etcd, followers first
   plainkube.cluster.component:

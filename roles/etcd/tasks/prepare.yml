@@ -3,6 +3,10 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/look.yml"
   when: __etcd_is_not_inspected
 
+- name: Move the member to its new address
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/address.yml"
+  when: __etcd_changes_address
+
 - name: Check the version change and take a snapshot
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/move.yml"
   when: __etcd_changes_version

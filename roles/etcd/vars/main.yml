@@ -3,6 +3,11 @@ __etcd_is_not_inspected: "{{ __cluster_inspected['etcd_inspected_folder'] | defa
 __etcd_found: "{{ __etcd_looked if __etcd_is_not_inspected else __cluster_inspected }}"
 __etcd_changes_version: "{{ __etcd_found['etcd_installed_version'] not in ['', etcd_version] }}"
 
+__etcd_peer_url: "https://{{ etcd_address }}:{{ cluster_ports.etcd.peer }}"
+# members.env records the peer URL that etcd's member list has for this member.
+__etcd_recorded_peer_url: "{{ __etcd_peer_url }}"
+__etcd_changes_address: "{{ __etcd_found['etcd_has_data'] and __etcd_found['etcd_peer_url'] | default('') not in ['', __etcd_peer_url] }}"
+
 __etcd_names: ["{{ etcd_name }}", localhost]
 __etcd_addresses: ["{{ etcd_address }}", 127.0.0.1]
 

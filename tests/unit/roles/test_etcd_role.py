@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import base64
 from pathlib import Path
 
 import pytest
@@ -58,3 +59,22 @@ def test_the_snapshot_before_an_upgrade_leaves_room_for_etcd() -> None:
     assert space_fault(wish, size, free=needed_bytes(Wish(wish.dest), size))
     # Preflight requires 2 GiB.
     assert not space_fault(wish, 500 * 1024**2, free=2 * 1024**3)
+
+
+@pytest.mark.parametrize(
+    ("recorded", "moves"),
+    [("a=https://192.0.2.1:2380", False), ("a=https://192.0.2.9:2380", True), ("a=https://x:1,b=https://y:1", False)],
+)
+def test_a_member_moves_if_its_recorded_peer_url_differs(recorded: str, moves: bool) -> None:
+    loader = DataLoader()
+    variables = loader.load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True)
+    looked = loader.load_from_file(str(ROLE / "tasks/look.yml"), trusted_as_template=True)[-1]
+    text = f"# Managed\nETCD_INITIAL_CLUSTER={recorded}\nETCD_INITIAL_CLUSTER_STATE=existing\n"
+    url = looked["ansible.builtin.set_fact"]["__etcd_looked"]["etcd_peer_url"]
+    variables |= {
+        "__etcd_recorded": {"content": base64.b64encode(text.encode()).decode()},
+        "__etcd_found": {"etcd_has_data": True, "etcd_peer_url": url},
+        "etcd_address": "192.0.2.1",
+        "cluster_ports": {"etcd": {"peer": 2380}},
+    }
+    assert Templar(loader, variables=variables).template(variables["__etcd_changes_address"]) is moves

@@ -106,3 +106,12 @@ def test_data_with_a_log_elsewhere_is_not_replaced(tmp_path: Path, monkeypatch: 
         refusal = data_io.replace_refusal(str(tmp_path))
         assert bool(words) == bool(refusal)
         assert words in refusal
+
+
+def test_the_peer_url_is_recorded_once_the_member_has_data() -> None:
+    own = "ETCD_INITIAL_CLUSTER=alpha=https://192.0.2.11:2380"
+    assert (
+        data_io.recorded_peer_url(f"# Managed\n{own}\nETCD_INITIAL_CLUSTER_STATE=existing\n")
+        == "https://192.0.2.11:2380"
+    )
+    assert data_io.recorded_peer_url(f"{own},beta=https://192.0.2.12:2380\n") == ""
