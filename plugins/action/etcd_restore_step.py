@@ -12,7 +12,6 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
-from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import OPEN, UNDO
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import (
@@ -37,8 +36,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.this_run import who
-
-display = Display()
 
 NAMES = {"type": "list", "elements": "str"}
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -82,6 +79,7 @@ class Decision:
         self.arguments = arguments
         self.memory = arguments["memory"]
         self.check = check
+        self.notes: list[str] = []
         self.hostvars = task_vars["hostvars"]
         self.who = who(task_vars).rstrip(",")
         self.names = sorted({*arguments["members"], *arguments["control_plane"]})
@@ -99,7 +97,7 @@ class Decision:
             lines = "".join(f"\n- {fault}" for fault in faults)
             return {"failed": True, "msg": f"{self.wish.announcement()}\nNothing has been changed yet.{lines}"}
         if not self.memory:
-            display.display(self.wish.announcement())
+            self.notes.append(self.wish.announcement())
             return self.told(next_step(self.begin(), self.hosts(), claims=not self.check))
 
         run = run_from(self.memory["run"])
@@ -190,16 +188,16 @@ class Decision:
         if command in ENDS and command != DONE:
             return {**result, "failed": True, "taken_over": command == TAKEN_OVER}
         if command == DONE:
-            display.display(printable(step.reason or self.end(run, answers)))
+            self.notes.append(printable(step.reason or self.end(run, answers)))
         elif self.check:
-            ahead = "".join(f"\n- {title}" for title in steps_ahead(command))
-            display.display(f"These steps would follow:{ahead}")
+            self.notes += ["These steps would follow:", *steps_ahead(command)]
         # When a run takes over, the last step of the previous run may have changed the hosts.
         look = command in (CLAIM, LOOK)
         kept = {name: {key: answer[key] for key in SAID if key in answer} for name, answer in answers.items()}
         revisions = [answer.get(key) or 0 for answer in answers.values() for key in ("revision", "restored_revision")]
         return {
             **result,
+            "notes": self.notes,
             "title": command.title,
             "state": command.state,
             "writers": command.writers,

@@ -235,6 +235,10 @@ cluster_id:
   returned: with V(proven) and V(staged), if there is a file
   type: str
   sample: cb60b6e72d5d2f42
+taken_at:
+  description: When the snapshot was taken. Empty if it has no manifest.
+  returned: with V(proven) and V(staged), if there is a file
+  type: str
 old_members:
   description: Names of the members of the cluster that the file is from.
   returned: with V(proven), V(staged) and V(salvaged), if there is a file
@@ -562,6 +566,7 @@ class Restore:
             self.module.warn(warning)
         request = plan.with_whole_bump(request, expected, proof)
         self.describe(proof)
+        self.answer["taken_at"] = manifest.get("taken_at") or ""
         self.answer["cluster_id"] = plan.plain_id(manifest.get("cluster_id") or "")
         return Proven(proof, manifest, request, host)
 

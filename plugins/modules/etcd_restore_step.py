@@ -123,6 +123,11 @@ over:
   description: Whether nothing is left to do.
   returned: always
   type: bool
+notes:
+  description: Sentences for the operator, at the start and at the end of a restore.
+  returned: success
+  type: list
+  elements: str
 title:
   description: What the step does.
   returned: success

@@ -166,7 +166,7 @@ def _identity_faults(
     if expected.sha256 and expected.sha256.lower() != proof.digest:
         yield (
             f"{path} has the SHA-256 {proof.digest} instead of {expected.sha256.lower()}: the other hosts have a "
-            "different file, and members restored from different files never agree. Copy the same file to every host"
+            "different file, or it has changed since it was checked. Copy the same file to every host"
         )
     for key, found in (("sha256", proof.digest), ("size", proof.size), ("revision", proof.revision)):
         if manifest.get(key) and manifest[key] != found:

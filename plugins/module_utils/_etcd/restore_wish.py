@@ -86,5 +86,7 @@ class Wish:
                 "Move the snapshot to another folder"
             )
         if self.source in ("controller", "hosts", "kept") and not self.snapshot:
-            hint = "TOKEN" if self.source == "kept" else "PATH"
+            hint = {"kept": "TOKEN", "hosts": "PATH"}.get(
+                self.source, "PATH for a file on the controller, the ID or time of a backup, or newest"
+            )
             yield f"Name the snapshot to restore: -e etcd_restore_snapshot={hint}"

@@ -1,11 +1,7 @@
 ---
 # Copies a snapshot from the repository to this host. It needs neither etcd nor a cluster, only the repository's address and password.
-- name: Install restic
-  ansible.builtin.import_tasks: restic.yml
-
-- name: Install etcd-backup and its configuration
-  plainkube.cluster.files:
-    items: "{{ __etcd_backup_files }}"
+- name: Install restic and etcd-backup
+  ansible.builtin.import_tasks: _install.yml
 
 - name: Fetch the snapshot and its manifest
   ansible.builtin.command:

@@ -91,8 +91,9 @@ __etcd_backup_no_secret_files:
   - {path: "{{ __etcd_backup_configuration_folder }}/password", state: absent}
 
 # The program and its configuration: everything that fetches a snapshot from the repository
-__etcd_backup_files: >-
-  {{ __etcd_backup_program_files + __etcd_backup_configuration_files
+__etcd_backup_files: "{{ __etcd_backup_program_files + __etcd_backup_settings_files }}"
+__etcd_backup_settings_files: >-
+  {{ __etcd_backup_configuration_files
      + (__etcd_backup_secret_files if __etcd_backup_has_repository else __etcd_backup_no_secret_files)
      + (__etcd_backup_sftp_files if __etcd_backup_sftp else []) }}
 

@@ -3,7 +3,8 @@
 etcd_restore_confirm: "{{ confirm | default('', true) }}"
 etcd_restore_snapshot: ""
 etcd_restore_from_member: ""
-etcd_restore_from: "{{ 'member' if etcd_restore_from_member else 'controller' }}"
+etcd_restore_from: "{{ 'member' if etcd_restore_from_member else 'repository' if __etcd_restore_names_backup else 'controller' }}"
+etcd_restore_checked_id: ""
 etcd_restore_cluster_id: ""
 etcd_restore_bump_revision: 1000000000
 etcd_restore_undo: false

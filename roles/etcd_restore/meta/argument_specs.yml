@@ -21,7 +21,9 @@ argument_specs:
         description: Name of the cluster, as a confirmation. The playbook gets it from C(-e confirm=NAME).
       etcd_restore_snapshot:
         type: str
-        description: Path of the snapshot, on the controller or on each etcd host. Its manifest (the same path with C(.json) at the end) is used if it exists.
+        description:
+          - The ID or time of a backup, V(newest), or the path of a snapshot on the controller or on each etcd host.
+          - The manifest of a file (the same path with C(.json) at the end) is used if it exists.
         default: ""
       etcd_restore_from_member:
         type: str
@@ -37,6 +39,11 @@ argument_specs:
             this path on each etcd host.
           - V(member) uses the data of O(etcd_restore_from_member), V(repository) a backup. V(kept) uses the data that an earlier restore replaced. In this
             case, set O(etcd_restore_snapshot) to the token of that restore, which is at the end of the folder's name.
+          - V(repository) includes local snapshots. It is the default if O(etcd_restore_snapshot) is an ID, a time or V(newest).
+      etcd_restore_checked_id:
+        type: str
+        description: ID of the backup, or SHA-256 of the file, that a run with C(--check) has shown. Nothing else is restored. An AWX workflow passes it on.
+        default: ""
       etcd_restore_cluster_id:
         type: str
         description:

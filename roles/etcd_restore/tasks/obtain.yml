@@ -19,34 +19,47 @@
   loop_control:
     loop_var: __etcd_restore_suffix
   when:
-    - __etcd_restore_source == 'controller'
+    - __etcd_restore_source == 'controller' and not ansible_check_mode
     - (__etcd_restore_local ~ __etcd_restore_suffix) is file
 
-# Each host fetches the same snapshot, which the verification ensures. The manifest comes with it.
-- name: Fetch the snapshot from the backups
-  ansible.builtin.include_role:
-    name: plainkube.cluster.etcd_backup
-    tasks_from: fetch
-  vars:
-    etcd_backup_fetch_snapshot: "{{ etcd_restore_snapshot or 'newest' }}"
-    etcd_backup_fetch_cluster_id: "{{ etcd_restore_cluster_id }}"
-    etcd_backup_fetch_path: "{{ __etcd_restore_copy }}"
+- name: Get the snapshot from the backups
   when: __etcd_restore_source == 'repository'
-
-- name: Take a snapshot of one host's data and copy it to the others
-  when: __etcd_restore_giver | length > 0
+  vars:
+    etcd_backup_fetch_cluster_id: "{{ etcd_restore_cluster_id }}"
   block:
-    - name: Take a snapshot of the member's data
-      plainkube.cluster.etcd_restore:
-        state: salvaged
-        # The data that an earlier restore kept, or the live data.
-        token: "{{ __etcd_restore_next.kept or omit }}"
-        run: "{{ __etcd_restore_next.run or omit }}"
-        snapshot: "{{ __etcd_restore_copy }}"
-        endpoints: ["{{ __etcd_restore_own_endpoint }}"]
-        units: [etcd.service]
-      when: inventory_hostname == __etcd_restore_giver
+    - name: Look for the backup on every etcd host
+      ansible.builtin.include_role:
+        name: plainkube.cluster.etcd_backup
+        tasks_from: _find
+      vars:
+        etcd_backup_fetch_snapshot: "{{ etcd_restore_checked_id or etcd_restore_snapshot or 'newest' }}"
 
+    - name: Choose the backup
+      ansible.builtin.import_tasks: choose.yml
+
+    - name: Fetch the backup and its manifest
+      ansible.builtin.include_role:
+        name: plainkube.cluster.etcd_backup
+        tasks_from: fetch
+      vars:
+        etcd_backup_fetch_snapshot: "{{ __etcd_restore_choice.id }}"
+        etcd_backup_fetch_path: "{{ __etcd_restore_copy }}"
+      when: inventory_hostname in __etcd_restore_holders and not ansible_check_mode
+
+- name: Take a snapshot of the member's data
+  plainkube.cluster.etcd_restore:
+    state: salvaged
+    # The data that an earlier restore kept, or the live data.
+    token: "{{ __etcd_restore_next.kept or omit }}"
+    run: "{{ __etcd_restore_next.run or omit }}"
+    snapshot: "{{ __etcd_restore_copy }}"
+    endpoints: ["{{ __etcd_restore_own_endpoint }}"]
+    units: [etcd.service]
+  when: inventory_hostname == __etcd_restore_giver
+
+- name: Copy a snapshot that only some hosts have to the others
+  when: __etcd_restore_sender | length > 0 and not ansible_check_mode
+  block:
     - name: Create a private directory on the controller
       ansible.builtin.file:
         path: "{{ __etcd_restore_fetched | dirname }}"
@@ -56,14 +69,14 @@
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         ansible_become: false
-      when: inventory_hostname == __etcd_restore_giver and not ansible_check_mode
+      when: inventory_hostname == __etcd_restore_sender
 
     - name: Fetch the snapshot to the controller
       ansible.builtin.fetch:
         src: "{{ __etcd_restore_copy }}"
         dest: "{{ __etcd_restore_fetched }}"
         flat: true
-      when: inventory_hostname == __etcd_restore_giver and not ansible_check_mode
+      when: inventory_hostname == __etcd_restore_sender
 
     - name: Copy the snapshot to every etcd host
       ansible.builtin.copy:
@@ -72,7 +85,6 @@
         owner: root
         group: root
         mode: "0600"
-      when: not ansible_check_mode
 
 # All hosts must have the same file as the first one.
 - name: Read the path of the snapshot

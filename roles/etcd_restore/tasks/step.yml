@@ -22,6 +22,12 @@
   register: __etcd_restore_next
   run_once: true
 
+- name: Show what the restore does
+  ansible.builtin.debug:
+    msg: "{{ __etcd_restore_next.notes }}"
+  run_once: true
+  when: __etcd_restore_next.notes | length > 0
+
 - name: Provide the snapshot on every etcd host
   ansible.builtin.include_tasks:
     file: "{{ role_path }}/tasks/obtain.yml"
@@ -44,14 +50,22 @@
     units: "{{ __etcd_restore_writers if __etcd_restore_next.writers else ['etcd.service'] }}"
     snapshot: "{{ __etcd_restore_path }}"
     raw: "{{ __etcd_restore_raw }}"
-    sha256: "{{ __etcd_restore_file.stat.checksum | default(omit) }}"
+    sha256: "{{ etcd_restore_checked_id if etcd_restore_checked_id and __etcd_restore_is_file else __etcd_restore_file.stat.checksum | default(omit) }}"
     bump_revision: "{{ etcd_restore_bump_revision }}"
     revision: "{{ __etcd_restore_next.revision }}"
     cluster_ids: "{{ __etcd_restore_cluster_ids }}"
   register: __etcd_restore_result
-  ignore_errors: true
+  # In check mode, no decision follows that could report it.
+  ignore_errors: "{{ not ansible_check_mode }}"
   ignore_unreachable: true
-  when: inventory_hostname in __etcd_restore_next.hosts
+  when:
+    - inventory_hostname in __etcd_restore_next.hosts
+    # In check mode, the snapshot was not copied to the hosts.
+    - not (ansible_check_mode and __etcd_restore_next.state == 'staged' and __etcd_restore_source != 'hosts')
+
+- name: Describe the file in check mode
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/choose.yml"
+  when: ansible_check_mode and __etcd_restore_next.state == 'staged' and __etcd_restore_is_file
 
 - name: Continue with the next step
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/{{ 'look' if __etcd_restore_next.look else 'step' }}.yml"

@@ -114,3 +114,11 @@ def test_of_two_controllers_at_once_the_later_one_goes_on(hosts: RestoreHosts, s
     hosts.wait_healthy()
     for member in hosts.servers.members:
         assert member.etcdctl("get", "/wanted-later", "--print-value-only").stdout.strip() == "1"
+
+
+def test_check_mode_describes_a_file_and_fails_without_one(hosts: RestoreHosts, snapshot: Path) -> None:
+    code, said = hosts.restore("--check", etcd_restore_snapshot=str(snapshot))
+    assert code == 0, said[-6000:]
+    assert "whose time is unknown because it has no manifest" in said and "etcd_restore_checked_id=" in said
+    code, said = hosts.restore("--check", etcd_restore_from="hosts", etcd_restore_snapshot="/nothing.db")
+    assert code != 0 and "/nothing.db does not exist on m0, m1, m2" in said, said[-6000:]
