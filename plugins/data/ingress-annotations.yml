@@ -10,8 +10,9 @@
 #   idle      values without an effect in ingress-nginx (lower case)
 #   only      supported values (lower case); all others are ignored, and instead describes what to do
 #   cases     different behaviour depending on other annotations (values in lower case, "" for none, {has: text} for a part of the value, {not: [...]}
-#             for all other values, {variable_besides: [...]} for an NGINX variable that is neither listed there nor under variables), or on tls: whether
-#             the Ingress has a certificate. The first case that matches applies, or else the entry itself
+#             for all other values, {variable_besides: [...]} for an NGINX variable that is neither listed there nor under variables,
+#             {variable_besides_groups: true} for any variable but $1 to $9), or on tls: whether the Ingress has a certificate.
+#             The first case that matches applies, or else the entry itself
 #   correct   annotations that restore the previous behaviour, and have no effect while ingress-nginx serves the Ingress
 #   protects  true: without the annotation, an application that relies on it is unprotected
 #   source    place in Traefik's source code, by a name under sources
@@ -276,17 +277,23 @@ nginx:
     traefik: honoured
     source: middleware
     cases:
-      - when: {permanent-redirect: {has: $}}
+      - when: {permanent-redirect: {variable_besides_groups: true}}
         traefik: changed
-        differs: NGINX variables are removed, so $request_uri no longer redirects to the requested page
+        differs: NGINX variables other than $1 to $9 are removed, so $request_uri no longer redirects to the requested page
+      - when: {permanent-redirect: {has: $}}
+        traefik: partly
+        differs: groups such as $1 work, but the query is passed on too, and the path is case-sensitive
   permanent-redirect-code: {traefik: honoured, source: middleware}
   temporal-redirect:
     traefik: honoured
     source: middleware
     cases:
-      - when: {temporal-redirect: {has: $}}
+      - when: {temporal-redirect: {variable_besides_groups: true}}
         traefik: changed
-        differs: NGINX variables are removed, so $request_uri no longer redirects to the requested page
+        differs: NGINX variables other than $1 to $9 are removed, so $request_uri no longer redirects to the requested page
+      - when: {temporal-redirect: {has: $}}
+        traefik: partly
+        differs: groups such as $1 work, but the query is passed on too, and the path is case-sensitive
   temporal-redirect-code: {traefik: honoured, source: middleware}
   relative-redirects: {traefik: unneeded, source: absent}
   use-port-in-redirects:

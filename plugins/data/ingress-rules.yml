@@ -93,6 +93,25 @@ rules:
     leaves_alone: canaries, the same path with another type or another controller, and identical Ingresses in one namespace.
     fix: Keep it in one Ingress, and give the other one its own host or path.
 
+  # --- Paths of Traefik's own class -----------------------------------------------------------------------------------
+  - id: exact-path-loses
+    title: Exact path that loses to another path
+    severity: medium
+    kinds: [Ingress]
+    why: Kubernetes prefers an Exact path, but Traefik selects the longest rule. Requests for the Exact path /login go to the Service of the Prefix /.
+    leaves_alone: paths with the same Service and middlewares, and classes that this collection did not install.
+    fix: Follow the advice for each request.
+
+  - id: strict-paths-change
+    title: Requests that strict path matching would change
+    severity: medium
+    kinds: [Ingress]
+    why: >-
+      The Traefik instance compares prefixes character by character, so the Prefix /api also gets /apiary. With strict matching, it compares whole path
+      elements, and more Exact paths lose to a Prefix.
+    leaves_alone: paths with the same Service and middlewares, strict instances, and classes that this collection did not install.
+    fix: Add a path or a priority for each request that must keep its Service. Then set ingress_traefik_path_matching to strict, and run site.yml.
+
   # --- What changes with the controller -------------------------------------------------------------------------------
   - id: class-to-change
     title: Class that F5's controller does not serve

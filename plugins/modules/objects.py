@@ -67,7 +67,9 @@ attributes:
     description: Uses server-side dry runs. If there is no API yet, every object counts as created.
     support: full
   diff_mode:
-    description: One entry for each object that changes, without the contents of Secrets.
+    description:
+      - One entry for each object that changes, without the contents of Secrets.
+      - A CustomResourceDefinition gets one line.
     support: full
 """
 

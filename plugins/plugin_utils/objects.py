@@ -226,8 +226,12 @@ def describe_command(thing: Mapping[str, Any]) -> str:
 
 
 def difference(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, str]:
-    """Return the diff of one object, without the contents of Secrets."""
-    name = title(after or before or {})
+    """Return the diff of one object, without the contents of Secrets, and only one line for a definition of a kind."""
+    thing = after or before or {}
+    name = title(thing)
+    if thing["kind"] == "CustomResourceDefinition":
+        # Their schemas have thousands of lines.
+        return {"prepared": f"{name}: {'updated' if before and after else 'created' if after else 'removed'}\n"}
     return {
         "before_header": name,
         "after_header": name,

@@ -97,6 +97,8 @@ def variables_of(role: str, inventory: str) -> dict[str, dict[str, Any]]:
             **role_variables(loader, "cluster", "vars"),
             **role_variables(loader, caller, "vars"),
             **role_variables(loader, role, "vars"),
+            # With auto, the role asks the API.
+            "ingress_traefik_path_matching": "strict",
         }
         for name, given in hosts.items()
     }

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
@@ -12,6 +13,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.yaml_text import scalar
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 # The second role calls the first one with its own template.
@@ -34,7 +36,8 @@ def rendered(
     found = ingress.resolved("traefik", instances, default_class, HOSTS)
     variables |= {
         "cluster_versions": {"traefik": "3.7.10", "gateway-api": "1.6.1"},
-        # The collection's filters are not available here.
+        # The collection's filters and lookups are not available here.
+        "yaml_text": lambda value: scalar(str(value)),
         "ingress_traefik_image": "docker.io/library/traefik:v3.7.10",
         "cluster_cipher_suites": ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"],
         "cluster_ingress_namespace": "plainkube-ingress",
@@ -42,12 +45,15 @@ def rendered(
         "ingress_controller_instances": found,
         "ingress_controller_labels": variables["__ingress_traefik_labels"],
         "ingress_traefik_instances": found,
+        "__ingress_traefik_strict_instances": [item["name"] for item in found],
+        "ingress_controller_strict_instances": trust_as_template("{{ __ingress_traefik_strict_instances }}"),
         **(inputs or {}),
     }
     templar = Templar(loader=loader, variables=variables)
     documents: list[dict[str, Any]] = []
     for role in roles:
-        text = trust_as_template((ROLES / role / f"templates/objects/{PARTS[role]}.yml.j2").read_text(encoding="utf-8"))
+        source = (ROLES / role / f"templates/objects/{PARTS[role]}.yml.j2").read_text(encoding="utf-8")
+        text = trust_as_template(re.sub(r"(\S+) \| plainkube\.cluster\._yaml_text", r"yaml_text(\1)", source))
         documents += yaml.safe_load_all(templar.template(text, escape_backslashes=False))
     return {f"{item['kind']} {item['metadata']['name']}": item for item in documents}
 

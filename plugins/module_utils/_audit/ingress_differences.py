@@ -73,6 +73,11 @@ def differences(sites: Iterable[Site], same: Callable[[Key, Key], bool]) -> list
     return [replace(item, cure=cures.of(item)) for item in found.values()]
 
 
+def answer_words(path: Path) -> str:
+    """Return who answers, as text for reports."""
+    return f"{path.service} by {'/'.join(path.owner)}"
+
+
 def _unchanged(today: Path | None, then: tuple[Path, ...], same: Callable[[Key, Key], bool]) -> bool:
     if today is None:
         return not then

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_differences import (
     Difference,
+    answer_words,
     differences,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_moves import skipped
@@ -161,14 +162,7 @@ def host_taken(ingress: Ingress, given: Circumstances) -> list[str]:
 
 def site_of(ingress: Ingress, given: Circumstances) -> Site:
     """Return what matters about an Ingress for the question who answers a request."""
-
-    def service(backend: Mapping[str, object]) -> str:
-        named = backend.get("service")
-        if not isinstance(named, Mapping):
-            return ""
-        port = named.get("port") or {}
-        return f"{ingress.namespace}/{named['name']}:{port.get('name') or port.get('number') or ''}"
-
+    service = ingress.service_of
     paths = tuple(
         Path(
             host.lower(), path.get("path") or "", path.get("pathType") == "Exact", ingress.key, service(path["backend"])
@@ -220,15 +214,11 @@ def answered_by_another(ingress: Ingress, given: Circumstances) -> list[str]:
 
 def words_of(item: Difference) -> str:
     """Return a difference as text for reports."""
-    then = " or ".join(_answer(path) for path in item.then) or "404"
-    words = f"http://{item.host}{item.path}: today {_answer(item.today) if item.today else '404'}, then {then}"
+    then = " or ".join(answer_words(path) for path in item.then) or "404"
+    words = f"http://{item.host}{item.path}: today {answer_words(item.today) if item.today else '404'}, then {then}"
     if not item.cure:
         return words
     (path,) = item.cure.paths
     kind = "Exact" if path.exact else "Prefix"
     alias = f" and server-alias {item.cure.aliases[0]}" if item.cure.aliases else ""
     return f"{words}; to keep this, add an Ingress like the first one with only the {kind} path {path.path}{alias}"
-
-
-def _answer(path: Path) -> str:
-    return f"{path.service} by {'/'.join(path.owner)}"

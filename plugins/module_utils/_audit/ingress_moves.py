@@ -25,6 +25,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     once,
     place,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_snippets import (
+    Fault,
+    faults_in,
+    unknown_variables,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patterns import (
     TooCostlyError,
     compiled,
@@ -34,10 +39,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patt
 
 # What Traefik's provider for ingress-nginx accepts in a path whose type is not ImplementationSpecific.
 STRICT_PATH = re.compile(r"/[A-Za-z0-9._\-/]*")
-# The characters after a directive's name in a snippet.
-DIRECTIVE = re.compile(r"(?:^|[;{}])\s*([a-z_0-9]+)(?=[\s;{])")
-VARIABLE = re.compile(r"\$\{?(\w+)")
-SNIPPET_COMMENT = re.compile(r"^\s*#.*$", flags=re.MULTILINE)
+# A variable other than a group of the path. Go reads $1st as a name, NGINX as $1 and text.
+NOT_A_GROUP = re.compile(r"\$(?![1-9](?!\w)|\{[1-9]\})")
 
 DENIED = ("denylist-source-range",)
 ALLOWED = ("allowlist-source-range", "whitelist-source-range")
@@ -117,11 +120,9 @@ def _matches(value: str, wanted: Any, annotations: Mapping[str, Any]) -> bool:
         return wanted["has"] in value.lower()
     if "not" in wanted:
         return value.lower() not in wanted["not"]
-    known = [*annotations["variables"], *wanted["variable_besides"]]
-    return any(
-        not any(name.startswith(other) if other.endswith("_") else name == other for other in known)
-        for name in VARIABLE.findall(value)
-    )
+    if "variable_besides_groups" in wanted:
+        return bool(NOT_A_GROUP.search(value))
+    return bool(unknown_variables(value, [*annotations["variables"], *wanted["variable_besides"]]))
 
 
 def meanings(ingress: Ingress, given: Circumstances) -> dict[str, Meaning]:
@@ -142,7 +143,10 @@ def _parts(ingress: Ingress, given: Circumstances, support: Container[str], prot
 
 @check
 def protection_lost(ingress: Ingress, given: Circumstances) -> list[str]:
-    return _parts(ingress, given, ("ignored", "partly", "changed"), True)
+    # Unless snippets are allowed, Traefik does not serve the Ingress at all.
+    snippets = _snippet_faults(ingress, given) if given.allow_snippets else {}
+    lost = once(f"{name} ({fault.words})" for name, faults in snippets.items() for fault in faults if fault.protects)
+    return _parts(ingress, given, ("ignored", "partly", "changed"), True) + lost
 
 
 @check_for(TO_TRAEFIK)
@@ -282,22 +286,24 @@ def annotation_of_f5(ingress: Ingress, _given: Circumstances) -> list[str]:
 
 @check
 def snippet(ingress: Ingress, given: Circumstances) -> list[str]:
-    parts = []
-    for name, meaning in meanings(ingress, given).items():
-        if meaning.support == "snippet":
-            known = set(given.annotations["snippet_directives"])
-            strange = [word for word in directives_in(ingress.nginx[name]) if word not in known]
-            words = f"Traefik does not know {', '.join(strange)}" if strange else "Traefik knows its directives"
-            parts.append(f"{name} ({words})")
+    parts = [
+        f"{name} ({'; '.join(once(fault.words for fault in faults)) or 'no known difference in Traefik'})"
+        for name, faults in _snippet_faults(ingress, given).items()
+    ]
     parts += [
         key for key in sorted(ingress.annotations) if key.startswith(F5) and key.endswith(("-snippets", "-snippet"))
     ]
     return parts
 
 
-def directives_in(text: str) -> list[str]:
-    """Return the directives in a snippet, each once."""
-    return once(DIRECTIVE.findall(SNIPPET_COMMENT.sub("", text)))
+def _snippet_faults(ingress: Ingress, given: Circumstances) -> dict[str, list[Fault]]:
+    """Return what Traefik would do differently with each snippet of an Ingress, if snippets are allowed."""
+    known = given.annotations["snippet_directives"], given.annotations["variables"]
+    return {
+        name: faults_in(ingress.nginx[name], name == "server-snippet", *known)
+        for name, meaning in meanings(ingress, given).items()
+        if meaning.support == "snippet"
+    }
 
 
 @check_for(TO_TRAEFIK)

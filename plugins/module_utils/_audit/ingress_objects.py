@@ -149,6 +149,14 @@ class Ingress:
             for path in (rule.get("http") or {}).get("paths") or ():
                 yield rule.get("host", ""), path
 
+    def service_of(self, backend: Mapping[str, Any]) -> str:
+        """Return namespace, name and port of a backend's Service, empty if it is not a Service."""
+        named = backend.get("service")
+        if not named:
+            return ""
+        port = named.get("port") or {}
+        return f"{self.namespace}/{named['name']}:{port.get('name') or port.get('number') or ''}"
+
     def backends(self) -> Iterator[Object]:
         """Yield every backend that is a Service."""
         backends = [path["backend"] for _host, path in self.paths()]
@@ -177,6 +185,8 @@ class Circumstances:
     controllers: Collection[str] = (INGRESS_NGINX,)
     # Requests that others answer after the migration, by the Ingress that they belong to.
     answers: Mapping[Key, list[Difference]] = field(default_factory=dict)
+    # Findings about the paths of Traefik's own classes, by rule and Ingress.
+    path_findings: Mapping[tuple[str, Key], list[str]] = field(default_factory=dict)
 
     @cached_property
     def names(self) -> Mapping[str, list[Key]]:

@@ -3,7 +3,8 @@
 """Finds what is wrong with a cluster's Ingresses, and what Traefik would do differently from their controller.
 
 Pure: no I/O. plugins/data/ingress-rules.yml describes the checks under the names of the functions here and in
-ingress_moves and ingress_hosts. plugins/data/ingress-annotations.yml lists what Traefik does with annotations.
+ingress_moves, ingress_hosts and ingress_path_types. plugins/data/ingress-annotations.yml lists what Traefik does with
+annotations.
 """
 
 from __future__ import annotations
@@ -48,6 +49,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     once,
     place,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_path_types import path_findings
 
 # From worst to best: the outcome of migrating an Ingress unchanged.
 CHANGE, CHECK, READY = "change", "check", "ready"
@@ -229,7 +231,7 @@ def circumstances(
         configured_options=configured_options,
         controllers=controllers,
     )
-    return moved_to(destination, given)
+    return moved_to(destination, replace(given, path_findings=path_findings(given)))
 
 
 def moved_to(destination: str, given: Circumstances) -> Circumstances:

@@ -2,3 +2,4 @@
 # Common settings of all ingress controllers. Documented in meta/argument_specs.yml.
 ingress_controller_instances: "{{ cluster_facts.ingress_instances }}"
 ingress_controller_termination_seconds: 330
+ingress_controller_strict_instances: []

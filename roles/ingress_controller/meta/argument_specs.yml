@@ -25,3 +25,8 @@ argument_specs:
         type: int
         description: Termination grace period of the pods, in seconds.
         default: 330
+      ingress_controller_strict_instances:
+        type: list
+        elements: str
+        description: Names of the Traefik instances that match paths strictly. Their IngressClasses get an annotation that says so.
+        default: []

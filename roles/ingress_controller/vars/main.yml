@@ -11,6 +11,10 @@ __ingress_controller_replaced: >-
 __ingress_controller_single_host:
   audit.plainkube.io/update-stops-service: "until 9999-12-31: only one host serves this class, so an update interrupts it"
 
+# Marks the IngressClass and the DaemonSet of a strict instance, for later runs and for the audit (module_utils/_audit/ingress_path_types.py).
+__ingress_controller_strict:
+  plainkube.io/path-matching: strict
+
 # One host at a time, each with enough time for its open connections.
 __ingress_controller_deadline: >-
   {{ 120 + (ingress_controller_instances | map(attribute='host_names') | map('length') | max | default(1))

@@ -21,6 +21,15 @@ argument_specs:
       ingress_traefik_gateway_api_version:
         type: str
         description: Release of the Gateway API whose CRDs are installed (standard channel). Newer CRDs in the cluster are not changed.
+      ingress_traefik_path_matching:
+        type: str
+        choices: [auto, strict, legacy]
+        description:
+          - >-
+            How the prefixes of Ingresses are matched. V(strict) compares whole path elements, as Kubernetes specifies. With V(legacy), the Prefix C(/api) also
+            matches C(/apiary).
+          - With V(auto), new instances are strict, and existing ones keep their matching. A change replaces the pods. See C(docs/ingress.md).
+        default: auto
       ingress_traefik_accept_seconds:
         type: int
         description:

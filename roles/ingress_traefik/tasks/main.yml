@@ -15,5 +15,6 @@
   vars:
     ingress_controller_name: traefik
     ingress_controller_instances: "{{ ingress_traefik_instances }}"
+    ingress_controller_strict_instances: "{{ __ingress_traefik_strict_instances }}"
     ingress_controller_labels: "{{ __ingress_traefik_labels }}"
     ingress_controller_termination_seconds: "{{ __ingress_traefik_termination_seconds }}"

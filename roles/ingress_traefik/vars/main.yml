@@ -3,6 +3,8 @@ __ingress_traefik_labels:
   app.kubernetes.io/name: traefik
   app.kubernetes.io/managed-by: plainkube
 
+__ingress_traefik_strict_instances: "{{ query('plainkube.cluster._strict_instances', ingress_traefik_instances, ingress_traefik_path_matching) }}"
+
 __ingress_traefik_gateways: "{{ ingress_traefik_instances | selectattr('gateway') | selectattr('host_names') }}"
 __ingress_traefik_gateway_artifacts:
   - {name: gateway-api, version: "{{ ingress_traefik_gateway_api_version }}"}

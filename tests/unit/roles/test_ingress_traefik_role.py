@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
 from traefik_objects import HOSTS, configuration, rendered
 
@@ -106,3 +107,23 @@ def test_one_class_is_the_default() -> None:
         "one": "false",
         "two": "true",
     }
+
+
+def test_a_legacy_instance_keeps_the_configuration_that_it_runs_with() -> None:
+    """Any other text restarts the pods of existing clusters."""
+    objects = rendered(inputs={"__ingress_traefik_strict_instances": []})
+    notes = objects["DaemonSet traefik"]["spec"]["template"]["metadata"]["annotations"]
+    assert notes == {"plainkube.io/configuration": "cdcf4f28bc8a4a5ec466d352b163d4f8f7d78fe66753cd7a40f50bea593b17ff"}
+    assert configuration(rendered())["providers"]["kubernetesIngress"]["strictPrefixMatching"] is True
+
+
+@pytest.mark.parametrize("name", ["2024", "true", "010"])
+def test_names_stay_text(name: str) -> None:
+    def objects(text: str) -> str:
+        found = rendered({"name": text, "namespaces": [text]}, inputs={"ingress_traefik_middlewares": {text: {}}})
+        data = found[f"ConfigMap {text}"]["data"]
+        data |= {key: yaml.safe_load(value) for key, value in data.items()}
+        del found[f"DaemonSet {text}"]["spec"]["template"]["metadata"]["annotations"]
+        return repr(found)
+
+    assert objects(name) == objects("plain-name").replace("plain-name", name)

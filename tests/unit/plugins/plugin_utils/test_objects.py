@@ -146,3 +146,9 @@ def test_an_ingress_is_served_as_long_as_one_of_its_classes_remains() -> None:
     ]
     assert objects.unserved(ingresses, ["traefik"]) == ["shop/old", "shop/older"]
     assert objects.unserved(ingresses, ["traefik", "nginx"]) == ["shop/both", "shop/new", "shop/old", "shop/older"]
+
+
+def test_a_definition_of_a_kind_has_one_line_in_a_diff() -> None:
+    definition = {"kind": "CustomResourceDefinition", "metadata": {"name": "a.example.org"}, "spec": {"versions": []}}
+    assert objects.difference(None, definition) == {"prepared": "CustomResourceDefinition a.example.org: created\n"}
+    assert objects.difference(definition, definition)["prepared"].endswith(": updated\n")

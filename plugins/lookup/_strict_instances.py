@@ -1,0 +1,89 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lookup _strict_instances: returns the Traefik instances that match paths strictly."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _strict_instances
+short_description: Names of the Traefik instances that match paths strictly (internal)
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal to the role C(ingress_traefik). Not for playbooks.
+  - With V(auto), asks the API how existing instances match paths, and warns about those that are not strict.
+options:
+  _terms:
+    description: The instances, and the value of C(ingress_traefik_path_matching).
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the strict instances
+  ansible.builtin.debug:
+    msg: "{{ query('plainkube.cluster._strict_instances', cluster_facts.ingress_instances, 'auto') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The names.
+  type: list
+  elements: str
+"""
+
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+from ansible.utils.display import Display
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_path_types import is_strict
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable
+
+KEPT = (
+    "Traefik instance {} keeps its legacy path matching: the Prefix /api also gets requests for /apiary. "
+    "audit_ingress.yml lists the requests that strict matching would change. Then set ingress_traefik_path_matching "
+    "to strict, or to legacy to keep the routing without this warning."
+)
+UNKNOWN = (
+    "The API does not answer, so it is unknown how Traefik matches paths. This dry run shows the configuration of "
+    "new instances. A real run keeps the path matching of existing ones."
+)
+
+
+class LookupModule(LookupBase):
+    """The lookup plugin."""
+
+    def run(self, terms: list[Any], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        instances, wanted = terms
+        names = [instance["name"] for instance in instances]
+        if wanted not in ("auto", "strict", "legacy"):
+            raise AnsibleLookupError(f"ingress_traefik_path_matching is {wanted}. Set it to auto, strict or legacy.")
+        if wanted != "auto":
+            return names if wanted == "strict" else []
+        variables = variables or {}
+        try:
+            kubeconfig = argument_or_variable(None, "cluster_admin_kubeconfig", "kubeconfig", self._templar, variables)
+            api = connect(kubeconfig, bool(variables.get("ansible_check_mode")))
+            namespace = self._templar.template(variables["cluster_ingress_namespace"])
+            kept = [instance["name"] for instance in instances if api and _is_legacy(api, namespace, instance)]
+        except PlainkubeError as error:
+            raise AnsibleLookupError(str(error)) from error
+        if api is None and Path(kubeconfig).exists():
+            Display().warning(UNKNOWN)
+        for name in kept:
+            Display().warning(KEPT.format(name))
+        return [name for name in names if name not in kept]
+
+
+def _is_legacy(api: Api, namespace: str, instance: dict[str, Any]) -> bool:
+    """Return whether an instance exists and is not strict. Raises ApiErrors.
+
+    The class decides if there is no DaemonSet: it was deleted, or the instance was renamed.
+    """
+    found = api.get(RESOURCES["DaemonSet"].path(namespace, instance["name"]))
+    found = found or api.get(RESOURCES["IngressClass"].path("", instance["class"]))
+    return found is not None and not is_strict(found)
