@@ -6,9 +6,9 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
 
 - name: Back up etcd
-  hosts: cluster_etcd
+  hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
   tasks:
     - name: Back up etcd and show the snapshot
-      ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: now}
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: now, public: true}

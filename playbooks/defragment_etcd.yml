@@ -7,7 +7,7 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
 
 - name: Defragment etcd
-  hosts: cluster_etcd
+  hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
   any_errors_fatal: true

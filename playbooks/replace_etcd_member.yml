@@ -10,10 +10,10 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
 
 - name: Replace the member
-  hosts: cluster_etcd
+  hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Replace the member
-      ansible.builtin.import_role: {name: plainkube.cluster.etcd, tasks_from: replace}
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd, tasks_from: replace, public: true}

@@ -15,19 +15,19 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
 
 - name: Restore etcd
-  hosts: cluster_etcd:cluster_control_plane
+  hosts: _plainkube_etcd:_plainkube_control_plane
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Restore etcd
-      ansible.builtin.import_role: {name: plainkube.cluster.etcd_restore}
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd_restore, public: true}
       vars:
         etcd_restore_data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"
         etcd_restore_quota_bytes: "{{ etcd_quota_bytes | default(8589934592) }}"
 
 - name: Restart what caches API objects
-  hosts: cluster_nodes
+  hosts: _plainkube_nodes
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -39,13 +39,13 @@
       loop: "{{ ['kubelet.service', 'kube-proxy.service'] + cluster_facts.network_units }}"
 
 - name: Verify the cluster
-  hosts: cluster_hosts
+  hosts: _plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Verify the cluster
-      ansible.builtin.import_role: {name: plainkube.cluster.verify}
+      ansible.builtin.import_role: {name: plainkube.cluster.verify, public: true}
       vars:
         # The record of the last smoke test is part of the restored data, and outdated.
         verify_maximum_age_hours: 0

@@ -21,7 +21,10 @@ class ActionModule(AnsweringAction):
         """Return the result of the task."""
         lists = validated(self._task.args, ARGUMENTS)["packages"]
         [names] = self.call(task_vars, partial(install, lists, self._task.check_mode))
-        answer = {"changed": bool(names), "changes": [{"what": f"package {name}", "reasons": ["new"]} for name in names]}
+        answer = {
+            "changed": bool(names),
+            "changes": [{"what": f"package {name}", "reasons": ["new"]} for name in names],
+        }
         if names and self._task.diff:
             after = "".join(f"{name}\n" for name in names)
             answer["diff"] = {"before_header": "packages", "after_header": "packages", "before": "", "after": after}

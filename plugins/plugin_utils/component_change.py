@@ -121,5 +121,7 @@ class ComponentChange:
             found.append(files.diff(change.wanted, replace(change.found, content=text)))
         for item in self.replaced:
             before = "".join(f"{name}\n" for name in (item["unit"], item["path"], *item.get("also", ())))
-            found.append({"before_header": "of an earlier release", "after_header": "gone", "before": before, "after": ""})
+            found.append(
+                {"before_header": "of an earlier release", "after_header": "gone", "before": before, "after": ""}
+            )
         return [*found, make_diff(self.plans)] if any(plan.changed for plan in self.plans) else found

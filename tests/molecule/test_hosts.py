@@ -19,7 +19,15 @@ from lab_cluster import Host, connect, description, members
 UNITS = {
     "etcd": ["etcd"],
     "control_plane": ["kube-apiserver", "kube-controller-manager", "kube-scheduler"],
-    "nodes": ["containerd", "kubelet", "kube-proxy", "kube-router", "node-dns", "node-dns-address", "plainkube-api-proxy"],
+    "nodes": [
+        "containerd",
+        "kubelet",
+        "kube-proxy",
+        "kube-router",
+        "node-dns",
+        "node-dns-address",
+        "plainkube-api-proxy",
+    ],
 }
 SANDBOXED = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "node-dns"]
 # systemd-analyze security: 0 is fully sandboxed, 10 is unprotected.

@@ -257,14 +257,18 @@ def kind_fault(wanted: Wanted, found: Found) -> str:
 
 def is_foreign(path: str, found: Found) -> bool:
     """Return whether somebody else has written the file at a path where ours would have our header."""
-    return found.kind == FILE and bool(found.size or found.content) and not found.managed and not OUR_PLACES.search(path)
+    return (
+        found.kind == FILE and bool(found.size or found.content) and not found.managed and not OUR_PLACES.search(path)
+    )
 
 
 def foreign_fault(wanted: Wanted, found: Found) -> str:
     """Return why a component must not replace a file, or an empty string."""
     if not (has_header(wanted.content or b"") and is_foreign(wanted.path, found)):
         return ""
-    return f"{wanted.path} was not written by plainkube.cluster, which needs this path. Move it away, then run this again."
+    return (
+        f"{wanted.path} was not written by plainkube.cluster, which needs this path. Move it away, then run this again."
+    )
 
 
 def reasons(wanted: Wanted, found: Found) -> list[str]:

@@ -107,7 +107,9 @@ def look(wanted: Wanted) -> Found:
         content=content,
         names=names,
         managed=has_header(content),
-        ineffective=tuple(sysctls.ineffective(sysctls.parse(text_of(str(path))))) if str(path) == sysctls.OUR_FILE else (),
+        ineffective=tuple(sysctls.ineffective(sysctls.parse(text_of(str(path)))))
+        if str(path) == sysctls.OUR_FILE
+        else (),
     )
 
 

@@ -44,7 +44,9 @@ def contradictions(wanted: Mapping[str, str], root: str = "") -> dict[str, list[
     later = [str(path) for name, path in sorted(files.items()) if name > Path(OUR_FILE).name]
     found = {}
     for path in [*later, root + LEGACY_FILE]:
-        settings = [f"{key} = {value}" for key, value in parse(text_of(path)).items() if wanted.get(key, value) != value]
+        settings = [
+            f"{key} = {value}" for key, value in parse(text_of(path)).items() if wanted.get(key, value) != value
+        ]
         if settings:
             found[path[len(root) :]] = settings
     return found

@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Check whether the API is reachable
   plainkube.cluster.health:
@@ -34,10 +34,10 @@
   when: inventory_hostname == __edge_first_host
 
 - name: Install packages of the distribution
-  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages}
+  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages, public: true}
 
 - name: Install what every host needs
-  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: outside, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: outside, rolespec_validate: false, public: true}
 
 - name: List the installed server certificates
   # The module find would warn about hosts on which the folder does not exist yet.

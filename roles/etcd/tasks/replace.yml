@@ -1,7 +1,7 @@
 ---
 # For replace_etcd_member.yml. The member only stops after the other members have removed it.
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Check which member to replace
   ansible.builtin.assert:

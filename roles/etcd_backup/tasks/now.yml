@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 # The same time for all hosts: the snapshot that the first one stores is then recent enough for the others.
 - name: Read the current time

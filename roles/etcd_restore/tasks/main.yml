@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 # plugins/module_utils/_etcd/restore_steps.py defines the order of the steps, and the rollback after a failure.
 - name: Restore etcd, step by step

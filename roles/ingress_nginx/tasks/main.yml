@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Install the CRDs of NGINX Ingress Controller
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/definitions.yml"
@@ -9,7 +9,7 @@
     - not ansible_check_mode
 
 - name: Run NGINX on the ingress hosts
-  ansible.builtin.import_role: {name: plainkube.cluster.ingress_controller, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.ingress_controller, rolespec_validate: false, public: true}
   vars:
     ingress_controller_name: nginx
     ingress_controller_instances: "{{ ingress_nginx_instances }}"

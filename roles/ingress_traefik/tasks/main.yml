@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 # If the cluster has newer CRDs than ours, somebody else installed them. A downgrade is not allowed, so they stay.
 - name: Install the Gateway API
@@ -11,7 +11,7 @@
     - __ingress_traefik_gateway_found[1:] is version(ingress_traefik_gateway_api_version, '<')
 
 - name: Run Traefik on the ingress hosts
-  ansible.builtin.import_role: {name: plainkube.cluster.ingress_controller, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.ingress_controller, rolespec_validate: false, public: true}
   vars:
     ingress_controller_name: traefik
     ingress_controller_instances: "{{ ingress_traefik_instances }}"

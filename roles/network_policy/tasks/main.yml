@@ -1,9 +1,9 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Enforce NetworkPolicies
-  ansible.builtin.import_role: {name: plainkube.cluster.kube_router, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.kube_router, rolespec_validate: false, public: true}
   when:
     - network_policy_enabled
     - plainkube_network != 'kube_router'

@@ -1,6 +1,6 @@
 ---
 - name: Load the cluster's variables
-  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 # With an ignored audit_kubeconfig, the report would be about the wrong cluster.
 - name: Check that no variable has its old name

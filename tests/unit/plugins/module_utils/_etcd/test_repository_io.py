@@ -9,7 +9,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import Configuration, RepositoryMissing
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.repository_io import Restic, find_repository, open_repository
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.repository_io import (
+    Restic,
+    find_repository,
+    open_repository,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import BackupError
 
 
