@@ -25,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity
     Host,
     compare_soundly,
     hosts_from,
+    is_control_plane,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.sealed_state import passphrases_of, refuse_to_lose
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.signer import SignerMaker
@@ -140,8 +141,7 @@ class ActionModule(AnsweringAction):
             maker.make_parts()
             # In check mode, files that are still missing cannot be compared.
             if not maker.take_back(comparison):
-                silent = [task_vars["hostvars"][name].get("group_names", ()) for name in unknown]
-                known = not any("control_plane" in groups for groups in silent)
+                known = not any(is_control_plane(task_vars["hostvars"][name]) for name in unknown)
                 signers = [host.signer for host in hosts if host.signer and known]
                 self._make_files(maker, cluster, arguments, hosts, signers, complete=not unknown)
         return self._answer(maker)

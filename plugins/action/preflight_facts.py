@@ -67,6 +67,7 @@ HOST = {
     "minimum_kernel": {"type": "str", "required": True},
     "allow_cgroup_v1": {"type": "bool", "default": False},
     "reserved_memory": {"type": "dict", "options": RESERVED_MEMORY},
+    "sysctls": {"type": "dict", "default": {}},
     "allow_network_overlap": {"type": "bool", "default": False},
     "allow_swap": {"type": "bool", "default": False},
     "maximum_clock_offset_seconds": {"type": "float", "default": 2},
@@ -94,6 +95,7 @@ def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
 class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
+        arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}
         items = self._described(arguments["artifacts"], task_vars)
         order = {**arguments, "artifacts": items, "own_units": own_units(), "etcd_peer_port": ports()["etcd"]["peer"]}
         sent = time.time()

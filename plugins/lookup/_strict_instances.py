@@ -31,7 +31,6 @@ _raw:
   elements: str
 """
 
-from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleLookupError
@@ -41,16 +40,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_p
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.control_plane_hosts import Login
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable
 
 KEPT = (
     "Traefik instance {} keeps its legacy path matching: the Prefix /api also gets requests for /apiary. "
     "audit_ingress.yml lists the requests that strict matching would change. Then set ingress_traefik_path_matching "
     "to strict, or to legacy to keep the routing without this warning."
-)
-UNKNOWN = (
-    "The API does not answer, so it is unknown how Traefik matches paths. This dry run shows the configuration of "
-    "new instances. A real run keeps the path matching of existing ones."
 )
 
 
@@ -67,13 +63,11 @@ class LookupModule(LookupBase):
         variables = variables or {}
         try:
             kubeconfig = argument_or_variable(None, "cluster_admin_kubeconfig", "kubeconfig", self._templar, variables)
-            api = connect(kubeconfig, bool(variables.get("ansible_check_mode")))
             namespace = self._templar.template(variables["cluster_ingress_namespace"])
-            kept = [instance["name"] for instance in instances if api and _is_legacy(api, namespace, instance)]
+            with connect(kubeconfig, bool(variables.get("ansible_check_mode")), Login(self._templar, variables)) as api:
+                kept = [instance["name"] for instance in instances if api and _is_legacy(api, namespace, instance)]
         except PlainkubeError as error:
             raise AnsibleLookupError(str(error)) from error
-        if api is None and Path(kubeconfig).exists():
-            Display().warning(UNKNOWN)
         for name in kept:
             Display().warning(KEPT.format(name))
         return [name for name in names if name not in kept]

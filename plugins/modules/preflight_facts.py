@@ -184,6 +184,11 @@ options:
             description: The number of nodes on a control-plane host, else V(0), for that filter.
             type: int
             default: 0
+      sysctls:
+        description: The sysctls that this host must have, with their values.
+        type: dict
+        default: {}
+        version_added: 0.4.0
       allow_network_overlap:
         description: Accept pod and Service networks that overlap something that the host reaches.
         type: bool
@@ -300,6 +305,15 @@ facts:
       description: Each C(path) that the cluster cannot use, with its C(mount) and the C(option) V(ro) or V(noexec).
       type: list
       elements: dict
+      version_added: 0.4.0
+    sysctls:
+      description: Of O(host.sysctls), those that later files change (C(overridden)), and read-only ones (C(locked)).
+      type: dict
+      version_added: 0.4.0
+    foreign_files:
+      description: Files that this collection has not written, at paths that a node needs.
+      type: list
+      elements: str
       version_added: 0.4.0
     routing:
       description: >-

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES, ENCRYPTION, digest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
@@ -94,6 +95,11 @@ def read_host(name: str, identity: Mapping[str, Any]) -> Host:
     )
 
 
+def is_control_plane(variables: Mapping[str, Any]) -> bool:
+    """Return whether the inventory makes a host a part of the control plane, whatever it calls that group."""
+    return variables.get(GROUP_VARIABLES["control_plane"], "control_plane") in variables.get("group_names", ())
+
+
 def hosts_from(
     names: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], facts: str
 ) -> tuple[list[Host], list[str]]:
@@ -106,7 +112,7 @@ def hosts_from(
         said = (hostvars[name].get(facts) or {}).get("facts") or {}
         if "identity" in said:
             host = read_host(name, said["identity"])
-            if "control_plane" not in hostvars[name].get("group_names", ()):
+            if not is_control_plane(hostvars[name]):
                 host = replace(host, signer=None, service_account="", encryption_keys=(), encrypts_otherwise=False)
             asked.append(host)
         else:

@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title, wanted_links
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import unit_plans
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import Order, unit_plans
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CERTIFICATE_MODE
@@ -57,6 +58,8 @@ SOUND: Answer = {
     "folders": [],
     "listeners": [],
     "mounts": [],
+    "sysctls": {"overridden": {}, "locked": []},
+    "foreign_files": [],
     "routing": {"interfaces": [], "routes": [], "services": {}, "peers": {}, "controller": ""},
     "selinux_enforcing": False,
     "resolver_file": "/etc/resolv.conf",
@@ -110,6 +113,7 @@ class Host:
             "facts_io.look": self._look,
             "switch_io.prepare": self._prepare,
             "switch_io.switch": self._switch,
+            "replaced_io.retire": lambda _items: None,
             "units_run.all_pass": lambda _definitions: False,
             "certificates_io.look": lambda item: self._certificate(item["certificate"]),
             "certificates_io.make_key": self._make_key,
@@ -170,6 +174,7 @@ class Host:
             "files": {item["path"]: self._file(item["path"]) for item in order["files"]},
             "units": {item["name"]: self._unit(item) for item in order["units"]},
             "pruned": {item["path"]: [] for item in order["pruned"]},
+            "replaces": {item["path"]: False for item in order["replaces"]},
             "unfinished": [],
         }
 
@@ -193,7 +198,7 @@ class Host:
         for item in order["certificates"]:
             self._install_certificate(item)
         wanted = wanted_units(order["units"])
-        before = self._look({"artifacts": [], "certificates": [], "files": [], "units": order["units"]})
+        before = self._look(vars(Order(units=order["units"])))
         plans = unit_plans(wanted, before, [])
         for unit in wanted:
             up = {"active": "active", "sub": "running", "main_start": MOMENT, "active_enter": MOMENT}
@@ -220,6 +225,7 @@ class Host:
                 group=item["group"],
                 digest=files.digest_of(content) if item["state"] == files.FILE else "",
                 size=len(content),
+                managed=has_header(content),
             )
         )
 

@@ -17,7 +17,6 @@ EXPOSURES = {
     "etcd": 1.2,
     "etcd-backup": 2.1,
     "flanneld": 2.2,
-    "haproxy": 2.8,
     "kube-apiserver": 1.4,
     "kube-controller-manager": 1.2,
     "kube-proxy": 9.2,
@@ -28,6 +27,9 @@ EXPOSURES = {
     "node-dns-address": 4.3,
     "node-routes": 2.2,
     "packet-rules": 4.4,
+    "plainkube-api-proxy": 2.8,
+    "plainkube-edge": 2.8,
+    "plainkube-edge-address": 8.5,
     "plainkube-undo": 1.9,
     "pod-routes": 2.0,
 }

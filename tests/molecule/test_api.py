@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from kubernetes import client
 from kubernetes.client.rest import ApiException
-from lab_cluster import Host, connect, members
+from lab_cluster import Host, connect, install, members
 
 
 def test_every_node_is_ready(api: client.ApiClient) -> None:
@@ -103,6 +103,7 @@ def test_a_pod_has_no_raw_packets_unless_it_may_ask_for_them(api: client.ApiClie
 
 @pytest.mark.on("nodes")
 def test_strangers_learn_nothing_from_the_api(host: Host) -> None:
+    install(host, "curl")
     asked = "curl -s -o /dev/null -w '%%{http_code}' --cacert /etc/kubernetes/pki/ca.crt https://127.0.0.1:6443%s"
     assert host.check_output(asked, "/readyz") == "200"
     assert host.check_output(asked, "/api/v1/nodes") == "401"

@@ -46,6 +46,6 @@ def test_a_host_is_explained_and_nothing_of_ours_is_unknown_or_missing() -> None
         assert words in told, words
     assert "Problems" not in told
     unknown = told.partition("Unknown: not managed by plainkube.cluster")[2].partition("PLAY RECAP")[0]
-    ours = re.compile(r"kube|etcd|plainkube_|cni0|flannel|containerd|coredns|haproxy")
+    ours = re.compile(r"kube|etcd|plainkube_|cni0|flannel|containerd|coredns")
     # The lab's own files are mounted into its containers.
     assert [line for line in unknown.splitlines() if ours.search(line) and "/srv/plainkube-lab" not in line] == []

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from kubernetes import client
-from lab_cluster import Host, members
+from lab_cluster import Host, install, members
 
 # What each network adds to a host besides the bridge: its interfaces (IPv4, then IPv6 if supported) and its API client
 # certificate.
@@ -67,6 +67,7 @@ def test_packet_filters_are_ours_and_readable(host: Host, facts: dict[str, Any])
 @pytest.mark.on("nodes")
 def test_a_network_speaks_for_its_own_node_alone(host: Host, name: str, facts: dict[str, Any]) -> None:
     """A node that could change another node's address annotation could hijack the traffic to its pods."""
+    install(host, "curl")
     pki, identity = "/etc/kubernetes/pki", IDENTITIES[facts["network"]["kind"]]
     for other in set(members("nodes")) - {name}:
         answer = host.check_output(
@@ -95,6 +96,7 @@ def test_policies_are_enforced_and_nothing_answers_outside_of_the_host(host: Hos
 @pytest.mark.on("nodes")
 @pytest.mark.parametrize("path", ["api/v1/secrets", "api/v1/configmaps"])
 def test_the_firewall_reads_what_it_needs_and_no_more(host: Host, path: str) -> None:
+    install(host, "curl")
     pki = "/etc/kubernetes/pki"
     answer = host.check_output(
         "curl --silent --cacert %s/ca.crt --cert %s.crt --key %s.key https://127.0.0.1:6443/%s",

@@ -101,7 +101,7 @@ def test_a_description_refers_to_inputs_of_its_own_role(role: str) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_derived_values_are_private(role: str) -> None:
-    prefix = "cluster_" if role == "cluster" else f"__{role}_"
+    prefix = ("cluster_", "__cluster_") if role == "cluster" else f"__{role}_"
     names = loaded(ROOT / "roles" / role / "vars" / "main.yml") or {}
     assert [name for name in names if not name.startswith(prefix)] == []
 
@@ -112,6 +112,10 @@ def test_a_role_reads_no_input_of_another_role(role: str) -> None:
     if role == "node":
         # What preflight accepts, the kubelet must accept too.
         foreign -= {"preflight_allow_cgroup_v1", "preflight_allow_swap"}
+    if role == "preflight":
+        # It checks that the host can take these before anything changes.
+        foreign -= {"host_sysctls", "node_eviction_hard", "node_kube_reserved", "node_system_reserved"}
+        foreign -= {"node_maximum_pods"}
     read = {
         f"{path.relative_to(ROOT)}: {name}"
         for path in role_files(role)
@@ -204,7 +208,7 @@ def records() -> dict[str, dict[str, Any]]:
 
 
 def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
-    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained", "pruned"}
+    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained", "pruned", "replaces"}
     keys |= {"artifacts", "images", "archives", "packages", "programs", "users", "certificates", "files", "units"}
     keys |= {"rights", "objects"}
     for name, record in records().items():

@@ -386,6 +386,6 @@ def test_coredns_reads_the_resolver_file_only_if_it_has_servers(servers: Any, gi
     (template,) = (path for path in TEMPLATES if path.name == "coredns.yml.j2")
     hosts = variables_of("dns", "ha")
     facts = {name: {} if own is None else {"name_servers": own} for name, own in zip(hosts, servers, strict=False)}
-    hostvars = {name: {"ansible_facts": facts.get(name, {})} for name in hosts}
+    hostvars = {name: {"__preflight_facts": {"inspected": facts.get(name, {})}} for name in hosts}
     text = rendered_with(template, {**next(iter(hosts.values())), "hostvars": hostvars, **given})
     assert f"forward . {expected} {{" in text

@@ -19,8 +19,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes import 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
 
-HEADER = b"# Managed by plainkube.cluster"
-
 
 def look(order: dict[str, Any]) -> dict[str, Any]:
     """Return the state of everything in the order (component.Order). Read-only."""
@@ -55,7 +53,7 @@ def own_paths(folder: Path) -> list[str]:
                 found += inside
                 if inside and all(str(entry) in inside for entry in path.iterdir()):
                     found.append(str(path))
-            elif path.is_file() and path.read_bytes().startswith(HEADER):
+            elif path.is_file() and is_ours(path):
                 found.append(str(path))
     return found
 

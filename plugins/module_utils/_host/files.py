@@ -323,7 +323,7 @@ def mounts_below(path: str, mountinfo: str) -> list[str]:
 
 
 def diff(wanted: Wanted, found: Found) -> dict[str, str]:
-    """Return the difference of one path for callbacks. Of secrets, programs and binary files, only the size is shown."""
+    """Return the difference of one path for callbacks. Secrets, programs and binary files show only their size."""
     before, after = _found_text(wanted, found), _wanted_text(wanted, found)
     if before == after:
         before, after = _lines(_found_attributes(found)), _lines(_wanted_attributes(wanted))

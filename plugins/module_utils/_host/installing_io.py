@@ -11,9 +11,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import com
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts, packages_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import FAMILIES
 
-# The families of facts.family(), as records and Ansible name them.
-FAMILIES = {"debian": "Debian", "rhel": "RedHat"}
 # Long, because interrupting the package manager would leave packages half installed.
 SECONDS = 3600
 APT = (

@@ -7,6 +7,8 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Mapping, Sequence
 
+# The families of facts.family(), as records and Ansible name them.
+FAMILIES = {"debian": "Debian", "rhel": "RedHat"}
 # By family, as in facts.family(). Each prints a line for every known package.
 QUERIES = {
     "debian": ("dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status}\n"),

@@ -93,6 +93,8 @@ def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
         resources.reserves,
         resources.mounts,
         resources.namesakes,
+        resources.foreign_files,
+        resources.sysctls,
         routes.unreadable,
         partial(routes.overlaps, cluster_addresses=addresses),
         partial(routes.missing_service_route, version=4),
@@ -100,6 +102,7 @@ def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
     )
     for check in checks:
         (report.warnings if exists else report.faults).extend(_together(hosts, check))
+    report.warnings += _together(hosts, resources.legacy_sysctls)
     # The cluster's own programs use only IPv4 Services.
     report.warnings += _together(hosts, partial(routes.missing_service_route, version=6))
     if not exists:
@@ -143,10 +146,7 @@ def _control_groups(facts: Facts) -> Iterator[Words]:
     if not _is_node(asked):
         return
     if facts["cgroup_version"] == 1 and not asked["allow_cgroup_v1"]:
-        remedy = (
-            "Boot with systemd.unified_cgroup_hierarchy=1, or accept cgroup v1 with preflight_allow_cgroup_v1: true "
-            "and the kubelet's failCgroupV1: false."
-        )
+        remedy = "Boot with systemd.unified_cgroup_hierarchy=1, or keep cgroup v1 with preflight_allow_cgroup_v1: true."
         yield "the host uses cgroup v1, but the kubelet expects cgroup v2", remedy
     missing = [controller for controller in CGROUP_CONTROLLERS if controller not in facts["cgroup_controllers"]]
     if missing:

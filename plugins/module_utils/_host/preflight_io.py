@@ -24,7 +24,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall, identity, packages_io, routes_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    firewall,
+    identity,
+    packages_io,
+    routes_io,
+    sysctls,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers, listeners
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.system_io import (
@@ -39,7 +45,6 @@ FSYNC_BYTES = 2300
 FSYNC_WRITES = 200
 FSYNC_SECONDS = 3.0
 # Ansible's names of the distribution families.
-FAMILIES = {"debian": "Debian", "rhel": "RedHat"}
 
 
 def nearest_existing(path: str) -> Path:
@@ -262,6 +267,8 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "folders": folder_facts(host["minimum_disk_mib"]),
         "listeners": [with_owner(found) for found in listeners({port["port"] for port in host["ports"]})],
         "mounts": unusable_mounts(host),
+        "sysctls": {"overridden": sysctls.contradictions(host["sysctls"]), "locked": sysctls.locked(host["sysctls"])},
+        "foreign_files": [path for path in host_facts.SHARED_PATHS if text_of(path) and not is_ours(Path(path))],
         "routing": routes_io.routing(host, has_pods="pod_cidr" in network),
         "resolver_file": resolver,
         "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
@@ -286,7 +293,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "link": {"name": link[0], "mtu": link[1]} if link else {},
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
-    family = FAMILIES.get(facts["family"], facts["family"])
+    family = packages_io.FAMILIES.get(facts["family"], facts["family"])
     # For later roles, so that they do not have to gather facts.
     known = {
         "hostname": facts["hostname"],

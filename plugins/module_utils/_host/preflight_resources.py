@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Preflight's checks of a host's memory, file systems and ports. Each yields problems with their remedies."""
+"""Preflight's checks of a host's memory, files, sysctls and ports. Each yields problems with their remedies."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.node_resources import kube_reserved_mib
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.sysctls import LEGACY_FILE
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
     QuantityError,
     parse_quantity,
@@ -102,6 +103,32 @@ def mounts(facts: Facts) -> Iterator[Words]:
         need, wanted = ("writes to", "rw") if option == "ro" else ("runs programs from", "exec")
         remedy = f"Run `mount -o remount,{wanted} {mount}`, and remove {option} from its line in /etc/fstab."
         yield f"{mount} is mounted with {option}, but the cluster {need} {', '.join(folders)}", remedy
+
+
+def foreign_files(facts: Facts) -> Iterator[Words]:
+    """Find files of the user at paths that a node needs."""
+    if facts["foreign_files"] and (facts["asked"]["control_plane"] or facts["asked"]["worker"]):
+        problem = f"the cluster needs the path of {', '.join(facts['foreign_files'])}, which it has not written"
+        yield problem, "Move the file away. For settings of containerd, use container_runtime_extra_config."
+
+
+def sysctls(facts: Facts) -> Iterator[Words]:
+    """Find sysctls that Kubernetes needs, and that would not have its values now or after a reboot."""
+    for path, lines in facts["sysctls"]["overridden"].items():
+        if path != LEGACY_FILE:
+            problem = f"{path} is applied after the cluster's sysctls, and sets {', '.join(lines)}"
+            yield problem, "Remove that from the file: Kubernetes does not work with it."
+    if facts["sysctls"]["locked"]:
+        problem = f"sysctls that Kubernetes needs are read-only: {'; '.join(facts['sysctls']['locked'])}"
+        yield problem, "If this host is a container, set them on the machine that runs it, or make /proc/sys writable."
+
+
+def legacy_sysctls(facts: Facts) -> Iterator[Words]:
+    """Find settings that lose at boot, but win when somebody runs sysctl by hand."""
+    lines = facts["sysctls"]["overridden"].get(LEGACY_FILE)
+    if lines:
+        problem = f"{LEGACY_FILE} sets {', '.join(lines)}, so `sysctl -p` and `sysctl --system` would break this host"
+        yield problem, "Remove that from the file. At boot, the cluster's own values win."
 
 
 def ports(facts: Facts) -> Iterator[Words]:

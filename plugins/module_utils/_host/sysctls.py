@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -36,6 +37,12 @@ def ineffective(wanted: Mapping[str, str], root: str = "") -> list[str]:
     """Return a line for each key that has another value in the kernel. Keys that it does not have are left out."""
     live = {key: " ".join(text_of(str(kernel_file(key, root))).split()) for key in wanted}
     return [f"{key} is {live[key]}, not {value}" for key, value in wanted.items() if live[key] not in ("", value)]
+
+
+def locked(wanted: Mapping[str, str], root: str = "") -> list[str]:
+    """Return the lines of ineffective() for keys that cannot be written, as in most containers."""
+    fixed = {key: value for key, value in wanted.items() if not os.access(kernel_file(key, root), os.W_OK)}
+    return ineffective(fixed, root)
 
 
 def contradictions(wanted: Mapping[str, str], root: str = "") -> dict[str, list[str]]:

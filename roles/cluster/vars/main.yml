@@ -41,6 +41,10 @@ __cluster_inspected: "{{ __preflight_facts.inspected | default({}) }}"
 cluster_host_facts: >-
   {{ __cluster_inspected
      or undef('this role needs facts about the host: run the role plainkube.cluster.preflight before it in the same play') }}
+# The name servers of each node that preflight has seen in this run.
+__cluster_name_servers: >-
+  {{ cluster_facts.topology.nodes | map(attribute='name') | map('extract', hostvars)
+     | map(attribute='__preflight_facts.inspected.name_servers', default=false) | select('sequence') | list }}
 # The host's resolver file. With systemd-resolved, it is the one without the stub resolver.
 cluster_resolver_file: "{{ cluster_host_facts['resolver_file'] }}"
 # The name servers of a host for names outside the cluster, as addresses or as that file; empty if it has none.
@@ -66,6 +70,19 @@ cluster_traffic:
   ingress_instances: "{{ cluster_facts.ingress_instances }}"
   edge_services: "{{ cluster_edge_services }}"
   edge_address: "{{ plainkube_edge_address }}"
+
+# Routing for pods, and the six values without which a kubelet with protectKernelDefaults does not start.
+__cluster_sysctls:
+  net.bridge.bridge-nf-call-iptables: 1
+  net.bridge.bridge-nf-call-ip6tables: 1
+  net.ipv4.ip_forward: 1
+  net.ipv6.conf.all.forwarding: "{{ 1 if cluster_facts.dual_stack else '' }}"
+  kernel.keys.root_maxbytes: 25000000
+  kernel.keys.root_maxkeys: 1000000
+  kernel.panic: 10
+  kernel.panic_on_oops: 1
+  vm.overcommit_memory: 1
+  vm.panic_on_oom: 0
 
 # Mozilla's intermediate list for TLS 1.2, without CBC. TLS 1.3 selects its own.
 cluster_cipher_suites:

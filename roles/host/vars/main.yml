@@ -5,22 +5,10 @@ __host_lacks_packages: >-
   {{ not __cluster_inspected
      or __host_packages | map(attribute=__cluster_inspected.os_family, default=[]) | flatten is not subset(__cluster_inspected.installed_packages) }}
 
-# Routing for pods, and the six values without which a kubelet with protectKernelDefaults does not start.
-__host_required_sysctls:
-  net.bridge.bridge-nf-call-iptables: 1
-  net.bridge.bridge-nf-call-ip6tables: 1
-  net.ipv4.ip_forward: 1
-  net.ipv6.conf.all.forwarding: "{{ 1 if cluster_facts.dual_stack else '' }}"
-  kernel.keys.root_maxbytes: 25000000
-  kernel.keys.root_maxkeys: 1000000
-  kernel.panic: 10
-  kernel.panic_on_oops: 1
-  vm.overcommit_memory: 1
-  vm.panic_on_oom: 0
 __host_recommended_sysctls:
   fs.inotify.max_user_instances: 8192
   fs.inotify.max_user_watches: 524288
-__host_sysctls: "{{ __host_required_sysctls | combine(__host_recommended_sysctls, host_sysctls) | plainkube.cluster.without_empty }}"
+__host_sysctls: "{{ __cluster_sysctls | combine(__host_recommended_sysctls, host_sysctls) | plainkube.cluster.without_empty }}"
 
 # Every host has all of them, so that a reset still finds the user of a component that was turned off.
 __host_users: "{{ query('plainkube.cluster.components', 'users') }}"

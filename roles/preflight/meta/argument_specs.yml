@@ -74,7 +74,7 @@ argument_specs:
       preflight_allow_cgroup_v1:
         type: bool
         description:
-          - Accept cgroup v1. The kubelet needs a setting for this too.
+          - Accept cgroup v1. The kubelet is configured for it too.
         default: false
       preflight_allow_swap:
         type: bool

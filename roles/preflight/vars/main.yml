@@ -23,6 +23,10 @@ __preflight_reserved_memory:
   maximum_pods: "{{ node_maximum_pods | default(110) }}"
   nodes: "{{ cluster_facts.topology.nodes | length if cluster_is_control_plane else 0 }}"
 
+__preflight_sysctls: >-
+  {{ __cluster_sysctls | combine(host_sysctls | default({})) | plainkube.cluster.without_empty
+     | dict2items | selectattr('key', 'in', __cluster_sysctls) | items2dict }}
+
 __preflight_host:
   etcd: "{{ cluster_is_etcd }}"
   control_plane: "{{ cluster_is_control_plane }}"
@@ -56,6 +60,7 @@ __preflight_host:
   minimum_kernel: "{{ preflight_minimum_kernel }}"
   allow_cgroup_v1: "{{ preflight_allow_cgroup_v1 }}"
   reserved_memory: "{{ __preflight_reserved_memory }}"
+  sysctls: "{{ {} if cluster_is_edge else __preflight_sysctls }}"
   allow_network_overlap: "{{ preflight_allow_network_overlap }}"
   allow_swap: "{{ preflight_allow_swap }}"
   maximum_clock_offset_seconds: "{{ preflight_maximum_clock_offset_seconds }}"

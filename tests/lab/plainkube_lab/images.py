@@ -35,7 +35,8 @@ HOOKS = {
         # Each node gets its own host keys and machine-id.
         'rm -f "$1"/etc/ssh/ssh_host_* && : > "$1"/etc/machine-id',
         # The password is only for sudo: sshd accepts none.
-        f'chroot "$1" useradd --create-home --shell /bin/bash {USER} && echo {USER}:{SUDO_PASSWORD} | chroot "$1" chpasswd',
+        f'chroot "$1" useradd --create-home --shell /bin/bash {USER} '
+        f'&& echo {USER}:{SUDO_PASSWORD} | chroot "$1" chpasswd',
         # Using dpkg's path-exclude instead would start a Python program for each package.
         'for folder in doc info locale man; do rm -rf "$1/usr/share/$folder"/*; done',
         "for unit in "

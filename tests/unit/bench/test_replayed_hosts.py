@@ -33,7 +33,7 @@ ASKED: dict[str, Any] = {
     **dict.fromkeys(("node_dns_address", "dns_service_ip", "address_ipv6", "kubernetes_version"), ""),
     **{"etcd_data_dir": "/var/lib/etcd", "minimum_kernel": "5.13", "minimum_memory_mib": 1700},
     **{"maximum_clock_offset_seconds": 2.0, "fsync_p99_warning_milliseconds": 10.0},
-    **{"programs": [], "minimum_disk_mib": {}, "dns_servers": [], "reserved_memory": None},
+    **{"programs": [], "minimum_disk_mib": {}, "dns_servers": [], "reserved_memory": None, "sysctls": {}},
     **{"resolv_conf": "/etc/resolv.conf", "ports": [], "kernel_modules": [], "network": NETWORK},
 }
 HOSTS = {"one": "198.51.100.1", "two": "198.51.100.2"}
@@ -70,6 +70,7 @@ def plan(folder: Path, state: Path, name: str) -> ComponentChange:
         "artifacts": [],
         "files": files.completed([{"path": "/etc/proxy.yml", "mode": "0644", "content": f"address: {HOSTS[name]}\n"}]),
         "units": [unit],
+        "replaces": [],
     }
     order = order_of({**record, "certificates": [{"certificate": leaf.certificate, "key": leaf.key}]})
     facts = ask(folder, name, "facts_io.look", {name: getattr(order, name) for name in order.__dataclass_fields__})

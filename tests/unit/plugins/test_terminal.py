@@ -45,6 +45,6 @@ def test_the_summary_of_a_run(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(summary, "_display", SimpleNamespace(display=lines.append, banner=lines.append))
     summary.changes = [{"host": "alpha", "task": HOSTILE, "changes": [], "processes": []}]
     summary.warnings = [HOSTILE]
-    summary._show([], ["alpha"])
+    summary._show([], ["alpha"], SimpleNamespace(failures={}))
     assert [line for line in lines if not line.isprintable()] == []
     assert SHOWN in lines

@@ -241,13 +241,15 @@ def test_what_a_host_says_may_be_rubbish() -> None:
     assert cluster_identity.read_host("n1", said) == Host("n1")
 
 
-def test_shared_secrets_are_taken_from_control_plane_hosts_alone(state: Path) -> None:
+@pytest.mark.parametrize("group", ["control_plane", "kube_control_plane"])
+def test_shared_secrets_are_taken_from_control_plane_hosts_alone(state: Path, group: str) -> None:
     """An attacker who controls a worker could plant a key that the cluster would then use."""
     (state / "secrets/encryption-key").unlink()
     planted = {"identity": {"authorities": {}, "kubelet": "", "service_account": "", "encryption_keys": ["planted"]}}
     planted["identity"]["authorities"] = {"cluster": (state / "pki/cluster.crt").read_text()}
-    names = {"n1": ["etcd", "control_plane", "workers"], "n2": ["workers"]}
-    hostvars = {name: {"group_names": groups, "facts": {"facts": planted}} for name, groups in names.items()}
+    names = {"n1": ["etcd", group, "workers"], "n2": ["workers"]}
+    own = {} if group == "control_plane" else {"plainkube_control_plane_group": group}
+    hostvars = {name: {**own, "group_names": groups, "facts": {"facts": planted}} for name, groups in names.items()}
     first, second = cluster_identity.hosts_from(names, hostvars, "facts")[0]
     assert compare(state, [first]).secrets == {"secrets/encryption-key": ("n1",)}
     (fault,) = compare(state, [second]).faults

@@ -14,7 +14,7 @@ def test_a_change_that_was_cut_off_is_ended_though_nothing_differs(
     tmp_path: Path, unfinished: list[str], pending: bool
 ) -> None:
     """Otherwise the host would roll it back at its next boot."""
-    record: dict[str, list[Any]] = {"artifacts": [], "files": [], "units": []}
+    record: dict[str, list[Any]] = {"artifacts": [], "files": [], "units": [], "replaces": []}
     about = {"component": "proxy", "host": "alpha", "state_dir": str(tmp_path), "check_mode": False}
     change = ComponentChange(record, [], {"machine": "x86_64", "unfinished": unfinished}, about)
     assert not change.changed

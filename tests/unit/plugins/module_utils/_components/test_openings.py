@@ -210,6 +210,8 @@ def test_the_rules_for_pods_belong_to_the_network_that_the_cluster_has(network: 
     assert expected["tables"]["plainkube_pods"][0] == component
 
 
-def test_a_unit_that_two_components_have_is_explained_by_the_one_that_runs_there() -> None:
-    assert "a ready API server" in openings.expected_on(CLUSTER, "c")["units"]["haproxy.service"]
-    assert "healthy backends" in openings.expected_on(CLUSTER, "e")["units"]["haproxy.service"]
+def test_each_haproxy_of_ours_is_explained_and_that_of_the_distribution_is_not() -> None:
+    node, edge = (openings.expected_on(CLUSTER, host)["units"] for host in "ce")
+    assert "a ready API server" in node["plainkube-api-proxy.service"]
+    assert "healthy backends" in edge["plainkube-edge.service"]
+    assert "haproxy.service" not in {**node, **edge}

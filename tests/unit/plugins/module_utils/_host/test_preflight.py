@@ -105,6 +105,8 @@ SOUND: dict[str, Any] = {
     "stopped_by_restore": False,
     "remnants": [],
     "mounts": [],
+    "sysctls": {"overridden": {}, "locked": []},
+    "foreign_files": [],
     "routing": {"interfaces": [], "routes": [], "services": {}, "peers": {}, "controller": ""},
     "selinux_enforcing": False,
     "foreign_networks": [],

@@ -167,8 +167,8 @@ def test_somebody_else_s_cluster_stays() -> None:
     ("component", "goes"),
     [
         ("etcd", {"/var/lib/etcd"}),
-        ("haproxy", {"/etc/kubernetes"}),
-        ("edge-backends", {"/etc/haproxy/certificates", "/etc/plainkube/edge", "/var/lib/edge-backends"}),
+        ("plainkube-api-proxy", {"/etc/kubernetes"}),
+        ("edge-backends", {"/etc/plainkube/edge", "/var/lib/edge-backends"}),
         ("containerd", {"/var/lib/containerd", "/run/netns/cni-1"}),
         (
             "kubelet",
@@ -200,6 +200,14 @@ def test_only_components_that_are_ours_are_removed(component: str, goes: set[str
     own = unit(component)
     facts = replace(FOREIGN, units=own.units, header_files=own.header_files)
     assert {step.target for step in make_plan(facts)} - set(own.header_files) == goes
+
+
+@pytest.mark.parametrize(
+    ("proof", "goes"),
+    [("/etc/haproxy/haproxy.cfg", "/etc/kubernetes"), (f"{UNITS}/haproxy.service", "/etc/haproxy/certificates")],
+)
+def test_what_an_earlier_release_ran_as_haproxy_is_removed(proof: str, goes: str) -> None:
+    assert {step.target for step in make_plan(replace(FOREIGN, header_files=[proof]))} == {proof, goes}
 
 
 def test_the_pod_networks_are_read_from_flannels_configuration() -> None:

@@ -29,6 +29,13 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
+def test_a_value_is_locked_only_if_it_is_wrong_and_cannot_be_written(host: Path, monkeypatch) -> None:
+    assert sysctls.locked(WANTED) == []
+    monkeypatch.setattr(sysctls.os, "access", lambda *_arguments: False)
+    assert sysctls.locked(WANTED) == ["net.ipv4.ip_forward is 0, not 1"]
+    assert sysctls.locked({"net.ipv4.ip_forward": "0"}) == []
+
+
 def test_all_spellings_of_a_setting_are_read() -> None:
     text = "# a = 1\n; b = 2\n-net/ipv4/ip_forward=1\n  net.ipv4.ip_forward =\t0 \r\nrange = 1\t2\n-excluded.key\n"
     assert sysctls.parse(text) == {"net.ipv4.ip_forward": "0", "range": "1 2"}
