@@ -14,8 +14,7 @@ tags:
   - security
   - kubernetes
   - etcd
-dependencies:
-  kubernetes.core: ">=6.2.0"
+dependencies: {}
 repository: https://github.com/plainkube/plainkube.cluster
 documentation: https://github.com/plainkube/plainkube.cluster/tree/main/docs
 homepage: https://github.com/plainkube/plainkube.cluster

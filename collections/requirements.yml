@@ -1,5 +1,5 @@
 ---
-# For AWX and for installations from Galaxy; the virtual environment has them from the ansible package.
+# For your own playbooks in AWX and in the execution environment. The collection itself needs no other collection.
 collections:
   - name: kubernetes.core
     version: ">=6.2.0"

@@ -33,4 +33,9 @@ EXAMPLES = r"""
     names: [worker-3]
 """
 
-RETURN = ""
+RETURN = r"""
+changed:
+  description: Whether one of the nodes existed.
+  returned: success
+  type: bool
+"""

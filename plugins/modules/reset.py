@@ -19,8 +19,7 @@ description:
   - If a data folder is a mount point or a link, deletes its contents and keeps the folder. Stops before it changes
     anything if a folder to delete contains another file system. File systems that kubelet and containerd mounted are
     unmounted first, and their contents stay.
-  - Keeps packages (haproxy is disabled, because its configuration is gone), journal logs, loaded kernel modules, and
-    sysctl values until the next boot.
+  - Keeps packages, journal logs, loaded kernel modules, and sysctl values until the next boot.
   - Checks the host again at the end, and fails if something could not be removed.
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)

@@ -88,7 +88,7 @@ etcd:
     etcd-others:
       type: etcd_members
       # The running member answers on loopback, whichever address it was started with.
-      endpoints: "{{ cluster_facts.etcd_endpoints + ['https://127.0.0.1:' ~ cluster_ports.etcd.client] }}"
+      endpoints: "{{ cluster_facts.etcd_endpoints + ['https://127.0.0.1:%s' % (cluster_ports.etcd.client)] }}"
       own: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
       ca: /etc/etcd/pki/ca.crt
       certificate: /etc/etcd/pki/health.crt

@@ -11,7 +11,7 @@ from contextlib import ExitStack, contextmanager
 from typing import Any
 
 import pytest
-from lab_cluster import CHECKOUT, connect, description, inventory, members
+from lab_cluster import CHECKOUT, connect, description, install, inventory, members
 
 GROUPS = ("etcd", "control_plane", "nodes", "ingress", "edge")
 TABLE = "table inet host_firewall"
@@ -71,6 +71,7 @@ def test_the_cluster_works_behind_the_documented_firewall(cluster: dict[str, Any
         stack.enter_context(listening(server["name"]))
         assert reached() == [True, True]
         for name in description():
+            install(connect(name), "nftables")
             stack.callback(load, name, f"{TABLE} {{}}\ndelete {TABLE}\n")
             load(name, firewall_of(name, cluster))
         assert reached() == [False, False]

@@ -22,6 +22,8 @@ NOT_IN_AWX = (
     "ansible_*",
     "etcd_migrate_*",
     "quota_file",
+    # The check passes it to the restore.
+    "etcd_restore_checked_id",
 )
 PAGE = (ROOT / "docs/awx.md").read_text(encoding="utf-8")
 

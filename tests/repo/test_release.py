@@ -152,7 +152,7 @@ def test_ansible_core_alone_installs_the_collection_from_git(checkout: Path, tmp
     # Hide what the virtual environment has besides ansible-core: distlib, and the collections of the ansible package.
     (project / "distlib.py").write_text("raise ImportError\n")
     (project / "ansible.cfg").write_text("[defaults]\ncollections_path = .\ncollections_scan_sys_path = false\n")
-    install = [GALAXY, "collection", "install", "--offline", "--no-deps", f"git+file://{checkout}"]
+    install = [GALAXY, "collection", "install", "--offline", f"git+file://{checkout}"]
     answer = ran("env", f"PYTHONPATH={project}", *install, folder=project)
     assert answer.returncode == 0, answer.stderr
     installed = project / "ansible_collections/plainkube/cluster"

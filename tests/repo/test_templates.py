@@ -187,19 +187,6 @@ def test_the_crds_of_nginx_are_among_the_artifacts_only_if_they_are_used() -> No
     assert artifacts(ingress_nginx_custom_resources=True) - artifacts() == {"nginx-ingress"}
 
 
-def test_the_backup_role_alone_refuses_an_unknown_distribution(tmp_path: Path) -> None:
-    fetch = {"name": "plainkube.cluster.etcd_backup", "tasks_from": "restic"}
-    tasks = [
-        {"ansible.builtin.set_fact": {"os_family": "Suse", "cacheable": True}},
-        {"ansible.builtin.import_role": fetch, "vars": {"etcd_backup_repository": "/srv/backups"}},
-    ]
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
-    command = [str(Path(sys.executable).with_name("ansible-playbook")), "--check", str(tmp_path / "play.yml")]
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
-    assert done.returncode != 0
-    assert "family Suse is not supported: use Debian or RedHat" in done.stdout + done.stderr
-
-
 @pytest.mark.parametrize(
     ("network", "policies", "expected"),
     [

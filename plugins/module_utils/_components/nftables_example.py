@@ -56,8 +56,8 @@ table inet host_firewall {
     ct state established,related accept
     iifname "lo" accept
     # IPv6 needs neighbour discovery, and the answers of routers and DHCPv6 servers.
-    meta l4proto ipv6-icmp accept
-    ip6 saddr fe80::/10 udp dport dhcpv6-client accept
+    meta l4proto icmpv6 accept
+    ip6 saddr fe80::/10 udp dport 546 accept
     jump this_host
   }
 

@@ -35,7 +35,12 @@ REMNANTS: tuple[tuple[str, str], ...] = (
     ("/var/lib/cri-dockerd", "a kubelet on Docker (cri-dockerd)"),
 )
 # Files of nodes at paths that other software uses too.
-SHARED_PATHS = ("/etc/containerd/config.toml", "/etc/containerd/proxy.env", "/etc/crictl.yaml")
+SHARED_PATHS = (
+    "/etc/containerd/config.toml",
+    "/etc/containerd/container.json",
+    "/etc/containerd/proxy.env",
+    "/etc/crictl.yaml",
+)
 UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 # Services of the distribution that earlier releases have configured.
 CONFIGURED_UNITS = {

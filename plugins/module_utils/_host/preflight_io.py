@@ -293,15 +293,23 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "link": {"name": link[0], "mtu": link[1]} if link else {},
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
+    known = _for_later_roles(facts, order)
+    # The action plugin compares them with the catalogue.
+    artifacts = installed_io.look(ROOT, order["artifacts"])
+    return {"facts": facts, "inspected": known, "artifacts": artifacts, "began": began, "ended": time.time()}
+
+
+def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, Any]:
+    """Return what later roles need, so that they do not have to gather facts."""
+    host = order["host"]
     family = packages_io.FAMILIES.get(facts["family"], facts["family"])
-    # For later roles, so that they do not have to gather facts.
-    known = {
+    return {
         "hostname": facts["hostname"],
         "os_family": family,
         "memtotal_mb": facts["memory_mib"],
         "etcd_installed_version": version_behind("/usr/local/bin/etcd"),
-        "etcd_has_data": data["log"],
-        "etcd_peer_url": data["peer_url"],
+        "etcd_has_data": facts["etcd_data"]["log"],
+        "etcd_peer_url": facts["etcd_data"]["peer_url"],
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
@@ -309,6 +317,3 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "installed_packages": packages_io.installed(facts["family"], packages_io.names_for(family, order["packages"])),
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
     }
-    # The action plugin compares them with the catalogue.
-    artifacts = installed_io.look(ROOT, order["artifacts"])
-    return {"facts": facts, "inspected": known, "artifacts": artifacts, "began": began, "ended": time.time()}

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
+from backup_host import Host, laid_out
 from etcd_servers import V3_7, binaries, cluster, wait_until
 from restore_hosts import RestoreHosts
 
@@ -122,3 +124,30 @@ def test_check_mode_describes_a_file_and_fails_without_one(hosts: RestoreHosts, 
     assert "whose time is unknown because it has no manifest" in said and "etcd_restore_checked_id=" in said
     code, said = hosts.restore("--check", etcd_restore_from="hosts", etcd_restore_snapshot="/nothing.db")
     assert code != 0 and "/nothing.db does not exist on m0, m1, m2" in said, said[-6000:]
+
+
+def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: RestoreHosts, tmp_path: Path) -> None:
+    program, member = laid_out(tmp_path / "program"), hosts.servers.member(0)
+    for name in hosts.services:
+        host = Host(program, tmp_path / name, hosts.servers, "", name, {"environment_file": "", "verify": "file"})
+        (tmp_path / f"run-{name}").write_text(f'#!/bin/sh\nexec {program} --config {host.configure()} "$@"\n')
+        (tmp_path / f"run-{name}").chmod(0o755)
+        if name != "m2":
+            member.etcdctl("put", "/kept", name)
+            host.good("backup")
+    member.etcdctl("put", "/later", "1")
+    given = {
+        "__etcd_backup_program": f"{tmp_path}/run-{{{{ inventory_hostname }}}}",
+        **{name: [] for name in ("__etcd_backup_program_files", "__etcd_backup_settings_files")},
+        "__host_lacks_packages": False,
+        "plainkube_backup_repository": "",
+    }
+    code, said = hosts.restore("--check", etcd_restore_snapshot="newest", **given)
+    assert code == 0, said[-6000:]
+    assert re.search(r"This restores the backup \w{8} of 20\d\d-\d\d-\d\dT\S+ .* found on m1", said)
+    code, said = hosts.restore("--check", etcd_restore_snapshot="deadbeef", **given)
+    assert code != 0 and "starts with deadbeef" in said, said[-6000:]
+    code, said = hosts.restore(etcd_restore_snapshot="newest", **given)
+    assert code == 0, said[-6000:]
+    require_restored(hosts)
+    assert hosts.servers.member(2).etcdctl("get", "/kept", "--print-value-only").stdout.strip() == "m1"

@@ -110,4 +110,4 @@ def test_an_api_that_does_not_answer_makes_no_instance_new(api_server: ApiServer
     config["clusters"][0]["cluster"]["server"] = f"https://127.0.0.1:{free_port()}"
     kubeconfig.write_text(json.dumps(config))
     assert asked(tmp_path, kubeconfig, (["old"], "auto"))[0] == ["FAILED"]
-    assert "unknown how Traefik matches paths" in asked(tmp_path, kubeconfig, (["old"], "auto"), check=True)[1]
+    assert asked(tmp_path, kubeconfig, (["old"], "auto"), check=True)[0] == ["FAILED"]

@@ -49,6 +49,12 @@ def test_a_dry_run_only_names_what_is_missing(host: Host) -> None:
     assert (install(LISTS, check_mode=True), host.steps) == (["haproxy"], [])
 
 
+def test_an_unknown_distribution_is_refused(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(installing_io, "text_of", lambda path: "ID=suse\n")
+    with pytest.raises(PackageError, match="is not supported: use Debian or RedHat"):
+        install(LISTS, check_mode=True)
+
+
 def test_lists_are_updated_first_and_only_if_something_is_missing(host: Host) -> None:
     assert install(LISTS, check_mode=False) == ["haproxy"]
     assert install(LISTS, check_mode=False) == []

@@ -9,7 +9,7 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts, files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import Report, evaluate
-from test_preflight import host
+from preflight_hosts import host
 
 NEW = {"kubernetes_version": "", "etcd_data.own_unit": False, "etcd_data.database": False, "network": {}}
 ROUTE = {"to": "10.96.4.0/24", "via": "192.0.2.1", "interface": "eth0"}
