@@ -25,7 +25,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab")]
 
 from bench import measured_in_a_lab  # noqa: E402
-from plainkube_lab.access import ssh_command  # noqa: E402
+from plainkube_lab.access import installing, ssh_command  # noqa: E402
 from plainkube_lab.cli import read_inventory  # noqa: E402
 
 NAMESPACE = "bench-dns"
@@ -51,6 +51,7 @@ class Cluster:
 
     def __init__(self, folder: Path) -> None:
         self.node = read_inventory(folder).nodes[0]
+        self.run(installing("curl"))
 
     def run(self, command: str, text: str = "", seconds: float = WAIT_SECONDS) -> str:
         """Run a command on the host and return its output. Exit if it fails."""

@@ -29,7 +29,7 @@ import hollow_nodes  # noqa: E402
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.figures import Histogram, read_figures  # noqa: E402
 from bench import measured_in_a_lab, play  # noqa: E402
 from bench_services import Cluster, listed  # noqa: E402
-from plainkube_lab.access import ssh_command  # noqa: E402
+from plainkube_lab.access import installing, ssh_command  # noqa: E402
 
 NODES = int(os.environ.get("NODES") or 80)
 PODS = int(os.environ.get("PODS") or 4000)
@@ -176,6 +176,8 @@ def state(cluster: Cluster, hosts: Path, before: list[str] | None = None) -> dic
         seen = requests(now, verbs)
         seen = seen.since(requests(before, verbs)) if before else seen
         latency[name] = round(seen.quantile(0.99) * 1000, 1)
+    for host in cluster.nodes:
+        cluster.run(host, installing("curl"))
     members = [read_figures(cluster.run(host, "curl -s http://127.0.0.1:2381/metrics")) for host in cluster.nodes]
     disks = {name: max(member.disk[name].quantile(0.99) for member in members) for name in members[0].disk}
     return {

@@ -26,7 +26,7 @@ sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", 
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import proxy_rules  # noqa: E402
 from bench import measured_in_a_lab  # noqa: E402
-from plainkube_lab.access import ssh_command  # noqa: E402
+from plainkube_lab.access import installing, ssh_command  # noqa: E402
 from plainkube_lab.cli import read_inventory  # noqa: E402
 
 NAMESPACE = "bench-services"
@@ -48,6 +48,8 @@ class Cluster:
         self.first = hosts[0]
         names = self.kubectl("get nodes -o jsonpath={.items[*].metadata.name}").split()
         self.nodes = [host for host in hosts if host.name in names]
+        for host in {self.first, *self.nodes}:
+            self.run(host, installing("curl"))
         api = self.kubectl("get service kubernetes -o jsonpath={.spec.clusterIP}")
         self.network = ".".join(api.split(".")[:2])
 

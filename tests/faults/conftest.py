@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 from faults_lab import ALL, FOLDER, Lab, api_at, wait_for
 from kubernetes import client
+from plainkube_lab.access import installing
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -39,6 +40,7 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     found = Lab(Path(given).resolve() if given else FOLDER / "inventories" / name)
     found.lab("create")
     found.converge()
+    found.each([*found.nodes], installing("curl"))
     yield found
     if not given:
         found.lab("destroy")

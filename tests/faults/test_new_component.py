@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from faults_lab import CHECKOUT, Lab, environment, program, run_command, wait_for
+from plainkube_lab.access import installing
 
 HOST = "alone"
 PORT = 9871
@@ -120,6 +121,7 @@ def test_preflight_finds_another_program_on_its_port(copy: Path, single: Lab) ->
 
 def test_it_is_installed_explained_verified_and_removed(copy: Path, single: Lab) -> None:
     output(copy, single, "site")
+    single.ssh(HOST, installing("curl"))
     assert "Good morning" in single.ssh(HOST, f"curl -s http://127.0.0.1:{PORT}/")
     assert single.ssh(HOST, "hello").strip() == "Hello, world!"
     assert "greeter" in single.ssh(HOST, "kubectl --kubeconfig=/etc/kubernetes/admin.conf get clusterroles")

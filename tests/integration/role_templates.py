@@ -23,6 +23,7 @@ def rendered(role: str, template: str, folder: Path, workers: dict[str, dict[str
     groups = {"workers": {"hosts": hosts}, "control_plane": first, "etcd": first}
     source, result = CHECKOUT / "roles" / role, folder / "rendered"
     content = f"{{{{ lookup('template', '{source}/templates/{template}') }}}}"
+    found = {"inspected": {"name_servers": "{{ name_servers }}"}}
     play = {
         "hosts": "all",
         "gather_facts": False,
@@ -36,7 +37,7 @@ def rendered(role: str, template: str, folder: Path, workers: dict[str, dict[str
                     "rolespec_validate": False,
                 }
             },
-            {"set_fact": {"name_servers": "{{ name_servers }}", "cacheable": True}, "when": "name_servers is defined"},
+            {"set_fact": {"__preflight_facts": found}, "when": "name_servers is defined"},
             {"copy": {"content": content, "dest": str(result)}, "run_once": True},
         ],
     }

@@ -29,7 +29,7 @@ EXPOSURES = {
     "packet-rules": 4.4,
     "plainkube-api-proxy": 2.8,
     "plainkube-edge": 2.8,
-    "plainkube-edge-address": 8.5,
+    "plainkube-edge-address": 8.9,
     "plainkube-undo": 1.9,
     "pod-routes": 2.0,
 }

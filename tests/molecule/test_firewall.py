@@ -33,6 +33,9 @@ def firewall_of(name: str, cluster: dict[str, Any]) -> str:
         "PODS_IPV6": traffic["pod_cidrs"][1:],
         "NODES_IPV6": [host["address_ipv6"] for host in topology["nodes"]],
     }
+    # The machine that runs the lab masquerades packets from a node to another node's pods, which no switch does.
+    values["NODES"].append(controller)
+    values["NODES_IPV6"].append(values["NODES_IPV6"][0].rpartition(":")[0] + ":1")
     for key, addresses in values.items():
         text, count = re.subn(rf"(?m)^define {key} = .*", f"define {key} = {{ {', '.join(addresses)} }}", text)
         assert count == 1, key
@@ -79,4 +82,4 @@ def test_the_cluster_works_behind_the_documented_firewall(cluster: dict[str, Any
         fresh = '{"ansible_ssh_args": "-o ControlPath=none", "verify_workload": true}'
         command = ["ansible-playbook", "-i", str(inventory()), "playbooks/verify_cluster.yml", "-e", fresh]
         done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stdout[-6000:] + done.stderr[-2000:]
+        assert done.returncode == 0, done.stdout[done.stdout.find("[ERROR]") :][:6000] + done.stderr[-2000:]

@@ -134,13 +134,26 @@ def test_an_older_run_gives_way_to_a_newer_one(controlled: ApiServer) -> None:
     until(lambda: not left(controlled), "the newer run cannot remove its own workload")
 
 
+def blocks_deletion(server: ApiServer) -> bool:
+    """Return whether the namespace controller has noticed an API that is down, and keeps an empty namespace."""
+    name = f"probe-{time.monotonic_ns()}"
+    server.kubectl("create", "namespace", name)
+    server.kubectl("delete", "namespace", name, "--wait=false")
+
+    def found() -> dict | None:
+        return server.api().get(RESOURCES["Namespace"].path(name=name))
+
+    until(lambda: not (now := found()) or now["status"].get("conditions"), "the controller does nothing")
+    return "DiscoveryFailed" in json.dumps(found())
+
+
 def test_an_aggregated_api_that_is_down_does_not_stop_later_runs(controlled: ApiServer) -> None:
     service = {"namespace": "default", "name": "missing"}
     spec = {"group": "down.test", "version": "v1", "groupPriorityMinimum": 1, "versionPriority": 1, "service": service}
     down = {"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": "v1.down.test"}}
     controlled.kubectl("create", "--filename=-", stdin=json.dumps({**down, "spec": spec}))
     try:
-        until(lambda: "Stale" in controlled.kubectl("api-resources", check=False).title(), "the API is not missed")
+        until(lambda: blocks_deletion(controlled), "the API is not missed")
         older, newer = start(controlled, namespace="stuck"), start(controlled, namespace="stuck")
         assert (older.result["namespace"], newer.result["namespace"]) == ("stuck", "stuck-next-1"), newer.message
         later = {"kubeconfig": str(controlled.kubeconfig), "namespace": "stuck", "uid": older.result["uid"]}

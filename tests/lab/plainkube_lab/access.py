@@ -139,6 +139,11 @@ def ssh_command(node: Node, *command: str) -> list[str]:
     return ["ssh", "-F", str(lab_folder(node.lab) / "ssh_config"), node.name, *command]
 
 
+def installing(package: str) -> str:
+    """Return the command that installs a package which a test needs on a node, and the cluster does not."""
+    return f"dpkg --status {package} || (apt-get update && apt-get install --yes --no-install-recommends {package})"
+
+
 def answers_ssh(node: Node) -> bool:
     """Return whether the node sends an SSH banner, without logging in."""
     try:
