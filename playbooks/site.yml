@@ -15,7 +15,9 @@
   tasks:
     - name: Check every host
       ansible.builtin.import_role: {name: plainkube.cluster.preflight, rolespec_validate: false, public: true}
-      vars: {preflight_etcd_data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"}
+      vars:
+        preflight_etcd_data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"
+        __preflight_controller_packages: [kubernetes]
 
 - name: Create the CAs and shared secrets
   hosts: _plainkube_control_plane:_plainkube_etcd

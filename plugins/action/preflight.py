@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import sys
+from importlib.util import find_spec
 from typing import Any
 
 from ansible.utils.display import Display
@@ -32,6 +34,7 @@ ARGUMENTS = {
     "kubernetes_version": {"type": "str"},
     "component_versions": {"type": "dict", "default": {}},
     "checksums": {"type": "dict", "default": {}},
+    "controller_packages": {"type": "list", "elements": "str", "default": []},
 }
 TOGETHER = [["hosts", "cluster_name", "state_dir"]]
 
@@ -43,6 +46,9 @@ class ActionModule(AnsweringAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS, required_together=TOGETHER)
+        if missing := " ".join(name for name in arguments["controller_packages"] if not find_spec(name)):
+            advice = f"Install them with: {sys.executable} -m pip install {missing}"
+            raise Faults("Python packages are missing on the controller; nothing was changed.", [advice])
         name, hostvars = arguments["facts"], task_vars["hostvars"]
         # Groups that are created during the run list their hosts in the order in which they answered.
         names = sorted(task_vars["ansible_play_hosts_all"])

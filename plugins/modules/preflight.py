@@ -54,6 +54,12 @@ options:
     type: dict
     default: {}
     version_added: 0.4.0
+  controller_packages:
+    description: Python packages that later tasks need on the controller.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.4.0
 attributes:
   check_mode:
     description: Does the same in check mode.

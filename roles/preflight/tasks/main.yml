@@ -22,6 +22,7 @@
     kubernetes_version: "{{ plainkube_kubernetes_version }}"
     component_versions: "{{ plainkube_versions }}"
     checksums: "{{ plainkube_artifact_checksums }}"
+    controller_packages: "{{ __preflight_controller_packages }}"
   # The contract only knows what the inventory says. Without a version there, the cluster keeps its own: see cluster_versions.
   register: cluster_preflight # noqa: var-naming[no-role-prefix]
   run_once: true

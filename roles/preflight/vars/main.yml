@@ -1,4 +1,7 @@
 ---
+# Single roles may need none.
+__preflight_controller_packages: []
+
 __preflight_is_node: "{{ cluster_is_control_plane or cluster_is_worker }}"
 __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])

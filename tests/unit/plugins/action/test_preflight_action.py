@@ -21,3 +21,10 @@ def test_faults_are_a_list_and_warnings_are_shown_with_them(monkeypatch: pytest.
     assert result["msg"] == "The hosts have 2 errors; nothing was changed."
     assert [fault.split(":")[0] for fault in result["faults"]] == ["a", "b"]
     assert [warning for warning in warnings if "worker" in warning]
+
+
+def test_a_missing_package_of_the_controller_is_named_before_any_change():
+    action = preflight.ActionModule.__new__(preflight.ActionModule)
+    action._task = SimpleNamespace(args={"facts": "found", "controller_packages": ["json", "not_installed"]})
+    with pytest.raises(Faults, match=r"-m pip install not_installed$"):
+        action.answer({})
