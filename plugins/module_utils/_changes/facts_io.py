@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts impor
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER, is_ours
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
@@ -53,7 +53,7 @@ def own_paths(folder: Path) -> list[str]:
                 found += inside
                 if inside and all(str(entry) in inside for entry in path.iterdir()):
                     found.append(str(path))
-            elif path.is_file() and is_ours(path):
+            elif path.is_file() and path.read_bytes().startswith(f"# {HEADER}".encode()):
                 found.append(str(path))
     return found
 
