@@ -3,6 +3,7 @@ requires_ansible: ">=2.19.0"
 # To set common options once: module_defaults: {group/plainkube.cluster.etcd: {endpoints: ..., ca_cert: ...}}
 action_groups:
   etcd:
+    - _etcd_alarm
     - etcd_defragment
     - etcd_info
     - etcd_member

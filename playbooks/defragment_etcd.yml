@@ -24,8 +24,8 @@
       # Hashing a database of several gigabytes takes long.
       timeout: 30
   tasks:
-    - name: Check that every etcd host is reachable
-      ansible.builtin.ping:
+    - name: Read which run has claimed the host
+      plainkube.cluster._claim: {step: read}
 
     - name: Read the status of etcd
       plainkube.cluster.etcd_info:
@@ -61,8 +61,23 @@
           %}{{ '; before the leader is defragmented, leadership moves to ' ~ __defragment_plan.leader_moved_to if __defragment_plan.leader_moved_to else '' }}
       run_once: true
 
+    # A scheduled run with nothing to do must not stop another run.
+    - name: Claim the host, so that earlier runs stop
+      plainkube.cluster._claim: {step: take}
+      register: __defragment_claim
+      when: __defragment_plan.members | selectattr('defragmented') | list | length > 0
+
     - name: Defragment the members one at a time, the leader last
       plainkube.cluster.etcd_defragment:
         min_fragmentation: "{{ __defragment_part }}"
         min_size: "{{ __defragment_bytes }}"
+        claim: "{{ __defragment_claim.claim }}"
       run_once: true
+      when: __defragment_claim is not skipped
+
+    - name: Allow writes again if a full database has room now
+      plainkube.cluster._etcd_alarm:
+        quota: "{{ etcd_quota_bytes | default(8589934592) }}"
+      run_once: true
+      # In check mode, nothing was defragmented.
+      when: not ansible_check_mode

@@ -82,6 +82,14 @@
         msg: "{{ migrate_census.faults | default([], true) or 'Nothing prevents the migration.' }}"
       when: not migrate_is_meant and inventory_hostname == migrate_first
 
+    - name: Read which run has claimed the host
+      plainkube.cluster._claim: {step: read}
+      when: migrate_is_meant
+
+    - name: Claim the host, so that earlier runs stop
+      plainkube.cluster._claim: {step: take}
+      when: migrate_is_meant
+
     - name: Look for an interrupted migration
       plainkube.cluster.etcd_migrate:
         phase: known

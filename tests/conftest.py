@@ -44,6 +44,15 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
             )
 
 
+@pytest.fixture(scope="module", autouse=True)
+def claim_file(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    """Keep playbooks that run on this machine in different test files from stopping each other."""
+    path = tmp_path_factory.mktemp("claim") / "run.json"
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PLAINKUBE_CLAIM_FILE", str(path))
+        yield path
+
+
 class WebServer:
     """Serves files on loopback, records requests, and can cut a response short."""
 

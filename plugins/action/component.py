@@ -33,7 +33,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_r
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ITEM_ARGUMENTS, wanted_units
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import (
     artifact_supply,
     last_look,
@@ -54,12 +55,13 @@ ARGUMENTS = {
     "defer": {"type": "list", "elements": "str", "default": []},
     "deadline": {"type": "int", "default": 120},
     "wait": {"type": "bool", "default": True},
+    "only": {"type": "str", "choices": ["certificates"]},
 }
 RECORD_ARGUMENTS = {
     "artifacts": {"type": "list", "elements": "dict"},
     "certificates": {"type": "list", "elements": "dict", "options": {**LEAF_ARGUMENTS, "purpose": {"type": "str"}}},
     "files": {"type": "list", "elements": "dict"},
-    "units": {"type": "list", "elements": "dict", "options": ITEM_ARGUMENTS},
+    "units": {"type": "list", "elements": "dict", "options": UNIT_ARGUMENTS},
     "pruned": {"type": "list", "elements": "dict"},
     "replaces": {"type": "list", "elements": "dict"},
 }
@@ -104,6 +106,8 @@ class ActionModule(AnsweringAction):
         if self._task._role is None:
             raise PlainkubeError("this module reads the records of a role: use it only in the tasks of a role")
         found = records.named(self._task._role._role_path, self._arguments["name"], self._templar)
+        if self._arguments["only"]:
+            found = {key: items if key == self._arguments["only"] else [] for key, items in found.items()}
         record = validated(found, RECORD_ARGUMENTS)
         record["files"] = completed(record["files"])
         render(self, record["files"], self._task_vars)
@@ -153,6 +157,7 @@ class ActionModule(AnsweringAction):
         names = [name for unit in wanted_units(change.units) for name in unit.checks]
         order = {
             "component": self._component,
+            "run": this_run.presented(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)["id"],
             "files": [item.item for item in change.files],
             "certificates": change.certificates.signed(public_keys),
             "attributes": change.certificates.attribute_orders(),
@@ -165,7 +170,8 @@ class ActionModule(AnsweringAction):
         }
         steps: list[partial[Any]] = [partial(prepare, first)] if first else []
         again = {**facts["order"], "certificates": certificates_to_read_again(facts, own)}
-        with self._turn() if change.interrupts else nullcontext():
+        # An unfinished change may have to be rolled back, which is a restart too.
+        with self._turn() if change.interrupts or change.unfinished else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
             steps += [partial(switch, order), partial(retire, change.replaced)]
             steps += [partial(create_missing_keys, again["certificates"]), partial(look, again)]

@@ -8,17 +8,19 @@ import time
 from functools import partial
 from typing import Any
 
+from ansible import constants as C
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, compare, is_change
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
     ARCHITECTURES,
     describe,
     fault_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import latest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports, users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight_io import inspect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply, this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
 
@@ -97,10 +99,11 @@ class ActionModule(AnsweringAction):
         arguments = validated(self._task.args, ARGUMENTS)
         arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}
         items = self._described(arguments["artifacts"], task_vars)
-        order = {**arguments, "artifacts": items, "own_units": own_units(), "etcd_peer_port": ports()["etcd"]["peer"]}
+        order = {**arguments, "artifacts": items, "own_units": own_units(), "etcd_ports": ports()["etcd"]}
         sent = time.time()
-        [found] = self.call(task_vars, partial(inspect, order, self._task.check_mode))
+        found, claim = self.call(task_vars, partial(inspect, order, self._task.check_mode), partial(latest))
         clock = clock_offset(sent, found["began"], found["ended"], time.time())
+        this_run.has_seen(C.DEFAULT_LOCAL_TMP, task_vars["inventory_hostname"], claim)
         architecture = ARCHITECTURES.get(found["facts"]["architecture"], "")
         installed = [
             {"name": item["name"], "version": item["version"]}

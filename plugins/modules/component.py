@@ -57,6 +57,11 @@ options:
     description: Whether to wait until units that were not running are ready. If not, a later task has to.
     type: bool
     default: true
+  only:
+    description: Change only this part of the records. No process is restarted, and nothing is rolled back.
+    type: str
+    choices: [certificates]
+    version_added: 0.4.0
 attributes:
   check_mode:
     support: full

@@ -20,6 +20,7 @@ version_added: 0.2.0
 author: Plainkube contributors (@plainkube)
 extends_documentation_fragment:
   - plainkube.cluster.etcd_connection
+  - plainkube.cluster._claim
 options:
   min_fragmentation:
     description: Minimum unused part of the file, from 0 to 1.
@@ -95,6 +96,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import holding
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
@@ -117,6 +119,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,
+    "claim": {"type": "str"},
     "min_fragmentation": {"type": "float", "default": 0.45},
     "min_size": {"type": "int", "default": 100 * 1024 * 1024},
     "defragment_timeout": {"type": "float", "default": 600.0},
@@ -181,7 +184,8 @@ def main() -> None:
             moved_to = next_leader(view).name
         if not module.check_mode:
             for one, told in due:
-                view = defragment(connection, view, one, params, told)
+                with holding(params["claim"]):
+                    view = defragment(connection, view, one, params, told)
                 done.append(one.seen.name)
             if due:
                 wait_for(

@@ -19,6 +19,7 @@ version_added: 0.2.0
 author: Plainkube contributors (@plainkube)
 extends_documentation_fragment:
   - plainkube.cluster.etcd_connection
+  - plainkube.cluster._claim
 options:
   state:
     description:
@@ -135,6 +136,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import holding
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
@@ -175,6 +177,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,
+    "claim": {"type": "str"},
     "state": {"type": "str", "choices": [PRESENT, PROMOTED, ABSENT, REPLACED], "default": PRESENT},
     "name": {"type": "str"},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
@@ -317,7 +320,8 @@ def main() -> None:
         before = tuple(seen.member for seen in view.members if seen.member)
         after = members_after(before, step, wanted)
         if step.action and not module.check_mode:
-            view = act(connection, view, step, wanted, params["wait"])
+            with holding(params["claim"]):
+                view = act(connection, view, step, wanted, params["wait"])
             after = tuple(seen.member for seen in view.members if seen.member)
     except PlainkubeError as error:
         module.fail_json(msg=str(error))

@@ -34,7 +34,8 @@ options:
   data_dir:
     description:
       - The data folder of this host's member. If it is set, the module checks it for data in the v2 store before an
-        upgrade to 3.6, which does not start with such data. A cluster that has never run need not answer then.
+        upgrade to 3.6, which does not start with such data. A cluster need not answer then if it has never run, or if
+        this member's data already has the format of O(version).
     type: path
   allow_downgrade:
     description: Whether to allow a downgrade to an older minor release.
@@ -91,6 +92,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
@@ -123,6 +125,9 @@ def look(connection: Connection, params: dict[str, Any]) -> tuple[Move, list[str
         # A first run was interrupted before etcd started, and left only the binary.
         if params["data_dir"] and not Path(params["data_dir"], "member").exists():
             return plan_move([], params["version"]), []
+        # No member runs, and this one's data already has the format of the wanted version: it may need that to start.
+        if params["data_dir"] and data_version(params["data_dir"]) == minor_of(params["version"]):
+            return plan_move([], params["version"]), []
         raise
     until = time.monotonic() + params["deadline"]
     while not settled(view) and time.monotonic() < until:
@@ -142,6 +147,15 @@ def look(connection: Connection, params: dict[str, Any]) -> tuple[Move, list[str
     if params["data_dir"] and minor_of(move.target) >= (3, 6) and any(minor_of(v) < (3, 6) for v in move.versions):
         faults += old_store_faults(connection.etcdutl, params["data_dir"])
     return move, faults
+
+
+def data_version(data_dir: str) -> tuple[int, int] | None:
+    """Return the minor release of the cluster according to a stopped member's database, or None if it is unknown."""
+    try:
+        with open_database(f"{data_dir}/member/snap/db", complete=False) as database:
+            return minor_of(database.cluster_version) if database.cluster_version else None
+    except (OSError, PlainkubeError):
+        return None
 
 
 def old_store_faults(etcdutl: str, data_dir: str) -> list[str]:

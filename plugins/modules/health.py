@@ -58,13 +58,18 @@ options:
       - "C(etcd_members): the etcd members are healthy. C(endpoints) are those of the inventory, with C(ca),
         C(certificate) and C(key). C(expect_healthy) is C(all) for all members in etcd's own list, or C(others_safe) if
         the others must keep a quorum while the member C(own), one of the endpoints, restarts."
+      - "C(etcd_rollback): the member C(own), which has failed, can restart once more without costing a quorum.
+        C(etcd_older_member): a member runs a minor release before C(version). Both with C(endpoints), C(ca),
+        C(certificate), C(key)."
       - "C(etcd_leads): the member at C(endpoint) is the leader; with C(ca), C(certificate), C(key)."
       - "C(etcd_agreement): the members at C(endpoints) have the same data, compared with HashKV at one revision; with
         C(ca), C(certificate), C(key)."
       - "C(etcd_figures): C(endpoint) returns metrics. Warns if the disk of C(member) is slow, its leader changes often,
         or its database is nearly full. With C(seconds), the metrics are read twice to measure the disk now."
       - "C(node_ready): the API server at C(url) reports the node C(name) as ready; with C(ca), C(certificate), C(key).
-        C(nodes_ready): the same for all C(names)."
+        C(nodes_ready): the same for all C(names). C(node_reports): the running process of C(unit) has renewed the Lease
+        of the node C(name)."
+      - "C(changes_finished): no change of a component is waiting to be finished or rolled back."
     type: dict
 attributes:
   check_mode:

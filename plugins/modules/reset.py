@@ -23,6 +23,8 @@ description:
   - Checks the host again at the end, and fails if something could not be removed.
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
+extends_documentation_fragment:
+  - plainkube.cluster._claim
 options:
   leavings:
     description:
@@ -67,11 +69,13 @@ removed:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import holding
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import reset, reset_io
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec={"leavings": {"type": "dict", "required": True}}, supports_check_mode=True)
+    arguments = {"leavings": {"type": "dict", "required": True}, "claim": {"type": "str"}}
+    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
     steps: list[reset.Step] = []
     started = False
     try:
@@ -79,8 +83,9 @@ def main() -> None:
         reset_io.require_removable(facts)
         steps = reset.make_plan(facts)
         if steps and not module.check_mode:
-            started = True
-            reset_io.act(module.params["leavings"])
+            with holding(module.params["claim"]):
+                started = True
+                reset_io.act(module.params["leavings"])
     except PlainkubeError as error:
         module.fail_json(msg=str(error), changed=started)
     answer = {

@@ -19,6 +19,7 @@ containerd:
     - {path: /etc/containerd/certs.d}
   units:
     - name: containerd.service
+      trial: [config, dump]
       ready: [container-runtime]
       inputs:
         - /etc/systemd/system/containerd.service

@@ -70,6 +70,7 @@ kube-apiserver:
   # The inputs are files that a process reads only when it starts. This includes keys, which systemd copies to the unit at that moment.
   units:
     - name: kube-apiserver.service
+      trial: [--version]
       ready: [kube-apiserver]
       before_restart: [kube-apiserver-others]
       inputs:
@@ -141,6 +142,7 @@ kube-controller-manager:
     - {template: etc/systemd/system/kube-controller-manager.service.j2, mode: "0600"}
   units:
     - name: kube-controller-manager.service
+      trial: [--version]
       ready: [kube-controller-manager]
       inputs:
         - /etc/systemd/system/kube-controller-manager.service
@@ -185,6 +187,7 @@ kube-scheduler:
     - {template: etc/systemd/system/kube-scheduler.service.j2, mode: "0600"}
   units:
     - name: kube-scheduler.service
+      trial: [--version]
       ready: [kube-scheduler]
       inputs:
         - /etc/systemd/system/kube-scheduler.service

@@ -61,21 +61,31 @@ etcd:
     - {template: etc/etcd/members.env.j2, mode: "0644"}
   units:
     - name: etcd.service
+      trial: [--version]
       before_restart: [etcd-others]
+      ready: [etcd-serves]
       # After a restart, wait until every member is healthy and in sync before the next one restarts.
-      ready: [etcd-member, etcd-members, etcd-agreement]
+      cluster_ready: [etcd-members, etcd-agreement]
+      before_rollback: [etcd-rollback]
+      # As soon as all members run a newer minor release, the older one cannot start any more.
+      converters: [/usr/local/bin/etcd]
+      before_downgrade: [etcd-older-member]
       # etcd reloads renewed certificates by itself, and reads members.env only without data. Neither needs a restart.
       inputs:
         - /etc/systemd/system/etcd.service
         - /usr/local/bin/etcd
         - /etc/etcd/pki/ca.crt
   checks:
-    etcd-member:
+    etcd-member: &member
       type: http
       url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health"
       contains: '"health":"true"'
       unit: etcd.service
       hint: see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/etcd.md
+    # A full database keeps its alarm until all members have restarted with a larger quota.
+    etcd-serves:
+      <<: *member
+      url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health?exclude=NOSPACE"
     etcd-members:
       type: etcd_members
       endpoints: "{{ cluster_facts.etcd_endpoints }}"
@@ -98,6 +108,21 @@ etcd:
       timeout: 10
       unit: etcd.service
       hint: start the other members first (journalctl -u etcd on their hosts), then run this again
+    etcd-rollback:
+      type: etcd_rollback
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
+      own: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
+      hint: start the other members first (journalctl -u etcd on their hosts), then run this again
+    etcd-older-member:
+      type: etcd_older_member
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
+      version: "{{ etcd_version }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
     etcd-leads:
       type: etcd_leads
       endpoint: "https://127.0.0.1:{{ cluster_ports.etcd.client }}"

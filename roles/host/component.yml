@@ -33,6 +33,7 @@ host:
 rollback:
   purpose: rolls back a change that a power failure interrupted
   hosts: hosts
+  verify: [changes-finished]
   files:
     - path: "{{ __host_library }}/{{ __host_module_utils }}/_changes/undo.py"
       content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_changes/undo.py', rstrip=false) }}"
@@ -42,6 +43,8 @@ rollback:
   units:
     # Only runs at boot, and only if there is a change to roll back.
     - {name: plainkube-undo.service, state: stopped, enabled: true}
+  checks:
+    changes-finished: {type: changes_finished}
   leaves:
     folders:
       - /usr/local/lib/plainkube/ansible_collections

@@ -67,6 +67,7 @@ kube-proxy:
     - {template: etc/systemd/system/kube-proxy.service.j2, mode: "0600"}
   units:
     - name: kube-proxy.service
+      trial: [--version]
       ready: [kube-proxy]
       # kube-proxy reloads a renewed client certificate by itself.
       inputs:

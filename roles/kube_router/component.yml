@@ -34,7 +34,7 @@ kube-router:
       mode: "0600"
       secret: true
   units:
-    - {name: kube-router.service, inputs: "{{ __kube_router_inputs }}", ready: "{{ __kube_router_ready }}"}
+    - {name: kube-router.service, trial: [--version], inputs: "{{ __kube_router_inputs }}", ready: "{{ __kube_router_ready }}"}
   checks:
     kube-router:
       type: http

@@ -80,6 +80,7 @@ flannel:
     - {template: etc/systemd/system/flanneld.service.j2, mode: "0600"}
   units:
     - name: flanneld.service
+      trial: [--version]
       ready: [flanneld]
       # flanneld reloads a renewed client certificate by itself.
       inputs:

@@ -45,7 +45,10 @@ kubelet:
     - {template: etc/systemd/system/kubelet.service.j2, mode: "0600"}
   units:
     - name: kubelet.service
+      trial: [--version]
       ready: [kubelet]
+      # A new node only becomes Ready with the pod network, which is installed later.
+      stays_ready: [node, node-reports]
       # The kubelet reloads renewed serving certificates by itself.
       inputs:
         - /etc/systemd/system/kubelet.service
@@ -60,7 +63,7 @@ kubelet:
       url: "http://127.0.0.1:{{ cluster_ports.kubelet.health }}/healthz"
       contains: ok
       unit: kubelet.service
-    node:
+    node: &node
       type: node_ready
       name: "{{ inventory_hostname }}"
       url: "{{ cluster_facts.api_endpoint }}"
@@ -71,6 +74,9 @@ kubelet:
       hint: >-
         {{ 'plainkube_network is none: install your own pod network as described in docs/network.md, then run site.yml again'
            if plainkube_network == 'none' else 'see "A node is NotReady" in docs/operations.md' }}
+    node-reports:
+      <<: *node
+      type: node_reports
   leaves:
     folders: [/etc/kubernetes, /var/lib/kubelet, /var/log/containers, /var/log/pods]
     mounts: [/var/lib/kubelet]

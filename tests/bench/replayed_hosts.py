@@ -109,6 +109,7 @@ class Host:
         """Return what a function of module_utils, such as facts_io.look, would return on this host."""
         functions: dict[str, Callable[..., Any]] = {
             "preflight_io.inspect": self._preflight_facts,
+            "runs_io.latest": dict,
             "runs_io.enter": lambda _run: None,
             "facts_io.look": self._look,
             "switch_io.prepare": self._prepare,
@@ -148,6 +149,8 @@ class Host:
             "memtotal_mb": SOUND["memory_mib"],
             "etcd_installed_version": "",
             "etcd_has_data": True,
+            "etcd_certificate_expired": False,
+            "etcd_is_full": False,
             "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
             "resolver_file": SOUND["resolver_file"],
             "name_servers": SOUND["name_servers"],

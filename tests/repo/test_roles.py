@@ -224,7 +224,8 @@ def test_what_a_component_is_verified_by_exists() -> None:
     lists = [record["verify"] for record in records().values() if isinstance(record.get("verify"), list)]
     assert len(lists) > 5
     units = [unit for record in records().values() for unit in record.get("units", [])]
-    lists += [unit[key] for unit in units for key in ("ready", "before_restart") if isinstance(unit.get(key), list)]
+    keys = ("ready", "stays_ready", "cluster_ready", "before_restart", "before_rollback", "before_downgrade")
+    lists += [unit[key] for unit in units for key in keys if isinstance(unit.get(key), list)]
     assert {check for checks in lists for check in checks} <= known
 
 

@@ -12,14 +12,24 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, refuse
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io, trial_io, undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import (
     Act,
+    failures,
     look,
     pass_gate,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, Plan, wanted_units
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
+    OWN_FILES,
+    Plan,
+    Unit,
+    Wanted,
+    wanted_units,
+)
+
+# The change has just waited for its whole deadline, so a rollback only allows for a check that fails once.
+ROLLBACK_GATE_SECONDS = 10
 
 
 class SwitchError(PlainkubeError):
@@ -56,30 +66,74 @@ class Switch:
         self.wanted = wanted_units(order["units"])
         self.definitions: dict[str, Any] = order["definitions"]
         self.deadline: int = order["deadline"]
+        # An earlier run was cut off, or could not roll back: what runs now has never passed its checks.
+        self.unfinished = self.name in undo.unfinished()
+        self.act: Act | None = None
 
     def run(self) -> list[Plan]:
         """Apply the changes and return what the units needed. On failure, roll back and raise PlainkubeError."""
-        before = look(self.wanted, inputs_must_exist=False)
         changes = files_io.look_at_all(self.order["files"], check_mode=False)
+        before = look(self.wanted, inputs_must_exist=False)
+        self._try_out(before, changes)
+        self._pass_gates(before)
         # Folders are removed last, when nothing needs them any more: their contents cannot be restored.
         folders = [
             change for change in changes if change.wanted.state == files.ABSENT and change.found.kind == files.DIRECTORY
         ]
-        changes = [change for change in changes if change not in folders]
+        # A newer run may have started during the wait at the gates.
+        with runs_io.holding(self.order["run"], strict=any(want.before_restart for want in self.wanted)):
+            plans = self._change_or_return([change for change in changes if change not in folders])
+            files_io.act(folders)
+        self._await_cluster(plans)
+        return plans
+
+    def _try_out(self, before: list[Plan], changes: list[files_io.Change]) -> None:
+        """Let each program that is about to start check its command line. Raises SwitchError."""
+        contents = {change.wanted.path: change.wanted.content for change in changes if change.wanted.content}
+        for plan in before:
+            want = plan.wanted
+            if want.trial and (want.name in self.order["interrupts"] or plan.action == "start"):
+                said = trial_io.refusal(OWN_FILES + want.name, want.trial, contents, self.order["links"])
+                if said:
+                    raise SwitchError(
+                        f"{want.name}: {said}\nThe program refused its new command line or configuration in a trial, "
+                        "so it was neither stopped nor changed. Correct the variable that sets this, then run this "
+                        "again."
+                    )
+
+    def _change_or_return(self, changes: list[files_io.Change]) -> list[Plan]:
+        before = look(self.wanted, inputs_must_exist=False)
+        self.wanted = [self._with_passing(plan) for plan in before]
         # A component that has never run has no previous state.
-        can_return = any(plan.unit.running for plan in before) or self.name in undo.unfinished()
+        can_return = any(plan.unit.running for plan in before) or self.unfinished
         if can_return:
-            self._pass_gates(before)
-            undo.save(self.name, self._paths())
+            undo.save(self.name, self._paths(), converters=[path for want in self.wanted for path in want.converters])
         try:
             plans = self._change(changes)
         except (PlainkubeError, OSError) as error:
-            if not can_return:
-                raise SwitchError(_text(error)) from error
-            raise SwitchError(self._return(before, error)) from error
+            outcome = [self._return(before)] if can_return else []
+            raise SwitchError("\n".join([_text(error), *outcome])) from error
         undo.forget(self.name)
-        files_io.act(folders)
         return plans
+
+    def _with_passing(self, plan: Plan) -> Wanted:
+        """Return the unit with those checks of stays_ready that pass now: it has to pass them after its restart too."""
+        want = plan.wanted
+        names = want.stays_ready if plan.unit.running and want.name in self.order["interrupts"] else ()
+        return replace(
+            want, ready=(*want.ready, *(name for name in names if not failures(self.definitions, [name], 0)))
+        )
+
+    def _await_cluster(self, plans: list[Plan]) -> None:
+        """Wait until the cluster is healthy, before the next host has its turn. Raises SwitchError."""
+        acted = [plan.wanted for plan in plans if plan.action != "none" or plan.waits or self.unfinished]
+        names = [name for want in acted for name in want.cluster_ready] if self.order["wait"] else []
+        lines = failures(self.definitions, names, self.deadline)
+        if lines:
+            raise SwitchError(
+                f"{self.name} passed its own checks on this host and keeps the change, but the cluster did not become "
+                f"healthy within {self.deadline} s\n" + "\n".join(lines)
+            )
 
     def _pass_gates(self, before: list[Plan]) -> None:
         """Wait until the cluster can do without this host. Nothing has been changed yet."""
@@ -105,31 +159,76 @@ class Switch:
             # Such as a service that a timer starts. For units in the record, systemd itself says that it needs this.
             units_io.daemon_reload()
         plans = look(self.wanted, inputs_must_exist=True)
-        Act(plans, self.definitions, self.deadline, wait=self.order["wait"]).run()
+        self.act = Act(plans, self.definitions, self.deadline, wait=self.order["wait"])
+        self.act.run()
+        self.act.prove(everything=self.unfinished and self.order["wait"])
         return plans
 
-    def _return(self, before: list[Plan], error: Exception) -> str:
-        """Roll back to the previous files and versions. Return the error message, which starts with the cause."""
-        cause = _text(error)
+    def _return(self, before: list[Plan]) -> str:
+        """Roll back to the previous files and versions, if that is safe. Return in which state the host is."""
         newcomers = [plan.wanted.name for plan in before if plan.unit.load == "not-found"]
         try:
+            touched = self._touched(before)
+            refusal = self._refusal(touched)
+            if refusal:
+                return f"This host was not rolled back and keeps its new files and versions, since {refusal}"
             if newcomers:
                 units_io.systemctl("disable", newcomers)
                 units_io.systemctl("stop", newcomers)
             undo.restore(self.name)
-            units_io.daemon_reload()
-            former = [replace(want, before_restart=()) for want in self.wanted if want.name not in newcomers]
-            Act(look(former, inputs_must_exist=False), self.definitions, self.deadline).run()
-        except (PlainkubeError, OSError) as second:
+            # From here on, a boot must not undo what somebody repairs by hand.
+            undo.forget(self.name)
+        except (PlainkubeError, OSError) as error:
             return (
-                f"{cause}\nThis host was rolled back to its previous files and versions, but is not healthy with them "
-                f"either: {_text(second)}"
+                f"The rollback failed too, so this host may have both new and previous files: {_text(error)}\n"
+                "Fix that, then run this again."
             )
-        undo.forget(self.name)
+        try:
+            self._restart_former([want for want in self.wanted if want.name not in newcomers], touched)
+        except (PlainkubeError, OSError) as error:
+            return (
+                "This host was rolled back to its previous files and versions, but is not healthy with them either: "
+                + _text(error)
+            )
         return (
-            f"{cause}\nThis host was rolled back to its previous files and versions and is healthy. Fix the cause, "
-            "then run this again."
+            "This host was rolled back to its previous files and versions and is healthy. Fix the cause, then run this "
+            "again."
         )
+
+    def _touched(self, before: list[Plan]) -> dict[str, Unit]:
+        """Return the units that may have read the new files, with their present state."""
+        now = units_io.show([plan.wanted.name for plan in before])
+        told = self.act.told if self.act else {}
+        same = [plan.wanted.name for plan in before if now[plan.wanted.name].invocation == plan.unit.invocation]
+        return {name: unit for name, unit in now.items() if self.unfinished or name in told or name not in same}
+
+    def _refusal(self, touched: dict[str, Unit]) -> str:
+        """Return why a rollback would do harm, and what to do instead. Empty if it is safe."""
+        seconds = min(self.deadline, ROLLBACK_GATE_SECONDS)
+        for want in (want for want in self.wanted if want.name in touched):
+            converted = undo.converted(self.name) if want.converters else ""
+            if converted and (not want.before_downgrade or failures(self.definitions, want.before_downgrade, seconds)):
+                return f"{converted}. Fix the cause, then run this again."
+            unit = touched[want.name]
+            # A process that keeps crashing serves nobody.
+            if unit.running or (unit.starting and not unit.crashes):
+                lines = failures(self.definitions, want.before_rollback or want.before_restart, seconds)
+                if lines:
+                    return "\n".join([f"another restart of {want.name} is not safe now:", *lines])
+        return ""
+
+    def _restart_former(self, wanted: list[Wanted], touched: dict[str, Unit]) -> None:
+        """Bring the units up with the previous files, and check them. Raises UnitError."""
+        units_io.daemon_reload()
+        former = [replace(want, before_restart=want.before_rollback or want.before_restart) for want in wanted]
+        # A process that others depend on, and that has never read the new files, goes on as it is.
+        plans = [
+            plan.left_for_later() if plan.disturbs and plan.gate and plan.wanted.name not in touched else plan
+            for plan in look(former, inputs_must_exist=False)
+        ]
+        act = Act(plans, self.definitions, self.deadline)
+        act.run()
+        act.prove(everything=True)
 
 
 def _text(error: Exception) -> str:

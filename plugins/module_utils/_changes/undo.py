@@ -11,8 +11,10 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shutil
 import stat
+from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
@@ -31,8 +33,11 @@ def unfinished(folder: str = FOLDER) -> list[str]:
     return sorted(path.parent.name for path in Path(folder).glob(f"*/{JOURNAL}"))
 
 
-def save(component: str, paths: list[str], folder: str = FOLDER) -> None:
-    """Save what is at these paths. Copies of an unfinished change are not replaced: they are the last that worked."""
+def save(component: str, paths: list[str], folder: str = FOLDER, converters: Collection[str] = ()) -> None:
+    """Save what is at these paths. Copies of an unfinished change are not replaced: they are the last that worked.
+
+    converters: links to programs whose next minor release converts their data.
+    """
     own = Path(folder, component)
     own.mkdir(mode=0o700, parents=True, exist_ok=True)
     entries = _entries(own)
@@ -40,7 +45,24 @@ def save(component: str, paths: list[str], folder: str = FOLDER) -> None:
     for path in paths:
         if path not in known:
             entries.append(_kept(own, len(entries), path))
+    entries = [{**entry, "converts": True} if entry["path"] in converters else entry for entry in entries]
     write_atomically(str(own / JOURNAL), json.dumps(entries).encode(), 0o600)
+
+
+def converted(component: str, folder: str = FOLDER) -> str:
+    """Return why the saved program may be unable to read its data now, or an empty string."""
+    for entry in _entries(Path(folder, component)):
+        former, present = _version(entry), _version(_about(entry["path"]))
+        if entry.get("converts") and former and present[:2] > former[:2]:
+            name, old, new = Path(entry["path"]).name, ".".join(map(str, former)), ".".join(map(str, present))
+            return f"{name} {new} may have converted its data, which {old} cannot read"
+    return ""
+
+
+def _version(entry: dict[str, Any]) -> tuple[int, ...]:
+    """Return the version in the path that a link points to, or nothing."""
+    found = re.search(r"/(\d+)\.(\d+)\.(\d+)[^/]*/[^/]+$", entry.get("target", ""))
+    return tuple(map(int, found.groups())) if found else ()
 
 
 def restore(component: str, folder: str = FOLDER) -> list[str]:
@@ -95,7 +117,7 @@ def _kept(own: Path, number: int, path: str) -> dict[str, Any]:
 
 def _stands(own: Path, entry: dict[str, Any]) -> bool:
     """Return whether a path is unchanged. Writing it again would only cause a restart."""
-    if _about(entry["path"]) != {name: value for name, value in entry.items() if name != "copy"}:
+    if _about(entry["path"]) != {name: value for name, value in entry.items() if name not in ("copy", "converts")}:
         return False
     return entry["kind"] != "file" or Path(entry["path"]).read_bytes() == (own / entry["copy"]).read_bytes()
 
@@ -127,6 +149,9 @@ def main(folder: str = FOLDER) -> int:
     """Roll back every unfinished change, and print a line for each. Return 1 if that failed for any of them."""
     failed = 0
     for component in unfinished(folder):
+        if why := converted(component, folder):
+            print(f"{component}: a change was interrupted and stays, since {why}. Run site.yml to finish it.")
+            continue
         try:
             restore(component, folder)
         except OSError as error:

@@ -5,15 +5,18 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.complaints import last_words
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import (
     failure_text,
     pauses,
     pick,
     wait_for,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     Plan,
@@ -27,6 +30,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
     progress,
     stable,
 )
+
+# In a change of a component, a restarted process has to stay ready for this long.
+STAY_SECONDS = 5
 
 
 def look(wanted: list[Wanted], inputs_must_exist: bool) -> list[Plan]:
@@ -71,12 +77,17 @@ def all_pass(definitions: dict[str, Any]) -> bool:
     return all(result.ok for result in wait_for(definitions, 0).values())
 
 
+def failures(definitions: dict[str, Any], names: Iterable[str], deadline: int) -> list[str]:
+    """Wait until these checks pass, and return a message for each that does not."""
+    chosen = pick(definitions, list(names))
+    results = wait_for(chosen, deadline)
+    return [failure_text(name, chosen[name], result) for name, result in results.items() if not result.ok]
+
+
 def pass_gate(plan: Plan, definitions: dict[str, Any], deadline: int) -> None:
     """Wait until all checks pass that are required before a unit's action. Raises UnitError."""
-    gate = pick(definitions, list(plan.gate))
-    failed = {name: result for name, result in wait_for(gate, deadline).items() if not result.ok}
-    if failed:
-        lines = [failure_text(name, gate[name], result) for name, result in failed.items()]
+    lines = failures(definitions, plan.gate, deadline)
+    if lines:
         raise UnitError(
             f"{plan.wanted.name} needs a {plan.action}, but was left alone, since these checks did not pass within "
             f"{deadline} s\n" + "\n".join([*lines, *(f"why a {plan.action}: {reason}" for reason in plan.reasons)])
@@ -101,6 +112,10 @@ class Act:
         self.deadline = deadline
         self.wait = wait
         self.touched = False
+        # The units that were told to start, restart, reload or stop.
+        self.told: dict[str, Waiting] = {}
+        # For each unit that is ready: its invocation, and since when.
+        self._ready: dict[str, tuple[str, float]] = {}
 
     def run(self) -> None:
         """Carry out all plans and return when all units are ready. Raises UnitError."""
@@ -129,6 +144,17 @@ class Act:
         if self.wait:
             self._wait(waiting)
 
+    def prove(self, everything: bool) -> None:
+        """Wait until the restarted units have stayed ready. With everything, all that run. Raises UnitError."""
+        self._wait(
+            [
+                self.told.get(plan.wanted.name, Waiting(plan))
+                for plan in self.plans
+                if plan.wanted.ready and plan.wanted.state == "started" and (everything or plan.action == "restart")
+            ],
+            STAY_SECONDS,
+        )
+
     def _read_unit_files(self) -> None:
         units = {plan.wanted.name: plan.unit for plan in self.plans}
         if any(plan.daemon_reload for plan in self.plans):
@@ -142,26 +168,27 @@ class Act:
         name, unit = plan.wanted.name, plan.unit
         waits_for_next_try = unit.sub.startswith("auto-restart")
         self.touched = True
+        self.told[name] = Waiting(plan, unit.invocation if plan.action == "restart" else "")
         try:
             if unit.active == "failed" or waits_for_next_try or plan.action == "restart":
                 # Otherwise systemd may refuse to start it because of earlier failures.
                 units_io.systemctl("reset-failed", [name])
             if plan.action in ("reload", "stop"):
                 units_io.systemctl(plan.action, [name], self.deadline)
-                return Waiting(plan)
+                return self.told[name]
             # "start" would not end the pause between two automatic restarts.
             verb = "restart" if waits_for_next_try else plan.action
             units_io.systemctl(verb, [name], wait=False)
         except UnitError as error:
             raise UnitError(f"{error}\n{journal_text(name)}") from None
-        return Waiting(plan, unit.invocation if plan.action == "restart" else "")
+        return self.told[name]
 
-    def _wait(self, waiting: list[Waiting]) -> None:
-        """Wait until all these units are ready.
+    def _wait(self, waiting: list[Waiting], stay: float = 0) -> None:
+        """Wait until all these units are ready, and have been for stay seconds.
 
         Raises UnitError at the deadline, or when a unit has failed for good.
         """
-        end = time.monotonic() + self.deadline
+        end = time.monotonic() + self.deadline + stay
         pause = pauses()
         while waiting:
             units = units_io.show([wait.plan.wanted.name for wait in waiting])
@@ -175,22 +202,44 @@ class Act:
             for wait in waiting:
                 want, unit = wait.plan.wanted, units[wait.plan.wanted.name]
                 failed = {name: results[name] for name in want.ready if name in results and not results[name].ok}
-                if want in up and not failed and (want.ready or stable(unit, monotonic)):
-                    continue
-                lines = [failure_text(name, self.definitions[name], result) for name, result in failed.items()]
-                left.append((wait, unit, states[want.name], lines))
+                ready = want in up and not failed and (bool(want.ready) or stable(unit, monotonic))
+                if self._ready_for(want.name, unit, ready) < stay:
+                    left.append((wait, unit, states[want.name], failed))
             if left and ("down" in states.values() or time.monotonic() > end):
-                raise UnitError("\n".join(self._not_ready(*found) for found in left))
+                # A unit that has failed for good is why the others wait.
+                left.sort(key=lambda found: found[2] != "down")
+                raise UnitError("\n".join(self._not_ready(*found, "stay" if stay else "become") for found in left))
             waiting = [wait for wait, *_details in left]
             if waiting:
                 time.sleep(next(pause))
 
-    def _not_ready(self, wait: Waiting, unit: Unit, state: str, checks: list[str]) -> str:
+    def _ready_for(self, name: str, unit: Unit, ready: bool) -> float:
+        """Return for how many seconds the unit's present process has been ready without a break, or -1."""
+        if not ready:
+            self._ready.pop(name, None)
+            return -1
+        if name not in self._ready or self._ready[name][0] != unit.invocation:
+            self._ready[name] = (unit.invocation, time.monotonic())
+        return time.monotonic() - self._ready[name][1]
+
+    def _not_ready(self, wait: Waiting, unit: Unit, state: str, failed: dict[str, Result], verb: str) -> str:
+        """Return the message about a unit. Its first line is the cause in the program's own words, if it has any."""
         name, plan = wait.plan.wanted.name, wait.plan
-        after = f"after its {plan.action}" if plan.action != "none" else "although it was starting"
+        after = (
+            f" after its {plan.action}" if plan.action != "none" else " although it was starting" if plan.waits else ""
+        )
         within = "" if state == "down" else f" within {self.deadline} s"
         seen = str(unit) if unit.running else explain_down(unit)
-        return "\n".join([f"{name} did not become ready{within} {after}: it is {seen}", *checks, journal_text(name)])
+        cause = last_words(units_io.journal(name)) if unit.crashes or state == "down" else ""
+        cause = cause or next((result.seen for result in failed.values()), "")
+        return "\n".join(
+            [
+                *([f"{name}: {cause}"] if cause else []),
+                f"{name} did not {verb} ready{within}{after}: it is {seen}",
+                *(failure_text(check, self.definitions[check], result) for check, result in failed.items()),
+                journal_text(name),
+            ]
+        )
 
 
 def journal_text(name: str) -> str:

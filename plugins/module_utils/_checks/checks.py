@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import shlex
 import threading
 import time
 from dataclasses import dataclass, replace
@@ -22,6 +23,7 @@ from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.dns import attempt_dns, attempt_dns_chain
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd import (
     ETCD_WISHES,
@@ -29,6 +31,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd imp
     attempt_etcd_figures,
     attempt_etcd_leads,
     attempt_etcd_members,
+    attempt_etcd_older_member,
+    attempt_etcd_rollback,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.network import (
     attempt_proxy_rules,
@@ -240,6 +244,17 @@ def attempt_file(definition: Definition) -> Result:
     return Result(there, "it exists" if there else "it does not exist", f"{definition['path']} exists")
 
 
+def attempt_changes_finished(_definition: Definition) -> Result:
+    """Check that no change of a component is waiting to be finished or rolled back."""
+    names = undo.unfinished()
+    back = " ".join(shlex.quote(f"{undo.FOLDER}/{name}") for name in names if not undo.converted(name))
+    advice = "run site.yml, which finishes the change or rolls it back"
+    if back:
+        advice += f". Otherwise the next boot rolls it back. To keep the present files instead: rm -r {back}"
+    seen = f"unfinished: {'; '.join(names)}" if names else "all are finished"
+    return Result(not names, seen, "no change of a component is unfinished", advice=advice)
+
+
 def attempt_sysctls(_definition: Definition) -> Result:
     """Check that the kernel has the values that the role host requires."""
     wanted = sysctls.parse(text_of(sysctls.OUR_FILE))
@@ -319,6 +334,30 @@ def attempt_nodes_ready(definition: Definition) -> Result:
     return Result(not faults, "; ".join(f"{name} {fault}" for name, fault in faults.items()) or "all of them", expected)
 
 
+def attempt_node_reports(definition: Definition) -> Result:
+    """Check that the running process of `unit` has renewed its node's Lease. A Node stays Ready for a while without."""
+    import json
+    from datetime import datetime
+
+    from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import show
+
+    name, unit = str(definition["name"]), str(definition["unit"])
+    expected = f"{unit} has reported to {definition['url']} since its start"
+    path = f"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}"
+    try:
+        status, body = get(str(definition["url"]).rstrip("/") + path, definition)
+        if status != 200:
+            return Result(False, f"{status}: {shortened(body)}", expected)
+        # The kubelet writes this time by the clock of its own host.
+        text = json.loads(body)["spec"]["renewTime"]
+        renewed = datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        return Result(False, reason_of(error), expected)
+    started = show([unit])[unit].started
+    ok = started is not None and renewed * 1_000_000 >= started.realtime
+    return Result(ok, f"the node last reported to the API at {text}", expected)
+
+
 # --- All types, and how a set of checks is run ------------------------------------------------------------------------
 
 KINDS: dict[str, Kind] = {
@@ -334,6 +373,7 @@ KINDS: dict[str, Kind] = {
     "tcp": Kind(attempt_tcp, frozenset({"host", "port"}), frozenset({"source"})),
     "command": Kind(attempt_command, frozenset({"argv"}), frozenset({"contains"})),
     "file": Kind(attempt_file, frozenset({"path"})),
+    "changes_finished": Kind(attempt_changes_finished, frozenset()),
     "sysctls": Kind(attempt_sysctls, frozenset()),
     "dns": Kind(
         attempt_dns, frozenset({"server", "name"}), frozenset({"record", "port", "expect", "source", "name_in"})
@@ -344,10 +384,13 @@ KINDS: dict[str, Kind] = {
         frozenset({"port", "behind_port", "outside"}),
     ),
     "etcd_members": Kind(attempt_etcd_members, frozenset({"endpoints"}), TLS_KEYS | {"expect_healthy", "own"}),
+    "etcd_rollback": Kind(attempt_etcd_rollback, frozenset({"endpoints", "own"}), TLS_KEYS),
+    "etcd_older_member": Kind(attempt_etcd_older_member, frozenset({"endpoints", "version"}), TLS_KEYS),
     "etcd_leads": Kind(attempt_etcd_leads, frozenset({"endpoint"}), TLS_KEYS),
     "etcd_agreement": Kind(attempt_etcd_agreement, frozenset({"endpoints"}), TLS_KEYS),
     "etcd_figures": Kind(attempt_etcd_figures, frozenset({"endpoint", "member"}), frozenset({"seconds"})),
     "node_ready": Kind(attempt_nodes_ready, frozenset({"url", "name"}), TLS_KEYS),
+    "node_reports": Kind(attempt_node_reports, frozenset({"url", "name", "unit"}), TLS_KEYS),
     "nodes_ready": Kind(attempt_nodes_ready, frozenset({"url", "names"}), TLS_KEYS),
 }
 

@@ -101,6 +101,41 @@ def judge_gone(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
     return f"{', '.join(seen.title for seen in gone)} is down and not in the inventory", removal_advice(gone)
 
 
+def attempt_etcd_rollback(definition: Definition) -> Result:
+    """Check that the member at `own`, which has failed its checks after a change, can restart once more."""
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum import rollback_refusal
+
+    connection, own = connection_of(definition), str(definition["own"]).rstrip("/")
+    expected = f"another restart of {own} costs no quorum"
+    if connection.endpoints == (own,):
+        return Result(True, "it is the only member", expected)
+    try:
+        view = survey(connection, hashes=False)
+    except EtcdError as error:
+        return Result(False, str(error), expected)
+    seen = next((seen for seen in view.members if seen.endpoint == own), None)
+    fault = rollback_refusal(view, seen) if seen else judge_restart(view, own, connection.endpoints)[0]
+    return Result(not fault, fault or "the others can do without it", expected)
+
+
+def attempt_etcd_older_member(definition: Definition) -> Result:
+    """Check that a member runs a minor release before `version`. Until none does, etcd keeps the older data format."""
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import minor_of
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
+
+    version = str(definition["version"])
+    expected = f"a member still runs a minor release before {version}"
+    try:
+        view = survey(connection_of(definition), hashes=False)
+    except EtcdError as error:
+        return Result(False, str(error), expected)
+    versions = sorted({seen.status.version for seen in view.members if seen.status})
+    return Result(any(minor_of(found) < minor_of(version) for found in versions), ", ".join(versions), expected)
+
+
 def attempt_etcd_leads(definition: Definition) -> Result:
     """Check that the member at endpoint is the leader."""
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError

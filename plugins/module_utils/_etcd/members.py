@@ -220,6 +220,23 @@ def next_leader(view: View) -> Seen:
     return min(able, key=lambda seen: (lag(view, seen) or 0, seen.name))
 
 
+def disarm_refusal(view: View, quota: int) -> str:
+    """Return why the alarm NOSPACE should stay, empty if every member has room. quota: of members that report none."""
+    if any(alarm.kind != "NOSPACE" for alarm in view.alarms):
+        return "another alarm is active: see etcd_info"
+    for seen in view.members:
+        if not seen.status:
+            return f"{seen.title} does not answer: start it, then run this again"
+        size, limit = seen.status.db_size, seen.status.db_quota or quota
+        # Otherwise the next writes would raise it again.
+        if size > 0.9 * limit:
+            return (
+                f"the database of {seen.title} takes {size} of {limit} bytes: increase etcd_quota_bytes and run "
+                "site.yml, or delete objects and run defragment_etcd.yml"
+            )
+    return ""
+
+
 def defragment_refusal(view: View) -> str:
     """Return why no member should be defragmented now, empty if it is safe."""
     if len(view.cluster_ids) > 1 or view.strangers:

@@ -35,6 +35,17 @@ def restart_refusal(view: View, seen: Seen) -> str:
     return _others_refusal(view, seen, min(view.quorum, len(view.voters) - 1))
 
 
+def rollback_refusal(view: View, seen: Seen) -> str:
+    """Return why a member that has failed after a change should not be restarted once more.
+
+    If there is no quorum although enough other members answer, this member is the one that is missing.
+    """
+    others = [other for other in view.voters if other is not seen and other.status]
+    if not view.has_quorum and len(others) + 1 >= view.quorum:
+        return ""
+    return restart_refusal(view, seen)
+
+
 def _others_refusal(view: View, seen: Seen, wanted: int) -> str:
     """Return why a member cannot be spared, if this many of the others have to stay available."""
     if seen.learner:

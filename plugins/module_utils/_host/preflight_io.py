@@ -22,6 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import condition_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
@@ -249,7 +250,7 @@ def cluster_nodes(folder: str = "/etc/kubernetes") -> dict[str, bool]:
 
 
 def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
-    """Return the facts of this host. order: the task's arguments, own_units and etcd_peer_port."""
+    """Return the facts of this host. order: the task's arguments, own_units and etcd_ports."""
     began = time.time()
     host = order["host"]
     data = etcd_data(host["etcd_data_dir"] if host["etcd"] else "")
@@ -281,7 +282,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
             "containerd": installed_version("containerd"),
         },
         "etcd_data": data,
-        "etcd_peers": etcd_peers(order["etcd_peer_port"]) if host["etcd"] else [],
+        "etcd_peers": etcd_peers(order["etcd_ports"]["peer"]) if host["etcd"] else [],
         "cluster_nodes": cluster_nodes() if host["control_plane"] else {},
         "stopped_by_restore": host["control_plane"] and stopped_by_restore(host["etcd_data_dir"]),
         "remnants": remnants(order["own_units"]),
@@ -310,6 +311,8 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "etcd_installed_version": version_behind("/usr/local/bin/etcd"),
         "etcd_has_data": facts["etcd_data"]["log"],
         "etcd_peer_url": facts["etcd_data"]["peer_url"],
+        "etcd_certificate_expired": facts["etcd_data"]["log"] and condition_io.has_expired_certificate(),
+        "etcd_is_full": facts["etcd_data"]["log"] and condition_io.is_full(order["etcd_ports"]["metrics"]),
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],

@@ -70,6 +70,12 @@ ITEM_ARGUMENTS = {
     "enabled": {"type": "bool"},
     "reload": {"type": "bool", "default": False},
 }
+# Only the record of a component can have these as well. docs/design.md explains them.
+RECORD_LISTS = ("stays_ready", "cluster_ready", "before_rollback", "before_downgrade", "trial", "converters")
+RECORD_ARGUMENTS = {
+    **ITEM_ARGUMENTS,
+    **{key: {"type": "list", "elements": "str", "default": []} for key in RECORD_LISTS},
+}
 ARGUMENTS = {
     "items": {"type": "list", "elements": "dict", "options": ITEM_ARGUMENTS, "required": True},
     "take_turns": {"type": "str"},
@@ -102,11 +108,18 @@ class Wanted:
     state: str = "started"
     enabled: bool = True
     reload: bool = False
+    stays_ready: tuple[str, ...] = ()
+    cluster_ready: tuple[str, ...] = ()
+    before_rollback: tuple[str, ...] = ()
+    before_downgrade: tuple[str, ...] = ()
+    trial: tuple[str, ...] = ()
+    converters: tuple[str, ...] = ()
 
     @property
     def checks(self) -> list[str]:
         """The names of all checks that this unit uses."""
-        return [*self.ready, *self.before_start, *self.before_restart, *self.defer]
+        before = [*self.before_start, *self.before_restart, *self.before_rollback, *self.before_downgrade]
+        return [*self.ready, *self.stays_ready, *self.cluster_ready, *before, *self.defer]
 
 
 @dataclass(frozen=True)
@@ -257,7 +270,7 @@ def wanted_units(items: list[dict[str, Any]]) -> list[Wanted]:
         ]
         started = item["state"] == "started"
         enabled = started if item["enabled"] is None else item["enabled"]
-        names = {key: tuple(item[key]) for key in ("inputs", *CHECK_LISTS)}
+        names = {key: tuple(item.get(key, ())) for key in ("inputs", *CHECK_LISTS, *RECORD_LISTS)}
         wanted.append(Wanted(name, **names, state=item["state"], enabled=enabled, reload=item["reload"]))
     if faults:
         raise UnitError("; ".join(faults))

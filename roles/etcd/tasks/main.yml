@@ -2,9 +2,9 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-- name: Prepare a member that is new, or changes its version or address
+- name: Prepare a member that is new, has expired certificates, or changes its version or address
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
-  when: __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or not __etcd_found['etcd_has_data']
+  when: __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or __etcd_may_have_expired or not __etcd_found['etcd_has_data']
 
 - name: Run etcd, followers first
   plainkube.cluster.component:
@@ -18,6 +18,16 @@
     name: [etcd-files, etcd]
     take_turns: "etcd of {{ plainkube_cluster_name }}"
   when: __etcd_member.deferred
+
+- name: Allow writes again if a full database has room now
+  plainkube.cluster._etcd_alarm:
+    endpoints: "{{ cluster_facts.etcd_endpoints }}"
+    ca_cert: /etc/etcd/pki/ca.crt
+    client_cert: /etc/etcd/pki/health.crt
+    client_key: /etc/etcd/pki/health.key
+    quota: "{{ etcd_quota_bytes }}"
+  run_once: true
+  when: __etcd_may_be_full
 
 - name: Prevent the member from starting without its data
   plainkube.cluster.component:

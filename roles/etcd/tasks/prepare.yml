@@ -3,6 +3,13 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/look.yml"
   when: __etcd_is_not_inspected
 
+# Every check before a restart needs valid certificates on all members. etcd reloads them by itself.
+- name: Renew expired certificates
+  plainkube.cluster.component:
+    name: etcd-files
+    only: certificates
+  when: __etcd_may_have_expired
+
 - name: Move the member to its new address
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/address.yml"
   when: __etcd_changes_address

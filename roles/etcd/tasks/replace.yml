@@ -21,11 +21,19 @@
     kept: ""
   when: inventory_hostname == etcd_replace_member
 
+- name: Read which run has claimed the host
+  plainkube.cluster._claim: {step: read}
+
+- name: Claim the host, so that earlier runs stop
+  plainkube.cluster._claim: {step: take}
+  register: __etcd_claim
+
 - name: Replace the member in etcd's member list, unless it is healthy
   plainkube.cluster.etcd_member:
     name: "{{ etcd_replace_member }}"
     peer_urls: ["{{ __etcd_peer_urls[etcd_replace_member] }}"]
     state: replaced
+    claim: "{{ __etcd_claim.claim }}"
   module_defaults: &others
     plainkube.cluster.etcd_member: "{{ __etcd_others_connection }}"
   delegate_to: "{{ __etcd_others | first }}"

@@ -25,6 +25,13 @@
     unverified_hosts: "{{ reset_unverified_hosts }}"
   run_once: true
 
+- name: Read which run has claimed the host
+  plainkube.cluster._claim: {step: read}
+
+- name: Claim the host, so that earlier runs stop
+  plainkube.cluster._claim: {step: take}
+  register: __reset_claim
+
 # They may be the only backups.
 - name: Keep the local snapshots of etcd
   ansible.builtin.command:
@@ -44,6 +51,7 @@
 
 - name: Remove everything that was installed
   plainkube.cluster.reset:
+    claim: "{{ __reset_claim.claim }}"
 
 # A host that leaves the cluster must not keep its copy, except for the last one: the state would be lost.
 - name: Remove the sealed state

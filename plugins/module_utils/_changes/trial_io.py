@@ -1,0 +1,70 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Letting a program check its new command line and configuration, before anything on the host changes."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import subprocess
+import tempfile
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.complaints import complaint
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import CANDIDATES_FOLDER
+
+SECONDS = 60
+# The values that only systemd knows. A path can stay as it is, since a trial opens no credentials.
+VARIABLE = re.compile(r"\$(?!\{CREDENTIALS_DIRECTORY\})|%")
+
+
+def command_of(unit_file: str) -> list[str]:
+    """Return the words of ExecStart without those that systemd would expand. Empty if they cannot be told."""
+    lines = [line for line in unit_file.splitlines() if not line.lstrip().startswith(("#", ";"))]
+    found = re.findall(r"^ExecStart=(/.*)$", "\n".join(lines).replace("\\\n", " "), re.MULTILINE)
+    try:
+        return [word for word in shlex.split(found[-1]) if not VARIABLE.search(word)] if found else []
+    except ValueError:
+        return []
+
+
+def refusal(unit_file: str, trial: Sequence[str], contents: Mapping[str, bytes], links: Mapping[str, str]) -> str:
+    """Run a unit's command with the words of its trial, and return the program's complaint, or an empty string.
+
+    unit_file: its path. contents and links: the files and links that are about to change.
+    """
+    text = contents[unit_file] if unit_file in contents else Path(unit_file).read_bytes()
+    words = command_of(text.decode("utf-8", "surrogateescape"))
+    if not words:
+        return ""
+    base = CANDIDATES_FOLDER if os.access(CANDIDATES_FOLDER, os.W_OK) else None
+    with tempfile.TemporaryDirectory(prefix="plainkube-", dir=base) as folder:
+        argv, originals = [links.get(words[0], words[0])], {}
+        for word in words[1:]:
+            flag, equals, path = word.rpartition("=")
+            if path in contents:
+                copy = Path(folder, f"{len(argv)}-{Path(path).name}")
+                copy.write_bytes(contents[path])
+                originals[str(copy)] = path
+                path = str(copy)
+            argv.append(flag + equals + path)
+        said = _failure([*argv, *trial])
+    for copy_path, path in originals.items():
+        said = said.replace(copy_path, path)
+    return said
+
+
+def _failure(argv: list[str]) -> str:
+    try:
+        done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False)
+    except OSError as error:
+        return f"{argv[0]} cannot run: {error.strerror}"
+    except subprocess.TimeoutExpired:
+        return f"{argv[0]} did not check its command line within {SECONDS} s"
+    if not done.returncode:
+        return ""
+    lines = done.stderr.decode("utf-8", "replace").splitlines()
+    return complaint(lines) or shortened(lines[0] if lines else f"exit code {done.returncode}")
