@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The systemctl calls of a component change. The rest is tested on real hosts."""
+"""The systemctl calls of a component change. test_rollback.py has its failures."""
 
 from __future__ import annotations
 
@@ -45,6 +45,7 @@ def change(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Change:
         unit = {"name": "backup.timer", "state": "started", "enabled": None, "reload": False, **lists}
         order: dict[str, Any] = {"component": "backup", "files": [item], "units": [unit], "links": {}, "interrupts": {}}
         order |= {"certificates": [], "attributes": [], "definitions": {}, "deadline": 0, "wait": False, **more}
+        order["run"] = None
         switch_io.Switch(order).run()
         return said
 
