@@ -20,18 +20,21 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.authorities impo
     specs_from,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import (
-    SIGNER,
     Comparison,
     Host,
     compare_soundly,
     hosts_from,
     is_control_plane,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import CLIENTS, SIGNER
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.sealed_state import passphrases_of, refuse_to_lose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.signer import SignerMaker
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.signer import (
+    ControlPlane,
+    control_plane_of,
+    make_signer,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import ADMIN_KUBECONFIG, StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
-from cryptography.x509 import Certificate
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "state_dir": {"type": "str"},
@@ -67,9 +70,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "hosts": {"type": "list", "elements": "str"},
     "facts": {"type": "str"},
 }
-# The CA of all clients except kubelets, and the shortest lifetime of a signer: a third of it must be longer than the
-# lifetime of the kubelets' certificates.
-CLIENTS = "cluster"
+# The shortest lifetime of a signer: a third of it must be longer than the lifetime of the kubelets' certificates.
 SIGNER_DAYS = 300
 # Names become file names.
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?", re.ASCII)
@@ -141,9 +142,9 @@ class ActionModule(AnsweringAction):
             maker.make_parts()
             # In check mode, files that are still missing cannot be compared.
             if not maker.take_back(comparison):
-                known = not any(is_control_plane(task_vars["hostvars"][name]) for name in unknown)
-                signers = [host.signer for host in hosts if host.signer and known]
-                self._make_files(maker, cluster, arguments, hosts, signers, complete=not unknown)
+                names = {name for name in arguments["hosts"] or () if is_control_plane(task_vars["hostvars"][name])}
+                control_plane = control_plane_of(comparison.signers, hosts, names)
+                self._make_files(maker, cluster, arguments, hosts, control_plane, complete=not unknown)
         return self._answer(maker)
 
     @staticmethod
@@ -152,17 +153,15 @@ class ActionModule(AnsweringAction):
         cluster: str,
         arguments: dict[str, Any],
         hosts: list[Host],
-        signers: list[Certificate],
+        control_plane: ControlPlane,
         complete: bool,
     ) -> None:
-        """Create the files. signers: those of the control-plane hosts, if all of them were checked."""
+        """Create the files. complete: whether all hosts were checked."""
         maker.make_authorities(specs_from(arguments["authorities"]))
         asked = arguments["signer"]
         if asked:
             spec = AuthoritySpec(SIGNER, asked["common_name"], timedelta(days=asked["days"]))
-            signer = SignerMaker(maker, spec, [host.kubelet for host in hosts if host.kubelet], complete, signers)
-            signer.make()
-            signer.list_clients([CLIENTS])
+            make_signer(maker, spec, hosts, control_plane, complete)
         if arguments["service_account_key"]:
             maker.make_service_account_key()
         if arguments["encryption_key"]:

@@ -17,9 +17,11 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity
     compare_soundly,
     hosts_from,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import HostSigners, place_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.silence import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
     ENCRYPTION_KEY,
+    FORMER,
     SERVICE_ACCOUNT_KEY,
     StateFolder,
 )
@@ -61,7 +63,8 @@ class ActionModule(AnsweringAction):
         )
         folder = StateFolder(state_dir)
         hosts, unknown = hosts_from(arguments["hosts"], task_vars["hostvars"], arguments["facts"])
-        lost = compare_soundly(folder, cluster, hosts, unknown).secrets
+        comparison = compare_soundly(folder, cluster, hosts, unknown)
+        lost = comparison.secrets
         here, playing = task_vars["inventory_hostname"], set(task_vars["ansible_play_hosts_all"])
         # All hosts have the same secrets: the first one provides them.
         names = [
@@ -74,7 +77,27 @@ class ActionModule(AnsweringAction):
             with folder.lock():
                 for name, secret in found.items():
                     write_atomically(str(folder.file(name)), secret.encode(), 0o600)
+        if [holder for holder in comparison.signers.holders if holder in playing][:1] == [here]:
+            names += self._take_signer(folder, comparison.signers, task_vars)
         return names
+
+    def _take_signer(self, folder: StateFolder, signers: HostSigners, task_vars: dict[str, Any]) -> list[str]:
+        """Recover the key of a signer that is newer than the folder. If that fails, the next task creates a signer."""
+        if signers.newer is None:
+            return []
+        name = f"{place_of(signers.newer)}.key"
+        if self._task.check_mode:
+            return [name]
+        try:
+            key = x509.load_key(self._read(identity.SIGNER_KEY, task_vars).encode(), identity.SIGNER_KEY)
+        except (CertificateError, UnicodeDecodeError):
+            return []
+        if not x509.is_key_of(key, signers.newer):
+            return []
+        folder.file(FORMER).mkdir(mode=0o700, exist_ok=True)
+        with folder.lock():
+            write_atomically(str(folder.file(name)), x509.key_pem(key), 0o600)
+        return [name]
 
     def _read(self, path: str, task_vars: dict[str, Any]) -> str:
         with silenced(self._play_context):

@@ -17,6 +17,8 @@ description:
     secrets, see M(plainkube.cluster.lost_secrets).
   - Replaces the signer when less than a third of its lifetime is left. C(pki/trusted-clients.crt) contains the CAs that
     API servers accept for clients, including previous signers as long as a kubelet can have a certificate from them.
+  - With O(hosts), a folder that is older than the cluster's signer takes over the signers of the hosts. Each needs a
+    proof in the hosts' list of trusted CAs, or its SHA-256 in C(pki/accepted-signers). Otherwise, the task fails.
   - Renews the admin kubeconfig if its server, CA, user or organizations differ, or if less than a third of its lifetime
     is left.
   - The files are C(pki/NAME.crt), C(pki/NAME.key), C(secrets/service-account.key), C(secrets/service-account.pub),

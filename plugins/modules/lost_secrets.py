@@ -10,7 +10,10 @@ short_description: Recover shared secrets that the controller's state folder has
 version_added: 0.4.0
 description:
   - Recovers the key for encryption at rest and the service-account key from a control-plane host if they are missing in
-    the state folder of an existing cluster. Otherwise, does nothing and connects to no host.
+    the state folder of an existing cluster.
+  - If the hosts have a newer signer than the folder, with the proof that it is this cluster's, recovers its key for
+    M(plainkube.cluster.authorities).
+  - Otherwise, does nothing and connects to no host.
   - Run it on all control-plane hosts. The first one that has a secret provides it.
   - Fails if something is missing that no host has, such as the key of a CA, or if the folder belongs to another
     cluster.

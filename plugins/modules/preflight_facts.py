@@ -339,7 +339,7 @@ facts:
         - The identity of the host's cluster, empty if it belongs to none. C(authorities), C(kubelet) and
           C(signer) are certificates, C(service_account) is a public key, and C(encryption_keys) are digests of the keys
           that encrypt Secrets. C(encrypts_otherwise) is true if their name or provider is not the one that this
-          collection uses.
+          collection uses. C(trusted_clients) is the list of CAs that API servers trust for clients.
       type: dict
     firewall_flushed_by:
       description: >-

@@ -10,12 +10,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime, timezone
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES, ENCRYPTION, digest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import (
+    SIGNER,
+    HostSigners,
+    Report,
+    compare_signers,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
@@ -28,7 +35,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder imp
 from cryptography.x509 import Certificate
 
 SHOWN_DIGITS = 16
-SIGNER = "signer"
 USES = {SERVICE_ACCOUNT_KEY: "the tokens of all pods", ENCRYPTION_KEY: "all Secrets"}
 WHERE = (
     "Restore it from a backup of the folder, or copy it from the controller and user that ran site.yml before "
@@ -45,6 +51,7 @@ class Host:
     """The identity of the cluster that a host belongs to.
 
     encrypts_otherwise: its API server has another key name, provider or resource than this collection configures.
+    trusted_clients: its list of the CAs that API servers trust.
     """
 
     name: str
@@ -54,6 +61,7 @@ class Host:
     service_account: str = ""
     encryption_keys: Sequence[str] = ()
     encrypts_otherwise: bool = False
+    trusted_clients: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,6 +75,7 @@ class Comparison:
     faults: tuple[str, ...] = ()
     certificates: Mapping[str, str] = field(default_factory=dict)
     secrets: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    signers: HostSigners = field(default_factory=HostSigners)
 
 
 def read_host(name: str, identity: Mapping[str, Any]) -> Host:
@@ -92,6 +101,7 @@ def read_host(name: str, identity: Mapping[str, Any]) -> Host:
         service_account,
         tuple(identity.get("encryption_keys") or ()),
         bool(identity.get("encrypts_otherwise")),
+        identity.get("trusted_clients") or "",
     )
 
 
@@ -182,7 +192,12 @@ class _Comparer:
                 f"new cluster, but {listed(self.unknown)} may already belong to one: run this without --limit when all "
                 "hosts answer."
             )
-        return Comparison(tuple(self.faults), self.certificates, self.secrets)
+        if self.faults:
+            # In the folder of another cluster, an unknown signer is only a consequence.
+            return Comparison(tuple(self.faults), self.certificates, self.secrets)
+        reports = [Report(host.name, host.signer, host.kubelet, host.trusted_clients) for host in self.members]
+        signers = compare_signers(self.folder, reports, not self.unknown, datetime.now(timezone.utc))
+        return Comparison(signers.faults, self.certificates, self.secrets, signers)
 
     def _name(self) -> None:
         if self.folder.exists(CLUSTER_NAME):

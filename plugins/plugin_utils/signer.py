@@ -9,7 +9,8 @@ key can make such certificates for ever, so there is also a date that no host ca
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
@@ -22,9 +23,19 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.authorities import (
     MISSING,
     PENDING_SUFFIX,
+    TAKEN_BACK,
     AuthoritySpec,
     Outcome,
     StateMaker,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import Host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import (
+    CLIENTS,
+    RETIRED_SUFFIX,
+    HostSigners,
+    key_of,
+    place_of,
+    with_proofs,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
     FORMER,
@@ -42,8 +53,34 @@ KEY_LOST = "key missing or does not match"
 SIGNS_TOO_MUCH = "can sign more than the kubelets' client certificates"
 OTHER_NAME = "name differs"
 CONTENT_DIFFERS = "CAs differ"
-RETIRED_SUFFIX = ".retired"
+SUPERSEDED = "the hosts have a newer one, but not its key"
 UNTIL_SUFFIX = ".until"
+
+
+@dataclass(frozen=True)
+class ControlPlane:
+    """What is known of the control plane. checked: all of its hosts. new: those that were checked have no signer."""
+
+    signers: HostSigners = field(default_factory=HostSigners)
+    checked: bool = False
+    new: bool = False
+
+
+def control_plane_of(signers: HostSigners, hosts: Sequence[Host], names: Collection[str]) -> ControlPlane:
+    """Return what the checked hosts tell about the control plane. names: all of its hosts."""
+    checked = [host for host in hosts if host.name in names]
+    return ControlPlane(signers, len(checked) == len(names), bool(checked) and not any(host.signer for host in checked))
+
+
+def make_signer(
+    maker: StateMaker, spec: AuthoritySpec, hosts: Sequence[Host], control_plane: ControlPlane, complete: bool
+) -> None:
+    """Create or replace the signer, and write the list of trusted CAs. complete: whether all hosts were checked."""
+    kubelets = [host.kubelet for host in hosts if host.kubelet]
+    in_use = [host.signer for host in hosts if host.signer and control_plane.checked]
+    signer = SignerMaker(maker, spec, kubelets, complete, in_use, control_plane)
+    signer.make()
+    signer.list_clients([CLIENTS])
 
 
 class SignerMaker:
@@ -56,6 +93,7 @@ class SignerMaker:
         kubelets: Sequence[Certificate] = (),
         complete: bool = True,
         in_use: Sequence[Certificate] = (),
+        control_plane: ControlPlane | None = None,
     ) -> None:
         """kubelets: their present client certificates. complete: whether those of all hosts are known.
 
@@ -64,10 +102,17 @@ class SignerMaker:
         self.maker, self.folder, self.now = maker, maker.folder, maker.now
         self.spec, self.kubelets, self.complete, self.in_use = spec, kubelets, complete, in_use
         self.certificate_name, self.key_name = authority_certificate(spec.name), authority_key(spec.name)
+        self.control_plane = control_plane or ControlPlane()
+        self.on_hosts = self.control_plane.signers
 
     def make(self) -> None:
         """Create the signer, or replace it if needed."""
         reasons = self._finish_interrupted()
+        if self.maker.check_mode and self.on_hosts.holders:
+            # Its key is only recovered in a real run.
+            self.maker.outcomes.append(Outcome(self.certificate_name, (TAKEN_BACK,)))
+            return
+        reasons += self._adopt()
         certificate, key = self._certificate(), self._key()
         present = x509.Authority(self.spec.name, certificate, key) if certificate and key else None
         if present is None:
@@ -80,7 +125,7 @@ class SignerMaker:
             reasons = reasons or [lost]
         else:
             differs = self._differences(present)
-            if differs and not self.complete:
+            if differs and not self._may_replace(present, differs):
                 self.maker.warnings.append(
                     f"the signer of the kubelets' certificates must be replaced ({', '.join(differs)}): "
                     "run site.yml without --limit."
@@ -96,6 +141,33 @@ class SignerMaker:
                 self.certificate_name, tuple(reasons), moment(present.not_after), x509.fingerprint(present.certificate)
             )
         )
+
+    def _adopt(self) -> list[str]:
+        """Sign with the newer signer of the hosts, if its key was recovered. All controllers then use the same one."""
+        newer = self.on_hosts.newer
+        if newer is None or not self.folder.exists(name := f"{place_of(newer)}.key"):
+            return []
+        key = x509.load_key(self.folder.read(name), str(self.folder.file(name)))
+        if self.maker.check_mode or not x509.is_key_of(key, newer):
+            return []
+        self._keep(self._certificate())
+        # A date from a time as a former signer would end the trust too early after its replacement.
+        self.folder.file(f"{place_of(newer)}.crt{UNTIL_SUFFIX}").unlink(missing_ok=True)
+        self.maker.write_authority(x509.Authority(self.spec.name, newer, key))
+        return [TAKEN_BACK]
+
+    def _may_replace(self, present: x509.Authority, reasons: Sequence[str]) -> bool:
+        """Return whether to replace the signer now. Raises CertificateError if it can neither go nor stay."""
+        # The folder may be an old copy, with a signer that the other API servers do not trust.
+        outdated = SUPERSEDED in reasons or self.control_plane.new
+        if self.complete or (self.control_plane.checked and (outdated or self.now >= present.not_after)):
+            return True
+        if outdated:
+            raise CertificateError(
+                f"{self.folder.file(self.certificate_name)} must be replaced ({', '.join(reasons)}) before a host "
+                "gets it. Run site.yml without --limit."
+            )
+        return False
 
     def _certificate(self) -> Certificate | None:
         if not self.folder.exists(self.certificate_name):
@@ -135,17 +207,22 @@ class SignerMaker:
             reasons.append(SIGNS_TOO_MUCH)
         if present.common_name != self.spec.common_name:
             reasons.append(OTHER_NAME)
+        if self.on_hosts.newer not in (None, certificate):
+            reasons.append(SUPERSEDED)
         over = time_reason(certificate.not_valid_before_utc, certificate.not_valid_after_utc, self.now)
         return [*reasons, *([over] if over else [])]
 
+    def _keep(self, former: Certificate | None, with_key: bool = True) -> None:
+        """Add a signer to the former ones. with_key: it is the folder's own."""
+        if former and not self.maker.check_mode:
+            self.folder.file(FORMER).mkdir(mode=0o700, exist_ok=True)
+            if with_key and self.folder.exists(self.key_name):
+                self.maker.write(f"{place_of(former)}.key", self.folder.read(self.key_name))
+            self.maker.write(f"{place_of(former)}.crt", x509.certificate_pem([former]).encode(), 0o644)
+
     def _replace(self, former: Certificate | None, key: x509.PrivateKey | None) -> x509.Authority:
         """Create a signer and move the former one away. key: an existing key whose certificate was lost."""
-        if former and not self.maker.check_mode:
-            place = f"{FORMER}/{self.spec.name}-{x509.fingerprint(former)[:16]}"
-            self.folder.file(FORMER).mkdir(mode=0o700, exist_ok=True)
-            if self.folder.exists(self.key_name):
-                self.maker.write(f"{place}.key", self.folder.read(self.key_name))
-            self.maker.write(f"{place}.crt", x509.certificate_pem([former]).encode(), 0o644)
+        self._keep(former)
         made = x509.make_authority(
             self.spec.name, self.spec.common_name, self.spec.lifetime, 0, None, self.now, USAGES, key
         )
@@ -155,18 +232,13 @@ class SignerMaker:
 
     def list_clients(self, others: Sequence[str]) -> None:
         """Write the list of CAs that API servers trust for clients. others: the CAs besides the signers."""
-        authorities = [
-            self.maker.authorities[name] for name in (*others, self.spec.name) if name in self.maker.authorities
-        ]
-        certificates = [authority.certificate for authority in authorities]
-        for path in sorted(self.folder.file(FORMER).glob("*.crt")):
-            name = f"{FORMER}/{path.name}"
-            found = x509.load_certificates(self.folder.read(name))
-            if found and not self._is_over(name) and self._is_needed(found[0]):
-                certificates += found
-            elif not self.maker.check_mode:
-                self.maker.rename(name, name + RETIRED_SUFFIX)
-        text = x509.certificate_pem(certificates).encode()
+        authorities = self.maker.authorities
+        text = b""
+        # In check mode, a CA or the signer can still be missing.
+        if {CLIENTS, self.spec.name} <= set(authorities):
+            present = authorities[self.spec.name].certificate
+            listed = x509.certificate_pem([authorities[name].certificate for name in others])
+            text = (listed + with_proofs(authorities[CLIENTS].key, [present, *self._former(present)])).encode()
         reasons: tuple[str, ...] = ()
         if not self.folder.exists(TRUSTED_CLIENTS):
             reasons = (MISSING,)
@@ -175,6 +247,23 @@ class SignerMaker:
         if reasons:
             self.maker.write(TRUSTED_CLIENTS, text, 0o644)
         self.maker.outcomes.append(Outcome(TRUSTED_CLIENTS, reasons))
+
+    def _former(self, present: Certificate) -> list[Certificate]:
+        """Return the other signers that are still trusted, also those that only the hosts knew. Retire the rest."""
+        missing = [found for found in self.on_hosts.missing if found != present]
+        for signer in missing:
+            self._keep(signer, with_key=False)
+        trusted = missing if self.maker.check_mode else []
+        for path in sorted(self.folder.file(FORMER).glob("*.crt")):
+            name = f"{FORMER}/{path.name}"
+            found = x509.load_certificates(self.folder.read(name))
+            if found and key_of(found[0]) == key_of(present):
+                continue
+            if found and not self._is_over(name) and self._is_needed(found[0]):
+                trusted += found
+            elif not self.maker.check_mode:
+                self.maker.rename(name, name + RETIRED_SUFFIX)
+        return trusted
 
     def _is_over(self, name: str) -> bool:
         """Return whether every certificate that a former signer has issued for a kubelet has expired.
@@ -191,9 +280,9 @@ class SignerMaker:
 
     def _is_needed(self, former: Certificate) -> bool:
         """Return whether a kubelet may still use a certificate of a former signer. Unchecked ones may."""
-        if self.now >= former.not_valid_after_utc:
+        if self.now >= former.not_valid_after_utc or self.on_hosts.have_dropped(former):
             return False
         since: datetime = self.maker.authorities[self.spec.name].certificate.not_valid_before_utc
-        if not self.complete or self.now < since + LONGEST_LEAF:
+        if not self.complete or self.now < since + LONGEST_LEAF or former in self.in_use:
             return True
         return any(x509.is_issued_by(kubelet, former) for kubelet in self.kubelets)

@@ -28,6 +28,8 @@ ADMIN_KUBECONFIG = "admin.conf"
 FORMER = "pki/former"
 # The CAs that API servers trust for clients.
 TRUSTED_CLIENTS = "pki/trusted-clients.crt"
+# The user writes the SHA-256 of signers into it that the hosts use without a proof.
+ACCEPTED_SIGNERS = "pki/accepted-signers"
 LOCK_SECONDS = 60
 RESTORE = (
     "a CA is never replaced automatically, since the whole cluster trusts it. "

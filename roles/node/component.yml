@@ -38,6 +38,10 @@ kubelet:
   files:
     - {path: /etc/kubernetes/manifests, state: absent}
     - {path: /var/lib/kubelet, state: directory, mode: "0700"}
+    # No service reads this copy. If all control-plane hosts are lost, an older state folder learns the kubelets' signer from it.
+    - path: /etc/kubernetes/pki/trusted-clients
+      content: "{{ lookup('plainkube.cluster.state_file', 'pki/trusted-clients.crt', errors='ignore') or '' }}"
+      mode: "0644"
     - {template: etc/kubernetes/bootstrap-kubelet.conf.j2, mode: "0600"}
     - {template: etc/kubernetes/resolv.conf.j2, mode: "0644", state: "{{ 'file' if plainkube_dns_servers else 'absent' }}"}
     - {template: var/lib/kubelet/config.yaml.j2, mode: "0600"}

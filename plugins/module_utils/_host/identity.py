@@ -20,6 +20,11 @@ SERVICE_ACCOUNT_KEY = "/etc/kubernetes/pki/service-account.key"
 SERVICE_ACCOUNT_PUBLIC_KEY = "/etc/kubernetes/pki/service-account.pub"
 ENCRYPTION = "/etc/kubernetes/encryption.yml"
 SIGNER = "/etc/kubernetes/pki/signer.crt"
+SIGNER_KEY = "/etc/kubernetes/pki/signer.key"
+# The CAs that API servers trust for clients, and the copy that nodes keep. The first existing file counts.
+TRUSTED_CLIENTS = ("/etc/kubernetes/pki/client-ca.crt", "/etc/kubernetes/pki/trusted-clients")
+PROOF_LINE = "# Proof of the signer: "
+PROOF = re.compile(PROOF_LINE + "([0-9a-f]{64})")
 # Certificate and key in one file, renewed by the kubelet.
 KUBELET = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 
@@ -65,6 +70,10 @@ def identity(read: Callable[[str], str]) -> dict[str, Any]:
         certificate = CERTIFICATE.search(read(path))
         if certificate:
             found[name] = certificate.group() + "\n"
+    trusted = next(filter(None, map(read, TRUSTED_CLIENTS)), "")
+    if trusted:
+        parts = [*CERTIFICATE.finditer(trusted), *PROOF.finditer(trusted)]
+        found["trusted_clients"] = "".join(part.group() + "\n" for part in parts)
     public = read(SERVICE_ACCOUNT_PUBLIC_KEY)
     if public:
         found["service_account"] = public

@@ -2,6 +2,10 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Let a kubelet whose certificate is no longer trusted join again
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/bootstrap_again.yml"
+  when: __preflight_facts.facts.identity.kubelet | default('') | plainkube.cluster._locked_out(plainkube_state_dir)
+
 - name: Run the kubelet
   plainkube.cluster.component:
     name: kubelet

@@ -9,11 +9,13 @@ from __future__ import annotations
 
 import json
 import shutil
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 from private_etc import CHECKOUT, PrivateEtc
 
 CONTROL_PLANE = CHECKOUT / "roles/control_plane"
@@ -126,3 +128,22 @@ def test_a_lost_folder_is_not_made_anew(cluster: Cluster) -> None:
         assert code != 0, options
         assert f"the state folder {cluster.state} is missing or empty" in said
         assert not cluster.state.exists()
+
+
+def test_a_folder_from_before_the_signer_takes_over_that_of_the_hosts(cluster: Cluster) -> None:
+    whole = cluster.files()
+    born = datetime.now(timezone.utc) - timedelta(days=300)
+    old = x509.make_authority("signer", "lab signer", timedelta(days=365), 0, None, born, ("client",))
+    (cluster.state / "pki/signer.crt").write_text(x509.certificate_pem([old.certificate]))
+    (cluster.state / "pki/signer.key").write_bytes(x509.key_pem(old.key))
+    (cluster.state / "pki/trusted-clients.crt").write_text(x509.certificate_pem([old.certificate]))
+    backup = cluster.files()
+    code, said = cluster.run(AUTHORITIES, "--check", "--diff")
+    assert code == 0, said
+    assert "pki/signer.crt: recovered from the hosts" in said
+    assert cluster.files() == backup
+
+    code, said = cluster.run(AUTHORITIES, "--limit=n2", "-vvv")
+    assert code == 0, said
+    assert whole["pki/signer.key"].decode().splitlines()[1] not in said
+    assert {name: content for name, content in cluster.files().items() if "former" not in name} == whole
