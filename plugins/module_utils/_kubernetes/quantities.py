@@ -96,8 +96,9 @@ def format_quantity(value: Fraction | int, like: Any = "") -> str:
     sign, amount = ("-", -value) if value < 0 else ("", value)
     match = NUMBER.fullmatch(str(like))
     if match and match[3] in BINARY and amount >= 1024 and amount.denominator == 1:
-        suffix = next((name for name, size in reversed(BINARY.items()) if amount % size == 0), "")
-        return f"{sign}{amount // BINARY.get(suffix, 1)}{suffix}"
+        for suffix, factor in reversed(BINARY.items()):
+            if amount % factor == 0:
+                return f"{sign}{amount // factor}{suffix}"
     if amount == 0:
         return "0"
     for suffix, size in reversed(DECIMAL.items()):

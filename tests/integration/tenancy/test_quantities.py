@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from fractions import Fraction
 
 import pytest
@@ -11,6 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
     BINARY,
     DECIMAL,
+    LARGEST_EXPONENT,
     QuantityError,
     format_quantity,
     parse_quantity,
@@ -136,7 +138,14 @@ def test_what_the_server_refuses_is_refused(api: Api, text: str) -> None:
 @example(text="e-10")
 @example(text=".e-9")
 @example(text="+.n")
+@example(text="E1000")
+@example(text="E1001")
 def test_accepted_or_refused_alike(api: Api, text: str) -> None:
+    exponent = re.search(r"[eE][+-]?([0-9]+) *$", text)
+    if exponent and int(exponent[1]) > LARGEST_EXPONENT:
+        # The only difference on purpose: the server computes such powers.
+        assert not is_taken(text)
+        return
     answer = stored_by(api, text)
     assert (answer is not None) == is_taken(text)
     if answer is not None:

@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quan
     same_quantity,
     stored,
 )
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as some
 
 SUFFIXES = [*BINARY, *DECIMAL]
@@ -105,6 +105,7 @@ def test_writing_and_reading_gives_what_the_api_stores(value: Fraction, like: st
 
 
 @given(text=spellings)
+@example(text="477312.5Ki")
 def test_a_written_quantity_is_written_the_same_again(text: str) -> None:
     once = format_quantity(parse_quantity(text), text)
     assert format_quantity(parse_quantity(once), once) == once
