@@ -20,9 +20,9 @@ bugfixes:
     Tenants - ``apply_quotas.yml`` waits until Kubernetes has counted the current usage, because a new quota is
     ignored until then.
   - >-
-    Tenants - A namespace that still has workloads or volume claims is never deleted, whatever
-    ``quota_delete_namespaces`` is. Before, a typing mistake in the tenants document could delete a namespace with
-    its data.
+    Tenants - A namespace that still has workloads, volume claims, Secrets, ConfigMaps or custom resources is never
+    deleted, whatever ``quota_delete_namespaces`` is. Before, a typing mistake in the tenants document could delete a
+    namespace with its data. To delete one, the run needs the `permission to list these <docs/tenants.md#permissions>`__.
   - >-
     Workload audit - ``audit_workloads.yml`` no longer fails on a new cluster because of the collection's own
     objects.

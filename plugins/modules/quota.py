@@ -53,8 +53,8 @@ options:
   delete_namespaces:
     description:
       - Delete namespaces that this module created and that are no longer in the document, with their content.
-      - If one of them still has workloads or volume claims, nothing is written, so that a typo in the document cannot
-        delete the data of a tenant.
+      - If one of them still has workloads, volume claims, Secrets, ConfigMaps or custom resources, nothing is written,
+        so that a typo in the document cannot delete the data of a tenant. This needs the permission to list them.
       - Without it, they stay and only lose the settings of this module. Namespaces that others created always stay.
     type: bool
     default: false

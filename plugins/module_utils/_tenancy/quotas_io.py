@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Api,
     ApiError,
     Forbidden,
+    Resource,
     Unreachable,
     problem_lines,
 )
@@ -49,8 +50,12 @@ POD_PAGE = 500
 # For so few namespaces, a request for each is cheaper than reading the pods of all.
 FEW_NAMESPACES = 5
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
-# A namespace that contains one of these is in use and is never deleted.
-IN_USE = ("Pod", "PersistentVolumeClaim", *WORKLOADS)
+# A namespace that contains one of these, or a custom resource, is in use and is never deleted.
+IN_USE = ("Pod", "PersistentVolumeClaim", *WORKLOADS, "Job", "Secret", "ConfigMap")
+# Kubernetes puts it into every namespace.
+AUTOMATIC = ("ConfigMap", "kube-root-ca.crt")
+# A CustomResourceDefinition can have a megabyte.
+DEFINITION_PAGE = 20
 # Seconds between two checks of what Kubernetes has counted.
 PAUSE_SECONDS = 0.3
 # The number of objects that a message names.
@@ -169,17 +174,33 @@ class Look:
         return found
 
     def in_use(self, namespaces: Sequence[str]) -> list[str]:
-        """Return one line for each of these namespaces that contains workloads or volume claims. Raises ApiError."""
+        """Return one line for each of these namespaces that contains workloads or data. Raises ApiError."""
         found: dict[str, list[str]] = {}
-        for kind in IN_USE if namespaces else ():
-            for thing in self._in_namespaces(kind, namespaces):
-                found.setdefault(thing["metadata"]["namespace"], []).append(f"{kind} {thing['metadata']['name']}")
+        for kind, resource in self._kinds_in_use() if namespaces else ():
+            for thing in self._in_namespaces(kind, namespaces, metadata_of=resource):
+                if (kind, thing["metadata"]["name"]) != AUTOMATIC:
+                    found.setdefault(thing["metadata"]["namespace"], []).append(f"{kind} {thing['metadata']['name']}")
         return [
             f"namespace {name} would be deleted, but is in use: {', '.join(things[:NAMED])}"
             + (f" and {len(things) - NAMED} more" if len(things) > NAMED else "")
-            + ". If it is missing from the document by mistake, add it. Otherwise, delete these objects first."
+            + ". If it is missing from the document by mistake, add it. Otherwise, delete these objects first, or "
+            + "the namespace with kubectl."
             for name, things in sorted(found.items())
         ]
+
+    def _kinds_in_use(self) -> list[tuple[str, Resource]]:
+        kinds = [(kind, RESOURCES[kind]) for kind in IN_USE]
+        for definition in self._things("CustomResourceDefinition", DEFINITION_PAGE):
+            spec = definition["spec"]
+            # Each version that is served has all objects. The stored one needs no conversion webhook.
+            served = sorted((not each["storage"], each["name"]) for each in spec["versions"] if each["served"])
+            conditions = (definition.get("status") or {}).get("conditions") or ()
+            established = any(each["type"] == "Established" and each["status"] == "True" for each in conditions)
+            if spec["scope"] == "Namespaced" and served and established:
+                kinds.append(
+                    (spec["names"]["kind"], Resource(f"{spec['group']}/{served[0][1]}", spec["names"]["plural"]))
+                )
+        return kinds
 
     def require_rights(self, document: Document) -> None:
         """Raise PlainkubeError with everything that could not be read, if anything."""
@@ -187,16 +208,24 @@ class Look:
             self.try_all(document)
             raise PlainkubeError(unreadable(self.missing))
 
-    def _things(self, kind: str, limit: int, namespace: str = "") -> Iterator[Object]:
+    def _things(
+        self, kind: str, limit: int, namespace: str = "", metadata_of: Resource | None = None
+    ) -> Iterator[Object]:
+        """Yield the objects of a kind. metadata_of: the kind's resource, to read nothing but their metadata."""
         try:
-            yield from self._api.list(RESOURCES[kind].path(namespace), limit)
+            if metadata_of:
+                yield from self._api.list_metadata(metadata_of.path(namespace), limit)
+            else:
+                yield from self._api.list(RESOURCES[kind].path(namespace), limit)
         except Forbidden as error:
             self.missing.append(error)
 
-    def _in_namespaces(self, kind: str, namespaces: Sequence[str]) -> Iterator[Object]:
+    def _in_namespaces(
+        self, kind: str, namespaces: Sequence[str], metadata_of: Resource | None = None
+    ) -> Iterator[Object]:
         wanted = set(namespaces)
         for place in namespaces if len(namespaces) <= FEW_NAMESPACES else ("",):
-            for thing in self._things(kind, POD_PAGE, place):
+            for thing in self._things(kind, POD_PAGE, place, metadata_of):
                 if thing["metadata"]["namespace"] in wanted:
                     yield thing
 

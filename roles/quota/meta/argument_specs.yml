@@ -31,7 +31,7 @@ argument_specs:
       quota_delete_namespaces:
         type: bool
         description:
-          - Delete namespaces that were created for a tenant and are no longer in the document, with everything in them.
+          - Delete namespaces that were created for a tenant and are no longer in the document, unless they still have workloads or data.
         default: false
       quota_deadline:
         type: int

@@ -198,6 +198,30 @@ def test_a_mistyped_namespace_costs_nobody_the_data_in_the_old_one(server: ApiSe
         assert snapshot(server) == before
 
 
+def test_data_without_workloads_also_keeps_a_namespace(server: ApiServer) -> None:
+    apply(server, document("vault", "empty", profile=quotas_only(pods=9), create_namespaces=True))
+    schema = {"openAPIV3Schema": {"type": "object"}}
+    spec = {"group": "example.org", "scope": "Namespaced", "names": {"kind": "Ledger", "plural": "ledgers"}}
+    spec["versions"] = [
+        {"name": name, "served": name == "v2", "storage": name == "v2", "schema": schema} for name in ("v1", "v2")
+    ]
+    definition = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "spec": spec}
+    server.apply({**definition, "metadata": {"name": "ledgers.example.org"}})
+    ledger = {"apiVersion": "example.org/v2", "kind": "Ledger", "metadata": {"name": "books"}}
+    path = "/apis/example.org/v2/namespaces/vault/ledgers"
+    server.wait_until(lambda: server.api().ask("create", path, ledger)[0] == 201, "the API serves the new kind")
+    for namespace, kind, name in (
+        ("vault", "Secret", "keys"),
+        ("vault", "ConfigMap", "settings"),
+        ("empty", "ConfigMap", "kube-root-ca.crt"),
+    ):
+        server.apply({"apiVersion": "v1", "kind": kind, "metadata": {"namespace": namespace, "name": name}})
+    refused = apply(server, {"tenants": {}}, delete_namespaces=True)
+    assert "vault would be deleted, but is in use: Secret keys, ConfigMap settings, Ledger books." in refused.message
+    assert "namespace empty" not in refused.message
+    assert get(server, "Namespace", "", "vault")["status"]["phase"] == "Active"
+
+
 def test_namespaces_of_a_label_belong_to_the_tenant(server: ApiServer) -> None:
     server.make_namespaces(["a", "b"], labels={"team": "shop"})
     server.make_namespaces(["c"], labels={"team": "other"})

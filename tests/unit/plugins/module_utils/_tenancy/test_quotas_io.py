@@ -178,5 +178,7 @@ def test_a_namespace_is_in_use_although_none_of_its_pods_runs_now(kind: str) -> 
             there = path == RESOURCES[kind].path("shop")
             return [{"metadata": {"namespace": "shop", "name": "report"}}] if there else []
 
+        list_metadata = list
+
     (line,) = Look(Objects()).in_use(["shop"])  # type: ignore[arg-type]
     assert f"namespace shop would be deleted, but is in use: {kind} report." in line
