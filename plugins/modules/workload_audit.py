@@ -149,7 +149,7 @@ summary:
   type: dict
   contains:
     new: {description: Findings that are neither known nor exempt., type: int}
-    known: {description: Findings in the baseline., type: int}
+    known: {description: Findings in the baseline and those of rules that only warn., type: int}
     exempt: {description: Findings with an exemption., type: int}
     resolved: {description: Entries in the baseline that no longer exist., type: int}
     by_severity: {description: The first three for each severity., type: dict}
@@ -172,7 +172,7 @@ findings:
     replicas: {description: Desired number of pods. Null for objects without pods., type: int}
     state: {description: "V(new), V(known) or V(exempt).", type: str}
     until: {description: The last day of an exemption., type: str}
-    reason: {description: The reason of an exemption., type: str}
+    reason: {description: The reason of an exemption. Also set if the rule only warns., type: str}
 resolved:
   description: Entries in the baseline that no longer exist.
   returned: success
@@ -217,6 +217,7 @@ class Run:
         self.options = options
         self.rules = audits.rules_of(options["shipped_rules"] or [], options["rules"])
         self.waivers = audits.waivers_of(options["exemptions"], self.rules)
+        self.warnings: list[str] = []
         self.baseline = None
         if options["baseline"] and not options["write_baseline"]:
             self.baseline = read_baseline(options["baseline"])
@@ -230,9 +231,12 @@ class Run:
             name: thing["metadata"] for (_namespace, name), thing in cluster.kept.get("Namespace", {}).items()
         }
         audit = audits.look(cluster.subjects(), self.rules, now, self.waivers, namespaces)
-        baseline = audits.baseline_of(audit.findings) if self.options["write_baseline"] else self.baseline
+        baseline = (
+            audits.baseline_of(audit.findings, audit.checked) if self.options["write_baseline"] else self.baseline
+        )
         if baseline is not None:
             audits.compare(audit, baseline)
+        self.warnings = audits.only_warn(audit, self.rules, baseline)
         report = audit_reports.report_of(
             audit,
             self.rules,
@@ -246,7 +250,7 @@ class Run:
 
 def hold_baseline(path: str, audit: audits.Audit, check_mode: bool) -> bool:
     """Write the baseline if it differs, and return whether it does."""
-    text = json.dumps(audits.baseline_of(audit.findings), indent=1) + "\n"
+    text = json.dumps(audits.baseline_of(audit.findings, audit.checked), indent=1) + "\n"
     if Path(path).is_file() and Path(path).read_text(encoding="utf-8") == text:
         return False
     if not check_mode:
@@ -308,6 +312,8 @@ def main() -> None:
             write_reports(paths, report, options["report_template"])
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
+    for warning in run.warnings:
+        module.warn(warning)
     summary, severe = report["summary"], audits.breaches(audit.findings, options["fail_on"])
     if severe:
         # Ansible prints the whole result of a failure, so it only contains the message; the reports have the rest.

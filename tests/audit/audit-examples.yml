@@ -441,6 +441,18 @@ namespace-without-policy:
   found: [{kind: Namespace, name: team}]
   near_miss: [{kind: Namespace, name: default}]
 
+namespace-policy-one-way:
+  found:
+    - {kind: Namespace, name: team}
+    - {kind: Deployment}
+    - {kind: NetworkPolicy, name: incoming, spec: {podSelector: {}, policyTypes: [Ingress]}}
+    - {kind: NetworkPolicy, name: of-no-pod, spec: {podSelector: {matchLabels: {app: gone}}, policyTypes: [Egress]}}
+  parts: [Egress]
+  near_miss:
+    - {kind: Namespace, name: team}
+    - {kind: NetworkPolicy, name: incoming, spec: {podSelector: {}, policyTypes: [Ingress]}}
+    - {kind: NetworkPolicy, name: outgoing, spec: {podSelector: {}, policyTypes: [Egress]}}
+
 namespace-without-pod-security:
   found: [{kind: Namespace, name: team, labels: {pod-security.kubernetes.io/warn: restricted}}]
   near_miss: [{kind: Namespace, name: team, labels: {pod-security.kubernetes.io/enforce: baseline}}]

@@ -31,6 +31,17 @@ rules:
     leaves_alone: the namespaces of Kubernetes itself, and default while it is empty.
     fix: Add the namespace to a tenant with default_deny (docs/tenants.md), then allow the connections that are needed.
 
+  - id: namespace-policy-one-way
+    title: Namespace with NetworkPolicies for only one direction
+    severity: low
+    warn_only: true
+    kinds: [Namespace]
+    not_in_namespaces: [kube-*]
+    why: A namespace restricted only incoming connections. An intruder in one of its pods downloaded tools and sent the data to the internet.
+    expression: "facts.network_policies && facts.open_directions"
+    leaves_alone: namespaces without any policy, which namespace-without-policy reports, and a direction that a policy allows on purpose.
+    fix: Add a policy for the missing direction, or set default_deny to [ingress, egress] (docs/tenants.md). Then allow the connections that are needed.
+
   - id: namespace-without-pod-security
     title: Namespace without a Pod Security level
     severity: medium

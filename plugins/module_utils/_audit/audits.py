@@ -8,6 +8,7 @@ Plain data only, without I/O. The rules are in plugins/data/audit-rules/*.yml.
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from datetime import date, datetime
@@ -16,6 +17,7 @@ from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import WORKLOADS, Object
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import (
     CLUSTER_WIDE,
@@ -40,6 +42,7 @@ EXEMPTION_PREFIX = "audit.plainkube.io/"
 EXEMPTION_WANTED = "'until YYYY-MM-DD: the reason'"
 EXEMPTION_RULES = ("exemption-expired", "exemption-not-valid")
 BASELINE_VERSION = 1
+ONLY_WARNS = "the rule only warns"
 STATES = ("new", "known", "exempt")
 
 RULE_ID = re.compile(r"[a-z][a-z0-9]*(-[a-z0-9]+)*")
@@ -59,6 +62,7 @@ RULE_KEYS: dict[str, tuple[type, bool]] = {
     "not_in_namespaces": (list, False),
     "enabled": (bool, False),
     "guard": (str, False),
+    "warn_only": (bool, False),
 }
 TYPE_WORDS = {str: "text", list: "a list of texts", dict: "a mapping", bool: "true or false"}
 
@@ -87,6 +91,7 @@ class Rule:
     not_in_namespaces: tuple[str, ...] = ()
     enabled: bool = True
     guard: str = ""
+    warn_only: bool = False
 
     @property
     def facts(self) -> frozenset[str]:
@@ -303,7 +308,7 @@ class Finding:
     parts: list[str]
     replicas: int | None = None
     state: str = "new"
-    # Only for exempt findings.
+    # Only for exempt findings. Those of a rule that only warns have a reason too.
     until: str = ""
     reason: str = ""
 
@@ -423,8 +428,8 @@ def _exempt(finding: Finding, exemptions: Iterable[Exemption], today: date) -> N
 # --- Baseline ---------------------------------------------------------------------------------------------------------
 
 
-def baseline_of(findings: Iterable[Finding]) -> Object:
-    """Return findings as a baseline: known findings that do not make an audit fail."""
+def baseline_of(findings: Iterable[Finding], rules: Iterable[str] = ()) -> Object:
+    """Return findings as a baseline: known findings that do not make an audit fail. rules: the checked ones."""
     entries = [
         {
             "rule": finding.rule,
@@ -436,7 +441,7 @@ def baseline_of(findings: Iterable[Finding]) -> Object:
         for finding in findings
         if finding.state != "exempt"
     ]
-    return {"version": BASELINE_VERSION, "findings": entries}
+    return {"version": BASELINE_VERSION, "rules": sorted(rules), "findings": entries}
 
 
 def compare(audit: Audit, baseline: Any) -> None:
@@ -461,6 +466,26 @@ def compare(audit: Audit, baseline: Any) -> None:
         if finding.state == "new" and finding.object in known and finding.stable_parts <= known[finding.object][1]:
             finding.state = "known"
     audit.resolved = [entry for key, (entry, _parts) in known.items() if key not in found]
+
+
+def only_warn(audit: Audit, rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -> list[str]:
+    """Let the findings of rules with warn_only count as known, unless the baseline was written with the rule.
+
+    A rule that a release adds must not fail an audit that passed before. Returns a warning for each such rule.
+    """
+    enforced = (baseline or {}).get("rules", [])
+    if not isinstance(enforced, list):
+        raise AuditError("baseline: rules is not a list; write the file again with write_baseline")
+    counts: Counter[str] = Counter()
+    for finding in audit.findings:
+        if finding.state == "new" and rules[finding.rule].warn_only and finding.rule not in enforced:
+            finding.state, finding.reason = "known", ONLY_WARNS
+            counts[finding.rule] += 1
+    return [
+        f"rule {name} ({rules[name].title}) has {number_of(count, 'finding')}, but only warns. To enforce it, write a "
+        "new baseline, or set warn_only to false for the rule."
+        for name, count in counts.items()
+    ]
 
 
 # --- Summary ----------------------------------------------------------------------------------------------------------

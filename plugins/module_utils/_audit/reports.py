@@ -92,7 +92,7 @@ def as_junit(report: Mapping[str, Any]) -> str:
             failure.text = _xml(text)
         else:
             skipped += 1
-            words = "in the baseline"
+            words = found["reason"] or "in the baseline"
             if found["state"] == "exempt":
                 words = f"exempt until {found['until']}: {found['reason']}"
             ElementTree.SubElement(case, "skipped", message=_xml(words))

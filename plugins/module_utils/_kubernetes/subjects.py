@@ -137,6 +137,11 @@ FACTS: dict[str, Fact] = {
         ("Namespace",),
         (*WORKLOADS, "NetworkPolicy"),
     ),
+    "open_directions": Fact(
+        "which of Ingress and Egress none of these NetworkPolicies covers",
+        ("Namespace",),
+        (*WORKLOADS, "NetworkPolicy"),
+    ),
     "target": Fact("whether what it scales exists", ("HorizontalPodAutoscaler",), WORKLOADS),
     "system": Fact(
         "whether Kubernetes itself creates the object", ("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding")
@@ -467,15 +472,19 @@ class _Related:
             return [thing["metadata"]["name"] for thing in index.get(name, ())]
 
         pods = [labels for labels, _replicas in self._workloads.get(name, ())]
+        policies = [
+            policy
+            for policy in self._policies.get(name, ())
+            if not pods or any(selects(policy["spec"].get("podSelector"), labels) for labels in pods)
+        ]
+        # The API server fills in policyTypes.
+        covered = {direction for policy in policies for direction in policy["spec"].get("policyTypes", ())}
         return {
             "workloads": len(self._workloads.get(name, ())),
             "quotas": names(self._quotas),
             "limit_ranges": names(self._limit_ranges),
-            "network_policies": [
-                policy["metadata"]["name"]
-                for policy in self._policies.get(name, ())
-                if not pods or any(selects(policy["spec"].get("podSelector"), labels) for labels in pods)
-            ],
+            "network_policies": [policy["metadata"]["name"] for policy in policies],
+            "open_directions": [direction for direction in ("Ingress", "Egress") if direction not in covered],
         }
 
     def defaults_in(self, namespace: str) -> Object:

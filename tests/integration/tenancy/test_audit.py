@@ -288,6 +288,33 @@ def test_with_a_baseline_only_what_is_new_fails(
 # --- Reports ----------------------------------------------------------------------------------------------------------
 
 
+def test_a_missing_direction_only_warns_until_the_user_enforces_it(
+    api_server: ApiServer, namespace: str, audit: Audit, tmp_path: Path
+) -> None:
+    rule, baseline, junit = "namespace-policy-one-way", tmp_path / "baseline.json", tmp_path / "junit.xml"
+    others = [{"id": other["id"], "enabled": False} for other in shipped_rules() if other["id"] != rule]
+    metadata = {"namespace": namespace, "name": "shop"}
+    api_server.apply({"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {**metadata, "name": "default"}})
+    pod = {"containers": [{"name": "app", "image": "shop:1"}]}
+    api_server.apply({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod})
+
+    def run(*rules: Object, **options: Any) -> Answer:
+        return audit(namespace, fail_on="low", rules=[*others, *rules], reports={"junit": str(junit)}, **options)
+
+    assert run(baseline=str(baseline), write_baseline=True).result["findings"] == []
+    policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "spec": {"podSelector": {}}}
+    api_server.apply({**policy, "metadata": metadata})
+    assert run(baseline=str(baseline)).code == 1
+    assert run({"id": rule, "warn_only": False}).code == 1
+
+    baseline.write_text('{"version": 1, "findings": []}')
+    for answer in (run(), run(baseline=str(baseline))):
+        assert answer.code == 0
+        assert [(found["parts"], found["state"]) for found in answer.result["findings"]] == [(["Egress"], "known")]
+        assert "has 1 finding, but only warns" in str(answer.result["warnings"])
+    assert '<skipped message="the rule only warns"' in junit.read_text()
+
+
 def test_reports_say_the_same_and_only_their_owner_reads_them(
     api_server: ApiServer, namespace: str, audit: Audit, tmp_path: Path
 ) -> None:
