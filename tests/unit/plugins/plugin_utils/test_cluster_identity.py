@@ -254,3 +254,17 @@ def test_shared_secrets_are_taken_from_control_plane_hosts_alone(state: Path, gr
     assert compare(state, [first]).secrets == {"secrets/encryption-key": ("n1",)}
     (fault,) = compare(state, [second]).faults
     assert "lacks secrets/encryption-key" in fault
+
+
+def test_only_control_plane_hosts_have_a_signer(state: Path) -> None:
+    said = {"facts": {"facts": {"identity": {"signer": (state / "pki/signer.crt").read_text()}}}}
+    hostvars = {"n1": {**said, "group_names": ["control_plane"]}, "w1": {**said, "group_names": ["workers"]}}
+    hosts, _unknown = cluster_identity.hosts_from(hostvars, hostvars, "facts")
+    assert [found.name for found in hosts if found.signer] == ["n1"]
+
+
+def test_a_folder_without_any_signer_stops_the_run(state: Path, original: Path) -> None:
+    for name in ("pki/signer.crt", "pki/signer.key"):
+        (state / name).unlink()
+    (fault,) = compare(state, [host("n1", original)]).faults
+    assert "lacks pki/signer.crt, pki/signer.key" in fault

@@ -161,6 +161,7 @@ def test_new_control_plane_hosts_learn_the_signer_from_the_nodes(cluster: Cluste
     cluster.hosts["w2"] = {}
     cluster.run(cluster.backup, without=["w2"])
     assert cluster.accepts()
+    assert not (cluster.backup / f"{host_signers.place_of(signer_of(cluster.folder).certificate)}.key").exists()
     assert signer_of(cluster.backup).not_after > day(360)
     assert not locked_out(cluster.hosts["w1"][identity.KUBELET], str(cluster.backup))
 
@@ -249,11 +250,50 @@ def test_a_retired_signer_does_not_come_back(tmp_path: Path) -> None:
     assert not cluster.accepts(stolen)
     # Neither from an old folder and a node that was switched off, nor from the outdated list of an API server.
     cluster.hosts["w1"] = outdated["w1"]
-    cluster.run(cluster.backup)
+    cluster.run(cluster.backup, without=["w2"])
     assert not cluster.accepts(stolen)
     cluster.hosts["n1"] = outdated["n1"]
     cluster.run(cluster.folder)
     assert not cluster.accepts(stolen)
+
+
+def test_a_retired_signer_is_not_taken_over(cluster: Cluster) -> None:
+    in_use = signer_of(cluster.folder).certificate
+    (cluster.backup / "pki/former").mkdir()
+    (cluster.backup / f"{host_signers.place_of(in_use)}.crt.retired").write_text(x509.certificate_pem([in_use]))
+    cluster.run(cluster.backup)
+    assert not cluster.accepts()
+
+
+def test_an_expired_signer_needs_no_proof(cluster: Cluster) -> None:
+    cluster.hosts["n2"][identity.SIGNER] = x509.certificate_pem([stranger(-400).certificate])
+    assert cluster.run(cluster.folder) == set()
+
+
+def test_a_host_that_missed_the_replacements_ends_no_trust(cluster: Cluster) -> None:
+    missed = {"n2": dict(cluster.hosts["n2"])}
+    cluster.run(cluster.folder, 200)
+    third = x509.certificate_pem([signer_of(cluster.folder).certificate])
+    cluster.run(cluster.folder, 450)
+    cluster.hosts.update(missed)
+    cluster.run(cluster.folder, 451, without=["n1", "w1"])
+    assert third in cluster.hosts["n2"][CLIENT_CA]
+
+
+def test_the_last_day_of_a_former_signer_is_only_set_when_no_host_uses_it(cluster: Cluster) -> None:
+    cluster.run(cluster.folder, without=["n2"])
+    assert not list(cluster.folder.rglob("*.until"))
+    cluster.run(cluster.folder, without=["w1"])
+    assert list(cluster.folder.rglob("*.until"))
+
+
+def test_a_signer_that_is_taken_over_has_no_last_day(cluster: Cluster) -> None:
+    until = cluster.backup / f"{host_signers.place_of(signer_of(cluster.folder).certificate)}.crt.until"
+    until.parent.mkdir()
+    until.write_text(day(1).isoformat())
+    cluster.run(cluster.backup)
+    cluster.run(cluster.backup, 200)
+    assert cluster.accepts()
 
 
 def test_a_lost_list_ends_no_trust(cluster: Cluster) -> None:

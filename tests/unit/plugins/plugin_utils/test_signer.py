@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
+from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, Leaf
@@ -162,6 +163,46 @@ def test_a_lost_key_is_replaced_when_all_hosts_take_part(state: Path) -> None:
         make(state, complete=False)
     assert changes(make(state))["signer.crt"] == (signer.KEY_LOST,)
     assert x509.fingerprint(before.certificate) in trusted(state)
+
+
+@pytest.mark.parametrize(
+    ("differs", "reason"),
+    [
+        ({"common": "other signer"}, signer.OTHER_NAME),
+        ({"path_length": 1}, signer.SIGNS_TOO_MUCH),
+        ({"usages": ("client", "server")}, signer.SIGNS_TOO_MUCH),
+        ({"issuer": x509.make_authority("cluster", "lab cluster", YEARS, 1, None, NOW)}, signer.SIGNS_TOO_MUCH),
+    ],
+)
+def test_each_difference_alone_replaces_it(state: Path, differs: dict[str, Any], reason: str) -> None:
+    given = {"common": SPEC.common_name, "path_length": 0, "issuer": None, "usages": ("client",), **differs}
+    make(state).write_authority(x509.make_authority("signer", lifetime=SPEC.lifetime, now=NOW, **given))
+    assert changes(make(state))["signer.crt"] == (reason,)
+
+
+def test_the_key_of_another_certificate_is_not_used(state: Path) -> None:
+    (state / "pki/signer.key").write_bytes(x509.key_pem(x509.new_key()))
+    assert changes(make(state))["signer.crt"] == (signer.KEY_LOST,)
+
+
+def test_a_file_with_two_certificates_does_not_reach_the_hosts(state: Path) -> None:
+    path = state / "pki/signer.crt"
+    path.write_text(path.read_text() + (state / "pki/cluster.crt").read_text())
+    make(state)
+    assert len(x509.load_certificates(path.read_bytes())) == 1
+
+
+def test_a_pending_certificate_without_its_key_replaces_nothing(state: Path) -> None:
+    (state / f"pki/signer.crt{authorities.PENDING_SUFFIX}").write_bytes((state / "pki/cluster.crt").read_bytes())
+    assert changes(make(state)) == {}
+
+
+def test_a_former_signer_stays_while_a_host_signs_with_it_but_not_when_it_has_expired(state: Path) -> None:
+    first = StateFolder(str(state)).authority("signer").certificate
+    make(state, NOW + timedelta(days=250))
+    assert changes(make(state, NOW + timedelta(days=350), in_use=[first])) == {}
+    make(state, NOW + timedelta(days=366), complete=False)
+    assert x509.fingerprint(first) not in trusted(state)
 
 
 def test_check_mode_tells_all_and_writes_nothing(state: Path) -> None:
