@@ -9,8 +9,6 @@
     hosts: "{{ __authorities_hosts }}"
     facts: "{{ authorities_host_facts }}"
   when: not __authorities_has_all_secrets
-  # The condition is the same on all hosts. Skipping the task once saves a process for each of the others.
-  run_once: "{{ __authorities_has_all_secrets }}"
 
 - name: Create the CAs, shared secrets and the admin kubeconfig on the controller
   plainkube.cluster.authorities:

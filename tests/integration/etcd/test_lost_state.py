@@ -91,6 +91,7 @@ def test_what_hosts_have_is_taken_back(cluster: Cluster) -> None:
     code, said = cluster.run(AUTHORITIES)
     assert code == 0, said
     assert said.count("changed=0") == len(NAMES), said
+    assert "Recover shared secrets" in said and "ok: [" not in said.partition("Recover shared")[2].partition("TASK")[0]
     assert cluster.files() == whole
 
     lost = ["secrets/encryption-key", "secrets/service-account.key", "pki/cluster.crt", "cluster-name", "admin.conf"]
