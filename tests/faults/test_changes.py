@@ -25,10 +25,12 @@ from plainkube_lab.system import cache_folder
 CONTAINERD = "containerd"
 # Same minor version as the cluster runs, so that validation accepts them as patch releases.
 CRASHES, SILENT = "2.3.998", "2.3.999"
+# Both pass the trial of their configuration.
+SCRIPT = '#!/bin/sh\n[ "$2" = config ] && exit\n'
 PROGRAMS = {
-    CRASHES: "#!/bin/sh\necho no usable runtime >&2\nexit 1\n",
+    CRASHES: f"{SCRIPT}echo no usable runtime >&2\nexit 1\n",
     # Looks healthy to systemd, but never responds to clients.
-    SILENT: "#!/bin/sh\nsystemd-notify --ready\nexec sleep infinity\n",
+    SILENT: f"{SCRIPT}systemd-notify --ready\nexec sleep infinity\n",
 }
 
 
@@ -54,10 +56,10 @@ def releases() -> Iterator[dict[str, Any]]:
 
 # Mistake -> the variables that cause it, the unit that fails, and the expected error text.
 MISTAKES: dict[str, tuple[dict[str, Any], str, str]] = {
-    "a flag that the API server does not know": (
-        {"control_plane_apiserver_extra_arguments": {"no-such-flag": "x"}},
+    "a value that the API server only refuses at its start": (
+        {"control_plane_apiserver_extra_arguments": {"authorization-mode": "Nobody"}},
         "kube-apiserver.service",
-        "unknown flag: --no-such-flag",
+        "is not a valid mode",
     ),
     "a setting that etcd refuses": (
         {"etcd_extra_arguments": {"auto-compaction-mode": "sometimes"}},

@@ -167,10 +167,10 @@ def test_a_host_that_loses_power_in_the_middle_of_a_change_starts_as_before(sing
     unit = "/etc/systemd/system/kube-apiserver.service"
     before = single.ssh(HOST, f"cat {unit}")
     # The API server exits immediately, and the run waits a while for it to recover.
-    extra = {"control_plane_apiserver_extra_arguments": {"no-such-flag": "x"}}
+    extra = {"control_plane_apiserver_extra_arguments": {"authorization-mode": "Nobody"}}
     run = subprocess.Popen(single.site_command(extra=extra), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
-        wait_for("the change has begun", lambda: "no-such-flag" in single.ssh(HOST, f"cat {unit}"), 300, pause=0.2)
+        wait_for("the change has begun", lambda: "Nobody" in single.ssh(HOST, f"cat {unit}"), 300, pause=0.2)
         single.cut_power(HOST)
     finally:
         run.kill()
