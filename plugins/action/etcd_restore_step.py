@@ -7,18 +7,21 @@ from __future__ import annotations
 import hashlib
 import secrets
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, fields, replace
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import OPEN, UNDO
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_choice import best_backup
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import OPEN, UNDO, RestoreError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import (
+    ANY,
     CLAIM,
     COMMANDS,
     DONE,
     ENDS,
+    FIND,
     KEPT,
     LOOK,
     TAKEN_OVER,
@@ -41,6 +44,7 @@ NAMES = {"type": "list", "elements": "str"}
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "answers": {"type": "str", "required": True},
     "results": {"type": "str", "required": True},
+    "backups": {"type": "str", "default": ""},
     "memory": {"type": "dict", "default": {}},
     "cluster": {"type": "str", "required": True},
     "confirm": {"type": "str", "default": ""},
@@ -55,12 +59,13 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "cluster_id": {"type": "str", "default": ""},
     "member": {"type": "str", "default": ""},
     "undo": {"type": "bool", "default": False},
+    "again": {"type": "str", "default": ""},
     "folder": {"type": "str", "default": ""},
 }
 # The parts of a host's state on which the decision is based. After a step, only some of them are known.
-AFTER_STEPS = ("phase", "token", "source", "finished", "has_data", "running", "written", "writing", "run", "kept")
-OF_MEMBER = ("phase", "token", "source", "finished", "has_data", "running", "written", "kept_revision")
-SAID = (*AFTER_STEPS, "kept_revision", "restored_revision", "revision", "cluster_id")
+OF_MEMBER = tuple(field.name for field in fields(Member))
+SAID = (*OF_MEMBER, "writing", "run", "kept", "cluster_id")
+AFTER_STEPS = tuple(key for key in SAID if key not in ("kept_revision", "revision", "cluster_id"))
 
 
 class ActionModule(AnsweringAction):
@@ -80,6 +85,7 @@ class Decision:
         self.memory = arguments["memory"]
         self.check = check
         self.notes: list[str] = []
+        self.backup: dict[str, Any] = {}
         self.hostvars = task_vars["hostvars"]
         self.who = who(task_vars).rstrip(",")
         self.names = sorted({*arguments["members"], *arguments["control_plane"]})
@@ -97,10 +103,14 @@ class Decision:
             lines = "".join(f"\n- {fault}" for fault in faults)
             return {"failed": True, "msg": f"{self.wish.announcement()}\nNothing has been changed yet.{lines}"}
         if not self.memory:
-            self.notes.append(self.wish.announcement())
-            return self.told(next_step(self.begin(), self.hosts(), claims=not self.check))
+            step = next_step(self.begin(), self.hosts(), claims=not self.check)
+            if step.command != DONE and not step.run.clients:
+                self.notes.append(self.wish.announcement())
+            return self.told(step)
 
         run = run_from(self.memory["run"])
+        if self.memory["command"] == FIND.title:
+            return self.told(next_step(self.with_backup(run), self.hosts(), claims=not self.check))
         results = {name: self.said(name, "results") for name in self.memory["hosts"]}
         failed = {name: why(result) for name, result in results.items() if is_bad(result)}
         if self.memory["hosts"]:
@@ -109,6 +119,14 @@ class Decision:
             # Only the hosts know in which state the failed step has left them.
             return self.told(Step(LOOK, run))
         return self.told(next_step(run, self.hosts()))
+
+    def with_backup(self, run: Run) -> Run:
+        """Return the run with the digest of the backup that the hosts have found."""
+        try:
+            self.backup = best_backup({name: self.said(name, "backups") for name in self.wish.members})
+        except RestoreError as error:
+            return replace(run, faults=(str(error),))
+        return replace(run, find=False, sha256=self.backup.get("sha256", ""))
 
     def strangers(self) -> list[str]:
         """Return which hosts belong to another cluster: an inventory may have been copied from that one."""
@@ -127,6 +145,7 @@ class Decision:
         """Return a new run. Raises PlainkubeError."""
         wish = self.wish
         source = source_of(wish)
+        sha256 = source.removeprefix("file ") if wish.source == "controller" else ""
         if wish.source == "hosts" and not wish.undo:
             answers = [answer for answer in self.answers().values() if answer.get("phase") in OPEN]
             if any(answer["other_snapshot"] for answer in answers):
@@ -135,11 +154,18 @@ class Decision:
             else:
                 known = {answer["source"] for answer in answers if answer["source"].startswith(f"{source} ")}
                 source = min(known, default=source)
+            # If the hosts have different files, this equals no digest, and the copies refuse them.
+            sha256 = " ".join(sorted({answer.get("snapshot_sha256", "") for answer in self.answers().values()})).strip()
+        again = self.arguments["again"].strip()
         now = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
         return Run(
             token=f"{UNDO if wish.undo else 'restore-'}{now}-{secrets.token_hex(2)}",
             source=source,
             undo=wish.undo,
+            sha256=sha256,
+            find=wish.source == "repository" and bool(self.arguments["backups"]),
+            again=ANY if again.lower() in ("true", "yes") else again,
+            members=len(wish.members),
             who=f"of {self.who}",
             giver=wish.member if wish.source == "member" and not wish.undo else "",
         )
@@ -184,17 +210,23 @@ class Decision:
     def told(self, step: Step) -> dict[str, Any]:
         """Return a step as the result of a task."""
         command, run, answers = step.command, step.run, self.answers()
-        result = {"msg": step.reason or command.title, "token": run.token, "over": command in ENDS}
+        result = {"msg": step.reason or command.title, "token": step.token or run.token, "over": command in ENDS}
         if command in ENDS and command != DONE:
             return {**result, "failed": True, "taken_over": command == TAKEN_OVER}
         if command == DONE:
             self.notes.append(printable(step.reason or self.end(run, answers)))
-        elif self.check:
+        elif self.check and run.clients:
+            self.notes.append("This data has already been restored. The run would only start what is stopped.")
+        elif self.check and command != FIND:
             self.notes += ["These steps would follow:", *steps_ahead(command)]
         # When a run takes over, the last step of the previous run may have changed the hosts.
-        look = command in (CLAIM, LOOK)
+        # The end of an earlier restore changes which data is kept.
+        look = command in (CLAIM, LOOK, FIND) or bool(step.token and not run.faults)
         kept = {name: {key: answer[key] for key in SAID if key in answer} for name, answer in answers.items()}
         revisions = [answer.get(key) or 0 for answer in answers.values() for key in ("revision", "restored_revision")]
+        clusters = {answer["cluster_id"] for answer in answers.values() if answer.get("cluster_id")}
+        # A restore changes the cluster's ID. The snapshot that this cluster was restored from is not a stranger's.
+        repeated = run.sha256 and any(answer.get("finished_sha256") == run.sha256 for answer in answers.values())
         return {
             **result,
             "notes": self.notes,
@@ -208,7 +240,9 @@ class Decision:
             "kept": run.source[len(KEPT) :] if run.source.startswith(KEPT) else "",
             # The restored data must get a higher revision than this, and should belong to this cluster.
             "revision": max(revisions, default=0),
-            "cluster_ids": sorted({answer["cluster_id"] for answer in answers.values() if answer.get("cluster_id")}),
+            "cluster_ids": [] if repeated else sorted(clusters),
+            "find": command == FIND,
+            "backup": self.backup.get("id", ""),
             "look": look,
             "memory": {
                 "run": asdict(run),
@@ -232,8 +266,8 @@ def why(result: Mapping[str, Any]) -> str:
 
 def run_from(found: Mapping[str, Any]) -> Run:
     """Return a run from its stored form."""
-    fields: dict[str, Any] = {key: tuple(value) if isinstance(value, list) else value for key, value in found.items()}
-    return Run(**fields)
+    stored: dict[str, Any] = {key: tuple(value) if isinstance(value, list) else value for key, value in found.items()}
+    return Run(**stored)
 
 
 def source_of(wish: Wish) -> str:

@@ -86,6 +86,10 @@ options:
         too, as in a migration.
     type: bool
     default: false
+  undo:
+    description: With V(rolled_back), record that the operator asked for it, so that a second undo changes nothing.
+    type: bool
+    default: false
   name:
     description: The member's name.
     type: str
@@ -264,7 +268,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.present im
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_host_io as host_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import salvage_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     connection_from,
@@ -284,6 +287,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "source": {"type": "str", "default": ""},
     **host_io.LOOK_ARGUMENTS,
     "discard": {"type": "bool", "default": False},
+    "undo": {"type": "bool", "default": False},
     "name": {"type": "str"},
     "peer_urls": {"type": "list", "elements": "str"},
     "members": {"type": "dict"},
@@ -422,20 +426,22 @@ class Restore:
                 self.journal = self.done(io.finish, present(self.journal))
 
     def state_rolled_back(self) -> None:
-        if self.journal is None:
-            return
-        if self.params["token"] and self.journal.token != self.token:
-            # This host did not get as far as others with that restore, so there is nothing to undo.
+        if self.journal is None or self.params["token"] not in (None, "", self.journal.token):
+            # This host did not get as far as others with that restore. A power cut may have left part of its copy.
+            if plan.TOKEN.fullmatch(self.params["token"] or "") and not self.module.check_mode:
+                io.clear(self.places)
             return
         self.places = self.places_of(self.journal.token)
         with self.alone():
             steps = plan.rollback_steps(self.journal, io.look(self.places))
+            if self.params["undo"] and not self.journal.cancelled:
+                self.journal, steps = replace(self.journal, cancelled=True), steps or ()
             if steps is None:
                 return
             self.answer["changed"] = True
             if not self.module.check_mode:
                 discard = self.params["discard"]
-                if self.journal.phase != plan.STAGED:
+                if self.journal.phase in plan.OPEN:
                     io.require_stopped(self.places)
                 # A migration has written too, so that nobody can tell. Its data is set aside.
                 if "set-new-aside" in steps and not discard and not self.journal.token.startswith(MIGRATION):
@@ -455,7 +461,7 @@ class Restore:
         if self.module.check_mode:
             return
         self.require_obedience()
-        proof, reason = self.salvage(member)
+        proof, reason = host_io.salvage(params, self.places, member)
         if reason:
             self.module.warn(
                 f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only and lacks "
@@ -463,18 +469,6 @@ class Restore:
             )
         self.describe(proof)
         self.answer["raw"] = bool(reason)
-
-    def salvage(self, member: str) -> tuple[SnapshotProof, str]:
-        """Make a snapshot of a member's folder. Also returns why its log was not readable."""
-        params, connection = self.params, connection_from(self.params)
-        arguments = member, params["snapshot"], connection, params["etcd"], params["deadline"]
-        if params["token"]:
-            return salvage_io.salvage(*arguments)
-        if io.in_use(io.database_path(self.places)) and host_io.ask(connection):
-            return salvage_io.save(connection, params["snapshot"], params["deadline"]), ""
-        with host_io.stopped(params["units"], params["deadline"]):
-            io.require_stopped(self.places)
-            return salvage_io.salvage(*arguments)
 
     def state_set_aside(self) -> None:
         # A damaged member may have lost its database but not its log.

@@ -31,7 +31,7 @@ options:
     description: The port on which etcd members connect to each other, for RV(peers). Without it, nothing is read.
     type: int
   snapshot:
-    description: A file on this host to compare with that of an unfinished restore, for RV(other_snapshot).
+    description: A file on this host, for RV(other_snapshot) and RV(snapshot_sha256).
     type: path
     default: ""
 extends_documentation_fragment:
@@ -88,6 +88,20 @@ finished:
   returned: always
   type: str
   sample: restore-20261120T030000Z
+finished_source:
+  description: The source of the restore RV(finished). Empty if it is unknown.
+  returned: always
+  type: str
+  sample: member alpha
+finished_sha256:
+  description: SHA-256 of the snapshot of the restore RV(finished). Empty if it is unknown.
+  returned: always
+  type: str
+cancelled:
+  description: Whether an undo asked for the rollback of the latest restore before it had finished.
+  returned: always
+  type: bool
+  sample: false
 restored_revision:
   description: The revision of the data from the latest restore, including the bump. 0 if there was none.
   returned: always
@@ -112,6 +126,11 @@ kept_revision:
   returned: always
   type: int
   sample: 4711
+has_copy:
+  description: Whether the restored copy of the latest restore is next to the live data.
+  returned: always
+  type: bool
+  sample: false
 has_data:
   description: Whether there is a live database.
   returned: always
@@ -142,6 +161,10 @@ other_snapshot:
   returned: always
   type: bool
   sample: false
+snapshot_sha256:
+  description: SHA-256 of O(snapshot). Empty if the file does not exist, or if there was no restore to compare it with.
+  returned: always
+  type: str
 written:
   description:
     - Whether clients wrote to restored data before its restore had finished. Only known while the member is stopped.
@@ -199,12 +222,13 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-def is_other(snapshot: str, data_dir: str) -> bool:
-    """Return whether a file is not the one that an unfinished restore on this host is restoring."""
-    journal = io.read_journal(io.find_layout(data_dir, host.NO_TOKEN))
-    if journal is None or journal.phase not in OPEN or not Path(snapshot).is_file():
-        return False
-    return digest_of(snapshot).file != journal.sha256
+def compared(snapshot: str, data_dir: str) -> dict[str, Any]:
+    """Return the digest of a file, and whether an unfinished restore on this host is restoring another one."""
+    journal = io.read_journal(io.find_layout(data_dir, host.NO_TOKEN)) if snapshot else None
+    if journal is None or not Path(snapshot).is_file():
+        return {"snapshot_sha256": "", "other_snapshot": False}
+    digest = digest_of(snapshot).file
+    return {"snapshot_sha256": digest, "other_snapshot": journal.phase in OPEN and digest != journal.sha256}
 
 
 def look(params: dict[str, Any]) -> dict[str, Any]:
@@ -221,7 +245,7 @@ def look(params: dict[str, Any]) -> dict[str, Any]:
         "kept_revision": io.revision_of(kept) if kept else 0,
         "answers": bool(said),
         "cluster_id": said.get("cluster_id", ""),
-        "other_snapshot": params["member"] and is_other(params["snapshot"], params["data_dir"]),
+        **compared(params["snapshot"] if params["member"] else "", params["data_dir"]),
         "revision": 0 if answer["running"] else host.revision_of(params["data_dir"]),
         **said,
         "peers": etcd_peers(params["peer_port"]) if params["member"] and params["peer_port"] else [],

@@ -24,6 +24,12 @@ options:
     description: Name of the variable with the result of M(plainkube.cluster.etcd_restore) on each host.
     type: str
     required: true
+  backups:
+    description:
+      - Name of the variable with the result of C(etcd-backup find) on each etcd host, after a step with RV(find).
+      - Without it, there is no such step, and equal values of O(snapshot) count as the same backup.
+    type: str
+    default: ""
   memory:
     description: RV(memory) of the previous decision in this run. Empty for the first one.
     type: dict
@@ -86,6 +92,12 @@ options:
     description: Undo the latest restore instead.
     type: bool
     default: false
+  again:
+    description:
+      - Token of the latest finished restore, to restore the same source again. V(true) stands for any token.
+      - Without it, a run with that source only starts what is stopped.
+    type: str
+    default: ""
   folder:
     description: The folder on the hosts that is removed at the end. A snapshot with O(source=hosts) must not be in it.
     type: str
@@ -149,7 +161,7 @@ writers:
   returned: success
   type: bool
 token:
-  description: Token of the restore.
+  description: Token of the restore that the step is for.
   returned: always
   type: str
   sample: restore-20261121T030000Z-5f1e
@@ -174,10 +186,18 @@ revision:
   returned: success
   type: int
 cluster_ids:
-  description: IDs of the clusters to which the members belong.
+  description: IDs of the clusters to which the members belong. Empty if they were restored from the same snapshot.
   returned: success
   type: list
   elements: str
+find:
+  description: Whether the next decision needs O(backups).
+  returned: success
+  type: bool
+backup:
+  description: ID of the backup that was found, in the decision that follows RV(find). Otherwise empty.
+  returned: success
+  type: str
 look:
   description: Whether the next decision needs new information from all hosts, and not only the results of this step.
   returned: success

@@ -25,30 +25,43 @@ class Choice:
     holders: tuple[str, ...] = ()
 
 
-def choose_backup(answers: Mapping[str, Mapping[str, Any]], cluster_ids: Sequence[str]) -> Choice:
-    """Return the backup with the highest revision: local snapshots differ between hosts. Raises RestoreError.
+def best_backup(answers: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the backup with the highest revision, since local snapshots differ between hosts, and its holders.
 
-    answers: the result of `etcd-backup find` on each host, without rc if it was not asked.
+    answers: the result of `etcd-backup find` on each host, without rc if it was not asked. Returns {} if none was
+    asked. Raises RestoreError.
     """
     found = {host: json.loads(said["stdout"]) for host, said in answers.items() if said.get("rc") == 0}
     errors = {host: str(said.get("stderr") or said.get("msg")) for host, said in answers.items() if said.get("rc")}
-    unasked = ", ".join(host for host, said in answers.items() if "rc" not in said)
     if not all(error.startswith(NO_MATCH) for error in errors.values()) or (errors and not found):
         reasons = "".join(f"\n- {host}: {error}" for host, error in errors.items())
+        unasked = _unasked(answers)
         unknown = f"\n- {unasked}: not asked. Run site.yml to set up etcd-backup" if unasked else ""
         raise RestoreError(f"Cannot find the backup to restore:{reasons}{unknown}")
+    if not found:
+        return {}
+    best = max(found.values(), key=lambda backup: (backup["revision"], backup["time"]))
+    return {**best, "holders": tuple(host for host, backup in found.items() if backup["id"] == best["id"])}
+
+
+def _unasked(answers: Mapping[str, Mapping[str, Any]]) -> str:
+    return ", ".join(host for host, said in answers.items() if "rc" not in said)
+
+
+def choose_backup(answers: Mapping[str, Mapping[str, Any]], cluster_ids: Sequence[str]) -> Choice:
+    """Return the description of the best backup. Raises RestoreError."""
+    best, unasked = best_backup(answers), _unasked(answers)
     notes = []
     if unasked:
         notes.append(
             f"The backups were NOT checked on {unasked}: etcd-backup is not installed there with the settings of the "
             "inventory. The restore installs it. To check the backups before that, run site.yml."
         )
-    if not found:
+    if not best:
         return Choice((*notes, "It is unknown whether the backup exists, and how old it is."))
-    best = max(found.values(), key=lambda backup: (backup["revision"], backup["time"]))
     title = f"backup {best['id'][:8]} of {best['time']}"
     require_cluster(f"The {title}", best["cluster_id"], cluster_ids)
-    holders = tuple(host for host, backup in found.items() if backup["id"] == best["id"])
+    holders = best["holders"]
     notes += [
         f"This restores the {title}: revision {best['revision']}, {best['key_count']} keys, found on "
         f"{', '.join(holders)}. Its content is verified when it is fetched, before anything stops.",

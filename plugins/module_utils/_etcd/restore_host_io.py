@@ -11,11 +11,17 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import salvage_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
+    Connection,
+    EtcdError,
+    connection_from,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import hexadecimal
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
     SWAPPED,
     Layout,
@@ -97,6 +103,19 @@ def stopped(names: Sequence[str], deadline: float) -> Iterator[None]:
             units_io.systemctl("start", running, wait=False)
 
 
+def salvage(params: Mapping[str, Any], places: Layout, member: str) -> tuple[SnapshotProof, str]:
+    """Make a snapshot of a member's folder. Also returns why its log was not readable. params: of etcd_restore."""
+    connection = connection_from(params)
+    arguments = member, params["snapshot"], connection, params["etcd"], params["deadline"]
+    if params["token"]:
+        return salvage_io.salvage(*arguments)
+    if io.in_use(io.database_path(places)) and ask(connection):
+        return salvage_io.save(connection, params["snapshot"], params["deadline"]), ""
+    with stopped(params["units"], params["deadline"]):
+        io.require_stopped(places)
+        return salvage_io.salvage(*arguments)
+
+
 # --- The state of a host ----------------------------------------------------------------------------------------------
 
 # The options of modules that inspect a host.
@@ -128,9 +147,13 @@ def standing(params: Mapping[str, Any]) -> dict[str, Any]:
         "token": journal.token if journal else "",
         "source": journal.source if journal else "",
         "finished": journal.latest_finished if journal else "",
+        "finished_source": journal.finished_source if journal else "",
+        "finished_sha256": journal.finished_sha256 if journal else "",
+        "cancelled": bool(journal and journal.cancelled),
         "restored_revision": journal.revision if journal else 0,
         "kept": places.kept if journal and there.kept else "",
         "undone": places.undone if journal and there.undone else "",
+        "has_copy": bool(journal and there.staged),
         "has_data": has_data,
         "running": running,
         "written": bool(restored and journal and io.written_since(places.live_member, journal)),

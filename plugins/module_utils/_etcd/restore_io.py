@@ -46,6 +46,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore import Host, Request, Tool
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
     FINISHED,
+    OPEN,
     ROLLED_BACK,
     ROLLING_BACK,
     STAGED,
@@ -287,6 +288,8 @@ def stage(
             revision=proof.revision + request.bump_revision,
             key_count=proof.key_count,
             former=before.latest_finished if before else "",
+            former_source=before.finished_source if before else "",
+            former_sha256=before.finished_sha256 if before else "",
             source=source,
         )
         note(places, journal)
@@ -381,7 +384,7 @@ def roll_back(places: Layout, journal: Journal, steps: tuple[str, ...], discard:
     Data that clients may have written to is only removed with discard, which the caller sets if it exists elsewhere
     too.
     """
-    if journal.phase != STAGED:
+    if journal.phase in OPEN:
         journal = journal.at(ROLLING_BACK)
         note(places, journal)
     _rename(places, steps)

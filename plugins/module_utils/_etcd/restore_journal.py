@@ -104,8 +104,8 @@ class There:
 class Journal:
     """The progress of one restore. fingerprint: of the request. revision and key_count: of the restored data.
 
-    former: token of the previous finished restore, or empty. source: what is restored, as text that is equal for equal
-    requests.
+    source: what is restored, as text that is equal for equal requests. former, former_source, former_sha256: of the
+    previous finished restore, or empty. cancelled: an undo asked for the rollback of this unfinished restore.
     """
 
     token: str
@@ -118,11 +118,22 @@ class Journal:
     had_data: bool = True
     former: str = ""
     source: str = ""
+    former_source: str = ""
+    former_sha256: str = ""
+    cancelled: bool = False
 
     @property
     def latest_finished(self) -> str:
         """Return the token of the latest restore after which clients came back, empty if there is none."""
         return self.token if self.phase == FINISHED else self.former
+
+    @property
+    def finished_source(self) -> str:
+        return self.source if self.phase == FINISHED else self.former_source
+
+    @property
+    def finished_sha256(self) -> str:
+        return self.sha256 if self.phase == FINISHED else self.former_sha256
 
     def at(self, phase: str) -> Journal:
         return replace(self, phase=phase)

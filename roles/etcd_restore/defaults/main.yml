@@ -7,6 +7,7 @@ etcd_restore_from: "{{ 'member' if etcd_restore_from_member else 'repository' if
 etcd_restore_checked_id: ""
 etcd_restore_cluster_id: ""
 etcd_restore_bump_revision: 1000000000
+etcd_restore_again: ""
 etcd_restore_undo: false
 etcd_restore_lost_nodes: []
 etcd_restore_data_dir: /var/lib/etcd

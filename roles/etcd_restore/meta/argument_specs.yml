@@ -54,6 +54,14 @@ argument_specs:
         type: int
         description: How much the revision is raised above that of the snapshot and of the live data, so that it never decreases for clients.
         default: 1000000000
+      etcd_restore_again:
+        type: str
+        description:
+          - >-
+            Token of the latest finished restore, to restore the same snapshot, backup or member again. Without it, such a run keeps the data, starts what
+            is stopped, and shows the token.
+          - V(true) restores in every run, even in one that only repeats an interrupted run.
+        default: ""
       etcd_restore_undo:
         type: bool
         description:

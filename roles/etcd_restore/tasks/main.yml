@@ -15,6 +15,8 @@
       ansible.builtin.file:
         path: "{{ etcd_restore_folder }}"
         state: absent
+      # The copies on the other hosts and on the controller must still be removed.
+      ignore_unreachable: true
       when:
         - cluster_is_etcd
         # Another run that has taken over may be using it.

@@ -27,12 +27,8 @@
   vars:
     etcd_backup_fetch_cluster_id: "{{ etcd_restore_cluster_id }}"
   block:
-    - name: Look for the backup on every etcd host
-      ansible.builtin.include_role:
-        name: plainkube.cluster.etcd_backup
-        tasks_from: _find
-      vars:
-        etcd_backup_fetch_snapshot: "{{ etcd_restore_checked_id or etcd_restore_snapshot or 'newest' }}"
+    - name: Find out which backup is meant
+      ansible.builtin.import_tasks: find.yml
 
     - name: Choose the backup
       ansible.builtin.import_tasks: choose.yml
@@ -71,20 +67,26 @@
         ansible_become: false
       when: inventory_hostname == __etcd_restore_sender
 
-    - name: Fetch the snapshot to the controller
+    - name: Fetch the snapshot and its manifest to the controller
       ansible.builtin.fetch:
-        src: "{{ __etcd_restore_copy }}"
-        dest: "{{ __etcd_restore_fetched }}"
+        src: "{{ __etcd_restore_copy }}{{ __etcd_restore_suffix }}"
+        dest: "{{ __etcd_restore_fetched }}{{ __etcd_restore_suffix }}"
         flat: true
+      loop: "{{ __etcd_restore_suffixes }}"
+      loop_control:
+        loop_var: __etcd_restore_suffix
       when: inventory_hostname == __etcd_restore_sender
 
-    - name: Copy the snapshot to every etcd host
+    - name: Copy the snapshot and its manifest to every etcd host
       ansible.builtin.copy:
-        src: "{{ __etcd_restore_fetched }}"
-        dest: "{{ __etcd_restore_copy }}"
+        src: "{{ __etcd_restore_fetched }}{{ __etcd_restore_suffix }}"
+        dest: "{{ __etcd_restore_copy }}{{ __etcd_restore_suffix }}"
         owner: root
         group: root
         mode: "0600"
+      loop: "{{ __etcd_restore_suffixes }}"
+      loop_control:
+        loop_var: __etcd_restore_suffix
 
 # All hosts must have the same file as the first one.
 - name: Read the path of the snapshot

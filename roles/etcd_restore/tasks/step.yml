@@ -4,6 +4,7 @@
   plainkube.cluster.etcd_restore_step:
     answers: __etcd_restore_host
     results: __etcd_restore_result
+    backups: __etcd_backup_match
     memory: "{{ __etcd_restore_next.memory | default({}) }}"
     cluster: "{{ plainkube_cluster_name }}"
     confirm: "{{ etcd_restore_confirm }}"
@@ -18,6 +19,7 @@
     cluster_id: "{{ etcd_restore_cluster_id }}"
     member: "{{ etcd_restore_from_member }}"
     undo: "{{ etcd_restore_undo }}"
+    again: "{{ etcd_restore_again }}"
     folder: "{{ etcd_restore_folder }}"
   register: __etcd_restore_next
   run_once: true
@@ -28,12 +30,30 @@
   run_once: true
   when: __etcd_restore_next.notes | length > 0
 
+# If this run has nothing to restore, the next job must not restore a backup that is newer and that nobody has checked.
+- name: Pass the ID of the backup to the next jobs of an AWX workflow
+  ansible.builtin.set_stats:
+    data:
+      etcd_restore_checked_id: "{{ __etcd_restore_next.backup }}"
+    aggregate: false
+  run_once: true
+  when: ansible_check_mode and __etcd_restore_next.backup | length > 0
+
+- name: Find out which backup is meant
+  ansible.builtin.include_tasks:
+    file: "{{ role_path }}/tasks/find.yml"
+    apply:
+      ignore_errors: true
+      ignore_unreachable: true
+  when: __etcd_restore_next.find and cluster_is_etcd
+
 - name: Provide the snapshot on every etcd host
   ansible.builtin.include_tasks:
     file: "{{ role_path }}/tasks/obtain.yml"
     apply:
       # If the snapshot is missing, the next task fails with that message, and the reason is above.
       ignore_errors: true
+      ignore_unreachable: true
   when:
     - __etcd_restore_next.state == 'staged'
     - cluster_is_etcd
@@ -44,6 +64,7 @@
     token: "{{ __etcd_restore_next.token }}"
     run: "{{ __etcd_restore_next.run or omit }}"
     source: "{{ __etcd_restore_next.source }}"
+    undo: "{{ etcd_restore_undo }}"
     member: "{{ cluster_is_etcd }}"
     unit: etcd.service
     writers: "{{ __etcd_restore_own_writers }}"
@@ -69,4 +90,4 @@
 
 - name: Continue with the next step
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/{{ 'look' if __etcd_restore_next.look else 'step' }}.yml"
-  when: not (__etcd_restore_next.over or ansible_check_mode)
+  when: __etcd_restore_next.find or not (__etcd_restore_next.over or ansible_check_mode)

@@ -27,6 +27,8 @@ __etcd_restore_source: "{{ '' if __etcd_restore_giver else etcd_restore_from }}"
 # A local snapshot is only on the host that took it.
 __etcd_restore_holders: "{{ __etcd_restore_choice.holders | default([]) if __etcd_restore_source == 'repository' else [] }}"
 __etcd_restore_sender: "{{ __etcd_restore_holders[0] if 0 < __etcd_restore_holders | length < __etcd_restore_names | length else __etcd_restore_giver }}"
+# A backup has a manifest. A snapshot of one host's data has none.
+__etcd_restore_suffixes: "{{ [''] if __etcd_restore_giver else ['', '.json'] }}"
 __etcd_restore_is_file: "{{ __etcd_restore_source in ['controller', 'hosts'] }}"
 __etcd_restore_names_backup: >-
   {{ etcd_restore_snapshot | string is match('(newest|[0-9a-f]{8,64}|[0-9]{4}-[0-9]{2}-[0-9]{2}[T0-9:.Z+ -]*)$')

@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
@@ -104,7 +105,7 @@ def test_of_two_controllers_at_once_the_later_one_goes_on(hosts: RestoreHosts, s
     member.etcdctl("snapshot", "save", str(later))
     claim = member.data_dir.with_name("data.restore.run")
     before = claim.read_text() if claim.exists() else ""
-    first = hosts.begin(etcd_restore_snapshot=str(snapshot))
+    first = hosts.begin(etcd_restore_snapshot=str(snapshot), etcd_restore_again=True)
     try:
         wait_until(lambda: claim.exists() and claim.read_text() != before, "the first run acts", 300)
         code, said = hosts.restore(etcd_restore_snapshot=str(later))
@@ -119,15 +120,18 @@ def test_of_two_controllers_at_once_the_later_one_goes_on(hosts: RestoreHosts, s
 
 
 def test_check_mode_describes_a_file_and_fails_without_one(hosts: RestoreHosts, snapshot: Path) -> None:
-    code, said = hosts.restore("--check", etcd_restore_snapshot=str(snapshot))
+    code, said = hosts.restore("--check", etcd_restore_snapshot=str(snapshot), etcd_restore_again=True)
     assert code == 0, said[-6000:]
     assert "whose time is unknown because it has no manifest" in said and "etcd_restore_checked_id=" in said
     code, said = hosts.restore("--check", etcd_restore_from="hosts", etcd_restore_snapshot="/nothing.db")
     assert code != 0 and "/nothing.db does not exist on m0, m1, m2" in said, said[-6000:]
 
 
-def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: RestoreHosts, tmp_path: Path) -> None:
+def local_backups(hosts: RestoreHosts, tmp_path: Path) -> dict[str, Any]:
+    """Take a local backup on m0, then one on m1. Return the variables with which a restore finds them."""
     program, member = laid_out(tmp_path / "program"), hosts.servers.member(0)
+    # Backups tell by this object that a restored cluster is still the same one.
+    member.etcdctl("put", "/registry/namespaces/kube-system", '{"metadata": {"uid": "1f0e5c1a-0000-4000-8000-000000000001"}}')
     for name in hosts.services:
         host = Host(program, tmp_path / name, hosts.servers, "", name, {"environment_file": "", "verify": "file"})
         (tmp_path / f"run-{name}").write_text(f'#!/bin/sh\nexec {program} --config {host.configure()} "$@"\n')
@@ -136,12 +140,22 @@ def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: Res
             member.etcdctl("put", "/kept", name)
             host.good("backup")
     member.etcdctl("put", "/later", "1")
-    given = {
+    return {
         "__etcd_backup_program": f"{tmp_path}/run-{{{{ inventory_hostname }}}}",
         **{name: [] for name in ("__etcd_backup_program_files", "__etcd_backup_settings_files")},
         "__host_lacks_packages": False,
         "plainkube_backup_repository": "",
     }
+
+
+def copies(hosts: RestoreHosts) -> list[Path]:
+    """Return what a restore has left on the controller and on the hosts, except for the data that it keeps."""
+    patterns = ("state/etcd-restore/restore-*", "m?/restore", "m?/data.restore-*", "m?/data.undone-*")
+    return [path for pattern in patterns for path in hosts.folder.glob(pattern)]
+
+
+def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: RestoreHosts, tmp_path: Path) -> None:
+    given = local_backups(hosts, tmp_path)
     code, said = hosts.restore("--check", etcd_restore_snapshot="newest", **given)
     assert code == 0, said[-6000:]
     assert re.search(r"This restores the backup \w{8} of 20\d\d-\d\d-\d\dT\S+ .* found on m1", said)
@@ -149,5 +163,23 @@ def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: Res
     assert code != 0 and "starts with deadbeef" in said, said[-6000:]
     code, said = hosts.restore(etcd_restore_snapshot="newest", **given)
     assert code == 0, said[-6000:]
+    assert "no manifest" not in said
+    assert copies(hosts) == []
     require_restored(hosts)
     assert hosts.servers.member(2).etcdctl("get", "/kept", "--print-value-only").stdout.strip() == "m1"
+
+    hosts.servers.member(0).etcdctl("put", "/since", "1")
+    code, said = hosts.restore(etcd_restore_snapshot="newest", **given)
+    assert code == 0 and "so it was not restored again" in said, said[-6000:]
+    assert hosts.servers.member(2).etcdctl("get", "/since", "--print-value-only").stdout.strip() == "1"
+
+    # The last host is lost when the snapshot is already on the controller and on the other hosts.
+    fetched = hosts.folder / "state/etcd-restore"
+    lost = f"inventory_hostname == 'm2' and query('fileglob', '{fetched}/' ~ __etcd_restore_next.token | default('') ~ '/*.json')"
+    ssh = {"ansible_connection": f"{{{{ 'ssh' if {lost} else 'local' }}}}", "ansible_ssh_executable": str(tmp_path / "ssh")}
+    (tmp_path / "ssh").write_text("#!/bin/sh\necho No route to host >&2\nexit 255\n")
+    (tmp_path / "ssh").chmod(0o755)
+    again = re.findall(r"etcd_restore_again=([\w-]+)", said)[0]
+    code, said = hosts.restore(etcd_restore_snapshot="newest", etcd_restore_again=again, **given, **ssh)
+    assert code != 0 and "Nothing was stopped or changed. Reason: m2: " in said, said[-6000:]
+    assert copies(hosts) == []

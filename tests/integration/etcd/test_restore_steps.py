@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import data_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import ORDER, START_MEMBERS
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import ORDER, START_MEMBERS, SWAP
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore, etcd_restore_info
@@ -80,7 +80,7 @@ class Hosts:
         own = {**self.options(member), "endpoints": [member.endpoint]}
         return etcd_restore_info.look(Module(own, etcd_restore_info.ARGUMENTS).params)
 
-    def take(self, member: Member, step: dict[str, Any], snapshot: Path) -> dict[str, Any]:
+    def take(self, member: Member, step: dict[str, Any], snapshot: Path, undo: bool) -> dict[str, Any]:
         """Run a step on a host, as the role does."""
         self.here = member
         target = snapshot
@@ -103,7 +103,7 @@ class Hosts:
                 self.here = member
         told = {key: step[key] for key in ("state", "token", "run", "source", "revision")}
         units = [API] if step["writers"] else [ETCD]
-        arguments = {**given, **told, "units": units, "snapshot": str(target)}
+        arguments = {**given, **told, "units": units, "snapshot": str(target), "undo": undo}
         try:
             return etcd_restore.Restore(Module(arguments, etcd_restore.ARGUMENTS)).run()  # type: ignore[arg-type]
         except PlainkubeError as error:
@@ -136,7 +136,7 @@ class Hosts:
             # An immediate refusal is not a step, so "over" defaults to True.
             step = {"over": True, **Decision(checked, task_vars, False).result()}
             for name in step["hosts"] if not step["over"] else ():
-                hostvars[name]["results"] = self.take(members[name], step, snapshot)
+                hostvars[name]["results"] = self.take(members[name], step, snapshot, checked["undo"])
             yield step
             if step["over"]:
                 return
@@ -179,16 +179,28 @@ def test_a_run_that_ends_after_any_step_is_gone_on_with(one: Hosts, tmp_path: Pa
     for number, command in enumerate(ORDER):
         print(f"cut off after: {command.title}")
         servers.put("/later", "1")
-        assert one.run(snapshot, until=command.title)["title"] == command.title
+        again = one.look(servers.member(0))["finished"]
+        assert one.run(snapshot, until=command.title, again=again)["title"] == command.title
         if number >= in_place:
             one.start()
             servers.put("/since", "1")
-        end = one.run(snapshot)
+        end = one.run(snapshot, again=again)
         assert not end.get("failed"), end
         one.require_well()
         assert servers.get("/old") == b"1"
         assert servers.get("/later") is None
-        assert (servers.get("/since") == b"1") == (number >= in_place and command != ORDER[-1])
+        assert (servers.get("/since") == b"1") == (number >= in_place)
+
+
+def test_an_unfinished_restore_is_undone(one: Hosts, tmp_path: Path) -> None:
+    servers = one.servers
+    snapshot = tmp_path / "etcd.db"
+    servers.member(0).etcdctl("snapshot", "save", str(snapshot))
+    servers.put("/later", "1")
+    one.run(snapshot, until=SWAP.title)
+    assert "did not finish, and is undone" in one.run(snapshot, undo=True)["msg"]
+    one.require_well()
+    assert servers.get("/later") == b"1"
 
 
 def test_a_copied_inventory_and_a_changed_data_folder_are_refused(

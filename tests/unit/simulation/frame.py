@@ -123,9 +123,10 @@ class Simulation:
         self.command = world.commands[0]
         self.log: list[str] = []
         self.steps = 0
+        self.succeeded = False
 
     def start(self, command: str) -> Run:
-        self.command = command
+        self.command, self.succeeded = command, False
         self.runs.append(self.world.run(command))
         self.log.append(f"a run starts: {command}")
         return self.runs[-1]
@@ -145,6 +146,7 @@ class Simulation:
             assert isinstance(done, Step) and done.announced, f"the run took away the quorum: {done}"
         self.require_nothing_lost()
         if isinstance(done, End):
+            self.succeeded = done.ok
             assert not done.untrue, f"the last message is not true: {done}"
         return done
 
@@ -200,15 +202,18 @@ class Faults(RuleBasedStateMachine):
         return self.world.hosts[number % len(self.world.hosts)]
 
     def go_on(self, steps: int, which: int = -1) -> None:
-        """Let a run take steps, by default the latest."""
+        """Let a run take steps, by default the latest. If there is none, the operator starts one."""
         self.counts["events"] += 1
         self.sound = False
-        runs = self.simulation.runs
-        self.simulation.require_nothing_lost()
+        simulation, runs, commands = self.simulation, self.simulation.runs, self.world.commands
+        simulation.require_nothing_lost()
+        if steps and not runs:
+            # After a success any command, and otherwise the same again, as the messages advise.
+            simulation.start(commands[steps % len(commands)] if simulation.succeeded else simulation.command)
         if runs:
             run = runs[which % len(runs)]
             for _number in range(steps):
-                if isinstance(self.simulation.step(run), End):
+                if isinstance(simulation.step(run), End):
                     break
         self.sound = True
 
@@ -233,13 +238,10 @@ class Faults(RuleBasedStateMachine):
         simulation.start(simulation.command if command is None else commands[command % len(commands)])
         self.go_on(steps)
 
-    @rule(again=st.booleans(), steps=STEPS)
-    def the_controller_dies(self, again: bool, steps: int) -> None:
+    @rule(steps=STEPS)
+    def the_controller_dies(self, steps: int) -> None:
         self.simulation.runs.clear()
-        self.simulation.log.append("the controller dies")
-        if again:
-            self.simulation.start(self.simulation.command)
-        self.go_on(steps)
+        self.happened("the controller dies", steps)
 
     @rule(host=st.none() | ANY, steps=STEPS)
     def a_host_falls_silent(self, host: int | None, steps: int) -> None:
