@@ -38,6 +38,13 @@ def leftovers(lab: Lab) -> dict[str, str]:
     return lab.each(lab.members("etcd"), "ls -d /var/lib/etcd.restore-* /var/lib/etcd-restore 2>/dev/null; true")
 
 
+def anew(lab: Lab, snapshot: Path) -> dict[str, str]:
+    """Return the variables that restore a snapshot once more, even if the latest restore had the same one."""
+    journal = json.loads(lab.ssh(lab.members("etcd")[0], "cat /var/lib/etcd.restore.json 2>/dev/null || echo {}"))
+    latest = journal["token"] if journal.get("phase") == "finished" else journal.get("former", "")
+    return {"etcd_restore_snapshot": str(snapshot), "etcd_restore_again": latest}
+
+
 def clean(lab: Lab) -> None:
     """Delete the tests' ConfigMaps, including any that failed tests left in a reused lab."""
     for name in names(lab):
@@ -69,7 +76,7 @@ def test_without_the_name_of_the_cluster_nothing_is_changed(lab: Lab, snapshot: 
 
 def test_check_mode_says_what_it_would_do_and_does_nothing(lab: Lab, snapshot: Path) -> None:
     before = lab.processes()
-    run = restore(lab, "--check", etcd_restore_snapshot=str(snapshot))
+    run = restore(lab, "--check", **anew(lab, snapshot))
     for name in ("Swap the data", "Stop the units that write to etcd", "Start the API servers"):
         assert name in run.output
     assert lab.processes() == before
@@ -93,7 +100,7 @@ def test_a_file_that_is_no_good_leaves_everything_running(
     bad = tmp_path / "bad.db"
     bad.write_bytes(content)
     before = lab.processes()
-    run = play(lab, "restore_etcd.yml", etcd_restore_snapshot=str(bad), **extra)
+    run = play(lab, "restore_etcd.yml", **anew(lab, bad), **extra)
     assert run.code != 0
     assert words in " ".join(run.output.split())
     assert lab.processes() == before
@@ -106,7 +113,7 @@ def test_a_member_that_does_not_come_up_brings_the_old_data_back(lab: Lab, snaps
     text = "[Service]\nExecStartPre=/bin/false\n"
     lab.ssh(host, f"mkdir -p {drop_in} && cat > {drop_in}/broken.conf && systemctl daemon-reload", text)
     try:
-        run = play(lab, "restore_etcd.yml", etcd_restore_snapshot=str(snapshot), etcd_restore_deadline=45)
+        run = play(lab, "restore_etcd.yml", **anew(lab, snapshot), etcd_restore_deadline=45)
     finally:
         lab.ssh(host, f"rm -r {drop_in} && systemctl daemon-reload && systemctl restart --no-block etcd")
     assert run.code != 0
@@ -143,8 +150,11 @@ def test_two_of_three_hosts_destroyed(lab: Lab, snapshot: Path) -> None:
 def test_undoing_a_finished_restore(lab: Lab, snapshot: Path) -> None:
     put(lab, "before-undo")
     before = names(lab)
-    restore(lab, etcd_restore_snapshot=str(snapshot))
+    restore(lab, **anew(lab, snapshot))
     assert names(lab) == {"kept"}
+    put(lab, "since")
+    assert "so it was not restored again" in " ".join(restore(lab, etcd_restore_snapshot=str(snapshot)).output.split())
+    assert names(lab) == {"kept", "since"}
     restore(lab, etcd_restore_undo=True)
     assert names(lab) == before
     assert len(hashes(lab)) == 1
@@ -199,8 +209,9 @@ MOMENTS = [
 )
 def test_a_killed_run_is_finished_by_the_next(lab: Lab, snapshot: Path, task: str) -> None:
     put(lab, "not-in-the-snapshot")
-    KilledRun(command(lab, "restore_etcd.yml", etcd_restore_snapshot=str(snapshot))).at_task(task)
-    restore(lab, etcd_restore_snapshot=str(snapshot))
+    wish = anew(lab, snapshot)
+    KilledRun(command(lab, "restore_etcd.yml", **wish)).at_task(task)
+    restore(lab, **wish)
     assert names(lab) == {"kept"}
     assert len(hashes(lab)) == 1
     assert set(leftovers(lab).values()) == {""}
@@ -214,7 +225,8 @@ def test_what_is_written_to_a_half_restored_cluster_is_never_lost(lab: Lab, snap
         return int(re.findall(r'"Count" : (\d+)', found)[0])
 
     put(lab, "before-the-kill")
-    run = KilledRun(command(lab, "restore_etcd.yml", etcd_restore_snapshot=str(snapshot)))
+    wish = anew(lab, snapshot)
+    run = KilledRun(command(lab, "restore_etcd.yml", **wish))
     run.at_task("Compare the members with each other")
     site = lab.site()
     assert site.code != 0
@@ -225,7 +237,7 @@ def test_what_is_written_to_a_half_restored_cluster_is_never_lost(lab: Lab, snap
         lab.ssh(host, f"{ETCDCTL} txn > /dev/null", f"\n{puts}\n\n\n")
     assert written() == 1000
 
-    restore(lab, etcd_restore_snapshot=str(snapshot))
+    restore(lab, **wish)
     assert written() == 1000
 
     undone = restore(lab, etcd_restore_undo=True)

@@ -236,7 +236,8 @@ controller_workflows:
       description: ""
       spec: >-
         {{ lookup('plainkube.cluster.survey', 'etcd_restore_confirm', required=['etcd_restore_confirm']).spec + __awx_setup_backup_questions
-        + lookup('plainkube.cluster.survey', 'etcd_restore_from_member', 'etcd_restore_cluster_id', 'etcd_restore_undo', 'etcd_restore_lost_nodes').spec }}
+        + lookup('plainkube.cluster.survey', 'etcd_restore_from_member', 'etcd_restore_cluster_id', 'etcd_restore_undo', 'etcd_restore_lost_nodes').spec
+        + lookup('plainkube.cluster.survey', 'etcd_restore_again').spec }}
     simplified_workflow_nodes:
       - {identifier: check, unified_job_template: "{{ awx_setup_name }}: check a restore of etcd", success_nodes: [approve]}
       - identifier: approve

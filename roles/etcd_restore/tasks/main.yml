@@ -15,14 +15,23 @@
       ansible.builtin.file:
         path: "{{ etcd_restore_folder }}"
         state: absent
-      # The copies on the other hosts and on the controller must still be removed.
+      register: __etcd_restore_removal
+      # If a host does not answer, the copy on the controller must still be removed.
       ignore_unreachable: true
+      any_errors_fatal: false
       when:
         - cluster_is_etcd
         # Another run that has taken over may be using it.
         - not (__etcd_restore_next.taken_over | default(false))
         # One that was refused at once has none.
         - __etcd_restore_next.token | default('') | length > 0
+
+    - name: Name the hosts that may still have the snapshot
+      ansible.builtin.debug:
+        msg: >-
+          {{ inventory_hostname }} does not answer, and may still have copies of the snapshot, which contains all secrets of the cluster.
+          Run this again when it answers, to remove them.
+      when: __etcd_restore_removal is unreachable
 
     # Also those of runs that were killed, unless a run that has taken over is using its own.
     - name: Find snapshots on the controller

@@ -131,7 +131,9 @@ def local_backups(hosts: RestoreHosts, tmp_path: Path) -> dict[str, Any]:
     """Take a local backup on m0, then one on m1. Return the variables with which a restore finds them."""
     program, member = laid_out(tmp_path / "program"), hosts.servers.member(0)
     # Backups tell by this object that a restored cluster is still the same one.
-    member.etcdctl("put", "/registry/namespaces/kube-system", '{"metadata": {"uid": "1f0e5c1a-0000-4000-8000-000000000001"}}')
+    member.etcdctl(
+        "put", "/registry/namespaces/kube-system", '{"metadata": {"uid": "1f0e5c1a-0000-4000-8000-000000000001"}}'
+    )
     for name in hosts.services:
         host = Host(program, tmp_path / name, hosts.servers, "", name, {"environment_file": "", "verify": "file"})
         (tmp_path / f"run-{name}").write_text(f'#!/bin/sh\nexec {program} --config {host.configure()} "$@"\n')
@@ -174,12 +176,14 @@ def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: Res
     assert hosts.servers.member(2).etcdctl("get", "/since", "--print-value-only").stdout.strip() == "1"
 
     # The last host is lost when the snapshot is already on the controller and on the other hosts.
-    fetched = hosts.folder / "state/etcd-restore"
-    lost = f"inventory_hostname == 'm2' and query('fileglob', '{fetched}/' ~ __etcd_restore_next.token | default('') ~ '/*.json')"
-    ssh = {"ansible_connection": f"{{{{ 'ssh' if {lost} else 'local' }}}}", "ansible_ssh_executable": str(tmp_path / "ssh")}
+    manifest = f"'{hosts.folder}/state/etcd-restore/' ~ __etcd_restore_next.token | default('') ~ '/snapshot.db.json'"
+    lost = f"inventory_hostname == 'm2' and ({manifest}) is file"
+    ssh = {"ansible_connection": f"{{{{ 'ssh' if {lost} else 'local' }}}}"}
+    ssh["ansible_ssh_executable"] = str(tmp_path / "ssh")
     (tmp_path / "ssh").write_text("#!/bin/sh\necho No route to host >&2\nexit 255\n")
     (tmp_path / "ssh").chmod(0o755)
     again = re.findall(r"etcd_restore_again=([\w-]+)", said)[0]
     code, said = hosts.restore(etcd_restore_snapshot="newest", etcd_restore_again=again, **given, **ssh)
     assert code != 0 and "Nothing was stopped or changed. Reason: m2: " in said, said[-6000:]
-    assert copies(hosts) == []
+    assert "m2 does not answer, and may still have copies of the snapshot" in said
+    assert copies(hosts) == [hosts.servers.member(2).folder / "restore"]
