@@ -194,10 +194,11 @@ def test_a_run_that_ends_after_any_step_is_gone_on_with(one: Hosts, tmp_path: Pa
 
 def test_an_unfinished_restore_is_undone(one: Hosts, tmp_path: Path) -> None:
     servers = one.servers
+    servers.put("/old", "1")
     snapshot = tmp_path / "etcd.db"
     servers.member(0).etcdctl("snapshot", "save", str(snapshot))
     servers.put("/later", "1")
-    one.run(snapshot, until=SWAP.title)
+    assert one.run(snapshot, until=SWAP.title)["msg"] == SWAP.title
     assert "did not finish, and is undone" in one.run(snapshot, undo=True)["msg"]
     one.require_well()
     assert servers.get("/later") == b"1"

@@ -221,6 +221,14 @@ class Faults(RuleBasedStateMachine):
         self.simulation.log.append(event)
         self.go_on(steps)
 
+    def fault(self, kind: str, hosts: Sequence[str], steps: int, lasts: bool) -> None:
+        """Let hosts have a fault during these steps. If it lasts, until all faults end."""
+        getattr(self.world, kind).update(hosts)
+        self.happened(f"{kind}: {', '.join(hosts)}", steps)
+        if not lasts:
+            getattr(self.world, kind).difference_update(hosts)
+            self.simulation.log.append(f"no longer {kind}: {', '.join(hosts)}")
+
     @initialize(steps=STEPS)
     def the_first_run_starts(self, steps: int) -> None:
         self.simulation.start(self.world.commands[0])
@@ -240,24 +248,23 @@ class Faults(RuleBasedStateMachine):
 
     @rule(steps=STEPS)
     def the_controller_dies(self, steps: int) -> None:
+        """After these steps, so that the next event comes before the next run."""
+        self.go_on(steps)
         self.simulation.runs.clear()
-        self.happened("the controller dies", steps)
+        self.simulation.log.append("the controller dies")
 
-    @rule(host=st.none() | ANY, steps=STEPS)
-    def a_host_falls_silent(self, host: int | None, steps: int) -> None:
+    @rule(host=st.none() | ANY, steps=STEPS, lasts=st.booleans())
+    def a_host_falls_silent(self, host: int | None, steps: int, lasts: bool) -> None:
         """Without a host, the controller loses its network."""
-        self.world.silent.update(self.world.hosts if host is None else [self.host(host)])
-        self.happened(f"silent: {sorted(self.world.silent)}", steps)
+        self.fault("silent", self.world.hosts if host is None else [self.host(host)], steps, lasts)
 
-    @rule(host=ANY, steps=STEPS)
-    def a_host_fills_its_disk(self, host: int, steps: int) -> None:
-        self.world.full.add(self.host(host))
-        self.happened(f"{self.host(host)} has a full disk", steps)
+    @rule(host=ANY, steps=STEPS, lasts=st.booleans())
+    def a_host_fills_its_disk(self, host: int, steps: int, lasts: bool) -> None:
+        self.fault("full", [self.host(host)], steps, lasts)
 
-    @rule(host=ANY, steps=STEPS)
-    def a_host_fails_its_check(self, host: int, steps: int) -> None:
-        self.world.failing.add(self.host(host))
-        self.happened(f"{self.host(host)} fails its check", steps)
+    @rule(host=ANY, steps=STEPS, lasts=st.booleans())
+    def a_host_fails_its_check(self, host: int, steps: int, lasts: bool) -> None:
+        self.fault("failing", [self.host(host)], steps, lasts)
 
     @rule(host=ANY, at_write=STEPS, steps=STEPS)
     def a_host_loses_power(self, host: int, at_write: int, steps: int) -> None:

@@ -223,10 +223,11 @@ class Cluster(World):
         return data.origin == origins.get(command, SNAPSHOT.origin) and data.cluster != again
 
     def has_restored(self, command: str, wish: dict[str, Any]) -> bool:
-        """Return whether the cluster serves a finished restore of this command, so that nobody expects a stop."""
+        """Return whether clients use what this command restores, so that nobody expects it to stop the cluster."""
+        clients = any(API in one.running for one in self.machines.values())
         return any(
             self.is_wanted(command, one.disk[LIVE], wish.get("again", ""))
-            and self.finished(one) == one.disk[LIVE].cluster
+            and (clients or self.finished(one) == one.disk[LIVE].cluster)
             for one in self.serving()
         )
 

@@ -33,7 +33,7 @@ def simulated(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.hypothesis
 @pytest.mark.parametrize(
     ("members", "control_plane", "sequences"),
-    [("abc", "abc", 200), ("abc", "de", 30), ("b", "b", 30)],
+    [("abc", "abc", 300), ("abc", "de", 30), ("b", "b", 30)],
     ids=["stacked", "external", "single"],
 )
 def test_the_invariants_hold(members: str, control_plane: str, sequences: int) -> None:
