@@ -1,3 +1,4 @@
+---
 minor_changes:
   - >-
     Changes - etcd, containerd, the pod network and the Kubernetes components check their new command line before they are stopped.

@@ -174,9 +174,8 @@ last:
   - command: journalctl -u etcd | grep -e 'slow fdatasync' -e 'apply request took too long' | tail
     # grep finds nothing if no request was slow.
     status: 1
-  - {command: etcdctl alarm disarm, before: &settings set -a; . /etc/etcd/etcdctl.env}
   - command: etcdctl get /registry --prefix --keys-only | cut -d/ -f3 | sort | uniq -c | sort -n | tail
-    before: *settings
+    before: &settings set -a; . /etc/etcd/etcdctl.env
   - command: ETCDCTL_ENDPOINTS=https://<one>:2379 etcdctl snapshot save <file>
     before: *settings
     values: {<one>: 10.89.84.11, <file>: /root/one.db}
@@ -205,8 +204,8 @@ last:
   - journalctl -u 'etcd-backup@*'
   - command: /usr/local/lib/plainkube/etcd-backup fetch --snapshot 2026-11-21T17:00:00Z --to /root/etcd.db
     values: {"2026-11-21T17:00:00Z": $(date -u +%FT%TZ)}
-  - ansible -i inventories/mine etcd-1 -b -a '/usr/local/lib/plainkube/etcd-backup fetch --to /root/etcd.db'
-  - ansible -i inventories/mine etcd-1 -b -m ansible.builtin.fetch -a 'src=/root/etcd.db dest=./ flat=true'
+  - shell: ansible -i inventories/mine alpha -b -m ansible.builtin.fetch -a 'src=/root/etcd.db dest=./ flat=true'
+    where: controller
   - >-
     ansible localhost -m plainkube.cluster.etcd_snapshot_info
     -a '{"path": "etcd.db", "prefix": "/registry/configmaps/shop/"}'
@@ -220,9 +219,11 @@ last:
   - command: >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> -e etcd_restore_snapshot=<file>
     values: *snapshot
+  - shell: systemctl start etcd-backup@backup
+    where: alpha
   - >-
     ansible-playbook -i inventories/mine playbooks/restore_etcd.yml -e confirm=<cluster name>
-    -e etcd_restore_snapshot=$PWD/etcd.db
+    -e etcd_restore_snapshot=newest
   - command: restic forget <id> ...
     before: &repository set -a; . /etc/plainkube/etcd-backup/environment
     values: {<id> ...: latest}

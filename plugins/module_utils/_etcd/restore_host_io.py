@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import salvage_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
@@ -58,6 +59,8 @@ def obey(places: Layout, run: str) -> None:
         raise RestoreError(f"another run has taken over ({found.partition(' ')[2]}): this one has to stop")
     if found < run:
         write_atomically(places.claim, f"{run}\n".encode(), 0o600)
+    # Each step takes the cluster's claim anew, so other playbooks never stop a restore halfway: it stops them.
+    runs_io.enter({"id": run, "who": f"A restore ({run.partition(' ')[2]})", "begins": True, "number": 0})
 
 
 # --- Services ---------------------------------------------------------------------------------------------------------

@@ -107,6 +107,16 @@ def test_a_cluster_of_one_out_of_space_gets_its_room_back(tmp_path: Path) -> Non
         assert not answer.get("failed"), answer["msg"]
         assert (answer["changed"], answer["leader_moved_to"]) == (True, "")
         assert sizes(servers)["m0"] < before["m0"] / 2
+        alarm = servers.arguments(quota=6_000_000)
+        assert run_module("_etcd_alarm", alarm, check=True)["changed"] and "NOSPACE" in str(member.status())
+        assert [run_module("_etcd_alarm", alarm)["changed"] for _again in range(2)] == [True, False]
+        servers.put("one", "more")
+
+
+def test_a_run_that_a_later_one_has_followed_defragments_nothing(three: EtcdServers, claim_file: Path) -> None:
+    claim_file.write_text('{"number": 2, "id": "later", "who": "Somebody"}')
+    answer = run(three, min_size=0, min_fragmentation=0, claim="earlier")
+    assert answer["msg"].startswith("Somebody has started another run") and answer["defragmented"] == []
 
 
 def answers(member: Member) -> bool:

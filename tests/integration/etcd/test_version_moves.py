@@ -177,3 +177,12 @@ def test_nobody_answers(tmp_path: Path) -> None:
         assert "no etcd endpoint answers" in answer["msg"]
         # A member that has never run has no data to lose, so the gate passes.
         assert gate(servers, V3_7, data_dir=str(servers.member(0).data_dir))["move"] == "none"
+
+
+def test_a_stopped_member_may_get_the_version_that_its_data_has(tmp_path: Path) -> None:
+    with cluster(V3_7, folder=tmp_path, members=1) as servers:
+        member = servers.member(0)
+        wait_until(lambda: member.status().get("storageVersion", "").startswith("3.7"), "the cluster has its version")
+        member.stop()
+        assert gate(servers, V3_7, data_dir=str(member.data_dir))["move"] == "none"
+        assert "no etcd endpoint answers" in gate(servers, V3_6, data_dir=str(member.data_dir))["msg"]

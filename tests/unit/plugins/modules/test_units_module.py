@@ -272,7 +272,7 @@ def test_unit_that_does_not_get_ready(
     systemd.fate = fate
     answer = run(capfd, {"name": "a", "ready": ready})
     assert (answer["failed"], answer["changed"]) == (True, True)
-    assert answer["msg"].startswith(f"a.service {told}")
+    assert answer["msg"].removeprefix("a.service: what was seen\n").startswith(f"a.service {told}")
     assert "last words of a.service" in answer["msg"]
 
 
