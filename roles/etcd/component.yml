@@ -76,16 +76,18 @@ etcd:
         - /usr/local/bin/etcd
         - /etc/etcd/pki/ca.crt
   checks:
-    etcd-member: &member
+    etcd-member:
       type: http
       url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health"
       contains: '"health":"true"'
       unit: etcd.service
-      hint: see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/etcd.md
+      hint: &lost see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/etcd.md
     # A full database keeps its alarm until all members have restarted with a larger quota.
     etcd-serves:
-      <<: *member
+      type: http
       url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health?exclude=NOSPACE"
+      contains: '"health":"true"'
+      hint: *lost
     etcd-members:
       type: etcd_members
       endpoints: "{{ cluster_facts.etcd_endpoints }}"

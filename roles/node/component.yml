@@ -67,7 +67,7 @@ kubelet:
       url: "http://127.0.0.1:{{ cluster_ports.kubelet.health }}/healthz"
       contains: ok
       unit: kubelet.service
-    node: &node
+    node:
       type: node_ready
       name: "{{ inventory_hostname }}"
       url: "{{ cluster_facts.api_endpoint }}"
@@ -79,8 +79,13 @@ kubelet:
         {{ 'plainkube_network is none: install your own pod network as described in docs/network.md, then run site.yml again'
            if plainkube_network == 'none' else 'see "A node is NotReady" in docs/operations.md' }}
     node-reports:
-      <<: *node
       type: node_reports
+      name: "{{ inventory_hostname }}"
+      url: "{{ cluster_facts.api_endpoint }}"
+      ca: /etc/kubernetes/pki/ca.crt
+      certificate: /var/lib/kubelet/pki/kubelet-client-current.pem
+      key: /var/lib/kubelet/pki/kubelet-client-current.pem
+      unit: kubelet.service
   leaves:
     folders: [/etc/kubernetes, /var/lib/kubelet, /var/log/containers, /var/log/pods]
     mounts: [/var/lib/kubelet]

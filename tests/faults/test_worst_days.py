@@ -12,7 +12,7 @@ import time
 import pytest
 from certificates_past import expire_leaf_certificates
 from etcd_faults import ETCDCTL, api, hashes, names, put
-from faults_lab import FOLDER, Lab, at_once, is_ready, restarted, wait_for
+from faults_lab import FOLDER, Lab, at_once, is_ready, wait_for
 from plainkube_lab.access import lab_folder
 
 OLD, NEW = "3.6.14", "3.7.3"
@@ -103,12 +103,14 @@ def test_a_full_database_is_cured_by_a_larger_quota_while_a_client_writes(cluste
 
 def test_expired_certificates_together_with_a_pending_restart_are_healed(cluster):
     expire_leaf_certificates(cluster, state_of(cluster))
+    # Kubelets still have their valid certificates in memory. etcd reads its own for each connection.
+    cluster.each([*cluster.nodes], "systemctl restart --no-block kubelet")
     before = cluster.processes()
     extra = {"etcd_extra_arguments": {"log-level": "warn"}}
     cluster.converge(extra=extra)
     after = cluster.processes()
     members = [(host, "etcd.service") for host in cluster.members("etcd")]
-    assert set(members) <= restarted(before, after)
+    assert all(before[member].pid != after[member].pid for member in members)
     assert at_once(after[member] for member in members) == []
     assert cluster.converge(extra=extra).changed == set()
     cluster.converge()
