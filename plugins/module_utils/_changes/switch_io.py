@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from dataclasses import replace
 from pathlib import Path
@@ -24,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
     OWN_FILES,
     Plan,
     Unit,
+    UnitError,
     Wanted,
     wanted_units,
 )
@@ -175,6 +177,7 @@ class Switch:
             if newcomers:
                 units_io.systemctl("disable", newcomers)
                 units_io.systemctl("stop", newcomers)
+            self._end_converters(touched)
             undo.restore(self.name)
             # From here on, a boot must not undo what somebody repairs by hand.
             undo.forget(self.name)
@@ -216,6 +219,18 @@ class Switch:
                 if lines:
                     return "\n".join([f"another restart of {want.name} is not safe now:", *lines])
         return ""
+
+    def _end_converters(self, touched: dict[str, Unit]) -> None:
+        """End the newer programs before the older ones come back, or they might still convert their data.
+
+        Unlike after a stop, systemd starts them again if this run is cut off.
+        """
+        names = [want.name for want in self.wanted if want.converters and want.name in touched]
+        alive = [name for name in names if touched[name].running or touched[name].starting]
+        if alive and undo.converted(self.name):
+            # One that keeps crashing may have ended by now.
+            with contextlib.suppress(UnitError):
+                units_io.kill(alive)
 
     def _restart_former(self, wanted: list[Wanted], touched: dict[str, Unit]) -> None:
         """Bring the units up with the previous files, and check them. Raises UnitError."""

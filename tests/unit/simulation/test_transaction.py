@@ -94,3 +94,15 @@ def test_the_only_member_is_rolled_back_although_nothing_answers(members):
     world = members("b")
     world.failing.add("b")
     assert "and is healthy" in Simulation(world).whole("flag").message
+
+
+def test_a_rollback_that_is_cut_off_leaves_no_newer_process_behind_the_older_link(members):
+    world = members()
+    simulation = Simulation(world)
+    simulation.whole("flag")
+    world.failing.add("a")
+    run = simulation.start("upgrade")
+    simulation.until(run, "a: restart")
+    simulation.until(run, "a: has written etcd")
+    run.close()
+    simulation.require_recovery()

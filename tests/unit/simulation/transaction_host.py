@@ -163,6 +163,12 @@ def _systemctl(verb, _names, *_timeout, **_wait):
         call.pause("is down")
 
 
+def _kill(_names):
+    host, call = now.host, now.call
+    host.process = replace(host.process, state="crashed")
+    call.pause("kill", announced=len(host.world.hosts) == 1)
+
+
 def _sleep(seconds):
     now.host.world.pass_time(max(seconds, 3))
     # A host can also lose power while nothing is written.
@@ -218,6 +224,7 @@ def simulate_hosts(monkeypatch):
         (units_io, "clock", lambda: Clock(now.host.world.time, now.host.world.time)),
         (units_io, "newest_change", lambda path: Change(path, now.host.written[path])),
         (units_io, "systemctl", _systemctl),
+        (units_io, "kill", _kill),
         (units_io, "daemon_reload", lambda: None),
         (units_io, "journal", lambda _unit: []),
         (units_run, "time", SimpleNamespace(monotonic=lambda: now.host.world.time / SECOND, sleep=_sleep)),

@@ -122,6 +122,7 @@ def host(monkeypatch, tmp_path):
         (units_io, "newest_change", host.changed),
         (units_io, "systemctl", host.systemctl),
         (units_io, "daemon_reload", lambda: host.calls.append("daemon-reload")),
+        (units_io, "kill", lambda _names: host.calls.append(f"kill {host.link.readlink().parent.name}")),
         (units_io, "journal", lambda _unit: journal),
         (units_run, "time", SimpleNamespace(monotonic=lambda: host.time / SECOND, sleep=host.sleep)),
         (units_run, "wait_for", lambda chosen, _seconds: {name: host.attempt(one) for name, one in chosen.items()}),
@@ -281,6 +282,7 @@ def test_a_program_that_may_have_converted_its_data_stays(host, version, proof, 
     message = host.change("crash", link=version, converters=[str(host.link)], before_downgrade=proof)
     assert host.link.readlink().parent.name == ("1.2.3" if back else version)
     assert (HEALTHY if back else "web 1.3.0 may have converted its data, which 1.2.3 cannot read") in message
+    assert [call for call in host.calls if "kill" in call] == ["kill 1.3.0"] * (proof == ["older"])
 
 
 def test_a_program_that_was_never_started_has_converted_nothing(host):
