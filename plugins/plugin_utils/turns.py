@@ -26,6 +26,7 @@ class TurnError(PlainkubeError):
 
 def refusal(host: str, fault: str) -> str:
     """Return the message of hosts that do not get their turn."""
+    fault = fault.rstrip(".")
     return f"Nothing was restarted here, because it failed on {host}: {fault}. Fix that first, then run this again."
 
 

@@ -131,7 +131,7 @@ def test_a_kubelet_that_does_not_become_ready_is_rolled_back(cluster):
     """With another name, the kubelet passes its own health check, and the API refuses all that it reports."""
     run = cluster.site(extra={"node_extra_arguments": {"hostname-override": "somebody-else"}})
     assert run.code != 0
-    assert "kubelet.service: the node last reported to the API" in run.output, run.output[-6000:]
+    assert " is not ready: Kubelet stopped posting node status" in run.output, run.output[-6000:]
     assert "was rolled back to its previous files and versions and is healthy" in run.output
     assert cluster.converge().changed == set()
 
