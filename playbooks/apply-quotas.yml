@@ -1,4 +1,7 @@
 ---
-- name: Stop with the new name of this playbook
+- name: Warn about the old name of this playbook
   ansible.builtin.import_playbook: included/renamed.yml
-  vars: {cluster_renamed_playbook: apply_quotas.yml}
+  vars: {__cluster_new_playbook: apply_quotas.yml}
+
+- name: Run the playbook under its new name
+  ansible.builtin.import_playbook: apply_quotas.yml

@@ -1,12 +1,13 @@
 ---
-# For jobs that still use a name from 0.3.0. It fails with every --limit and --tags, and connects to no host.
-- name: Stop with the new name of this playbook
-  hosts: localhost:all
+# The first play of a playbook under its old name. It connects to no host.
+- name: Warn about the old name of this playbook
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
   gather_facts: false
-  serial: 1
-  any_errors_fatal: true
   tasks:
-    - name: Stop with the new name of this playbook
-      ansible.builtin.fail:
-        msg: "This playbook was renamed. Run playbooks/{{ cluster_renamed_playbook }} instead."
+    - name: Warn about the old name of this playbook
+      plainkube.cluster._old_names:
+        old: "playbooks/{{ __cluster_new_playbook | replace('_', '-') }}"
+        new: "playbooks/{{ __cluster_new_playbook }}"
+      run_once: true
       tags: always

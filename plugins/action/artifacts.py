@@ -30,6 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import look, machine
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.artifact_supply import (
@@ -48,7 +49,7 @@ class ActionModule(AnsweringAction):
         """Return what changed, or the faults."""
         self._task_vars = task_vars
         try:
-            result = self._run(self._arguments())
+            result = with_old_keys("artifacts", self._run(self._arguments()))
         except PlainkubeError as error:
             faults = error.faults if isinstance(error, ArtifactFaults) else [str(error)]
             result = {"failed": True, "msg": f"artifacts: {error}", "faults": faults}

@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight_io import inspect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply, this_run
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply, old_names, this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
 
@@ -65,7 +65,7 @@ HOST = {
     "dns_service_ip": {"type": "str", "default": ""},
     "minimum_memory_mib": {"type": "int", "required": True},
     "minimum_disk_mib": {"type": "dict", "required": True},
-    "kubernetes_version": {"type": "str", "required": True},
+    "kubernetes_version": {"type": "str", "default": ""},
     "minimum_kernel": {"type": "str", "required": True},
     "allow_cgroup_v1": {"type": "bool", "default": False},
     "reserved_memory": {"type": "dict", "options": RESERVED_MEMORY},
@@ -96,7 +96,7 @@ def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
 
 class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = validated(self._task.args, ARGUMENTS)
+        arguments = validated(old_names.with_old_host(self._task.args), ARGUMENTS)
         arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}
         items = self._described(arguments["artifacts"], task_vars)
         order = {**arguments, "artifacts": items, "own_units": own_units(), "etcd_ports": ports()["etcd"]}

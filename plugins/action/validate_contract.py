@@ -40,6 +40,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     role_input_faults,
     unknown_inputs,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.server_certificates import edge_faults, instance_faults
 
@@ -130,7 +131,7 @@ class ActionModule(ActionBase):
         members = members or set(task_vars["ansible_play_hosts_all"])
         given = {name: task_vars["hostvars"].raw_get(name) for name in task_vars["hostvars"] if name in members}
         set_here = [name for name in of_play if name not in defaults or _differ(of_play[name], defaults[name])]
-        set_names = {host: [*set_here, *(name for name in given[host] if name.startswith(PREFIX))] for host in given}
+        set_names = {host: _contract_names([*set_here, *given[host]]) for host in given}
 
         unrendered: list[Fault] = []
         hosts = {name: self._rendered(name, everywhere, given[name], specification, unrendered) for name in given}
@@ -190,22 +191,24 @@ class ActionModule(ActionBase):
         inputs = {role: self._inputs(role) for role in self._roles()}
         specification = {name: option for options in inputs.values() for name, option in options.items()}
         defaults = {name: value for role in inputs for name, value in self._defaults(role).items()}
-        values = self._values([*specification, *foreign.KUBESPRAY], task_vars, hosts, given)
-        old_names, unread = unknown_inputs(inputs, given)
+        values = self._values([*specification, *foreign.KUBESPRAY, *old_names.of_inventory()], task_vars, hosts, given)
+        unread = unknown_inputs(inputs, {host: old_names.without_old(names) for host, names in given.items()})
+        old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
         edge_hosts = task_vars["groups"].get(str(own.get("plainkube_edge_group")), [])
         faults = [
-            *role_input_faults(specification, values),
+            *role_input_faults({**specification, **old_names.options(specification)}, values),
             *router_password_faults(values, hosts, edge_hosts),
-            *old_names,
+            *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
         return faults, [
+            *old_names.warnings(old),
             *foreign.kubespray_warnings(values, hosts, set_names),
             *foreign.mirror_warnings(defaults, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
         ]
 
     def _defaults(self, role: str) -> dict[str, Any]:
-        return self._role_file(role, "defaults/main.yml") or {}
+        return old_names.plain_defaults(self._role_file(role, "defaults/main.yml") or {})
 
     def _values(
         self,
@@ -264,6 +267,11 @@ class ActionModule(ActionBase):
                     )
                 )
         return rendered
+
+
+def _contract_names(names: Iterable[str]) -> list[str]:
+    """Return those of the names that have the prefix of the contract, as they are today."""
+    return [old_names.new_name(name) for name in names if name.startswith(PREFIX)]
 
 
 def _differ(one: Any, other: Any) -> bool:

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 
 DOCUMENTATION = r"""
 name: _finding_lines
-short_description: One line for each of the first new findings of an audit
+short_description: "[INTERNAL] One line for each of the first new findings of an audit"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

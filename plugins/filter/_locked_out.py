@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder imp
 
 DOCUMENTATION = r"""
 name: _locked_out
-short_description: Whether the issuer of a kubelet's certificate is no longer trusted (internal)
+short_description: "[INTERNAL] Whether the issuer of a kubelet's certificate is no longer trusted"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 DOCUMENTATION = r"""
 name: _shutdown_seconds
-short_description: How long a kubelet delays the shutdown of its host (internal)
+short_description: "[INTERNAL] How long a kubelet delays the shutdown of its host"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.yaml_text import
 
 DOCUMENTATION = r"""
 name: _yaml_text
-short_description: A name as YAML that is read as text (internal)
+short_description: "[INTERNAL] A name as YAML that is read as text"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

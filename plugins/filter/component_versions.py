@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 
 DOCUMENTATION = r"""
 name: component_versions
-short_description: The component versions for a version of Kubernetes
+short_description: "[INTERNAL] The component versions for a version of Kubernetes"
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
 description:

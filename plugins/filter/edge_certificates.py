@@ -12,7 +12,7 @@ from ansible.errors import AnsibleFilterError
 
 DOCUMENTATION = r"""
 name: edge_certificates
-short_description: The certificates with which the edge terminates TLS
+short_description: "[INTERNAL] The certificates with which the edge terminates TLS"
 version_added: 0.3.0
 author: Plainkube contributors (@plainkube)
 description:

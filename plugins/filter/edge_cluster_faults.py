@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.edge i
 
 DOCUMENTATION = r"""
 name: edge_cluster_faults
-short_description: Missing Services and ports that the edge needs
+short_description: "[INTERNAL] Missing Services and ports that the edge needs"
 version_added: 0.3.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.edge i
 
 DOCUMENTATION = r"""
 name: edge_services
-short_description: The services of the edge with all defaults
+short_description: "[INTERNAL] The services of the edge with all defaults"
 version_added: 0.3.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.open
 
 DOCUMENTATION = r"""
 name: expected_on
-short_description: The ports and units that a host should have
+short_description: "[INTERNAL] The ports and units that a host should have"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.open
 
 DOCUMENTATION = r"""
 name: firewall
-short_description: The traffic that each host's firewall must allow
+short_description: "[INTERNAL] The traffic that each host's firewall must allow"
 version_added: 0.3.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topolo
 
 DOCUMENTATION = r"""
 name: https_urls
-short_description: The URL of a port on each host
+short_description: "[INTERNAL] The URL of a port on each host"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

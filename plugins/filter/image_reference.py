@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 
 DOCUMENTATION = r"""
 name: image_reference
-short_description: The reference of an image that the collection runs
+short_description: "[INTERNAL] The reference of an image that the collection runs"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

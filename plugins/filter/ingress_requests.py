@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.ingres
 
 DOCUMENTATION = r"""
 name: ingress_requests
-short_description: Requests that check the ingress of a host
+short_description: "[INTERNAL] Requests that check the ingress of a host"
 version_added: 0.3.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.open
 
 DOCUMENTATION = r"""
 name: listeners
-short_description: Ports that must be free on a host
+short_description: "[INTERNAL] Ports that must be free on a host"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

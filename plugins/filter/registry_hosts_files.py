@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract import
 
 DOCUMENTATION = r"""
 name: registry_hosts_files
-short_description: Configuration files of containerd for registry mirrors
+short_description: "[INTERNAL] Configuration files of containerd for registry mirrors"
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.running_versions
 
 DOCUMENTATION = r"""
 name: running_versions
-short_description: The component versions that a running cluster keeps
+short_description: "[INTERNAL] The component versions that a running cluster keeps"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -9,7 +9,7 @@ from typing import Any, Callable
 
 DOCUMENTATION = r"""
 name: without_empty
-short_description: A mapping without its empty entries
+short_description: "[INTERNAL] A mapping without its empty entries"
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
 description:

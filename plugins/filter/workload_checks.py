@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload
 
 DOCUMENTATION = r"""
 name: workload_checks
-short_description: Definitions of the checks of the smoke test workload
+short_description: "[INTERNAL] Definitions of the checks of the smoke test workload"
 description:
   - Returns definitions for M(plainkube.cluster.health) on a host, from the result of
     M(plainkube.cluster.verify_workload).

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload
 
 DOCUMENTATION = r"""
 name: workload_summary
-short_description: Summary of the smoke test on a host
+short_description: "[INTERNAL] Summary of the smoke test on a host"
 description:
   - Returns the number of passed checks, the number of kube-proxy's rules, and the checks that do not apply to this
     cluster.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _hosts
-short_description: The inventory groups of the cluster (internal)
+short_description: "[INTERNAL] The inventory groups of the cluster"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _strict_instances
-short_description: Names of the Traefik instances that match paths strictly (internal)
+short_description: "[INTERNAL] Names of the Traefik instances that match paths strictly"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: api_object
-short_description: An object from the cluster's API
+short_description: "[INTERNAL] An object from the cluster's API"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: ports
-short_description: The fixed ports of all components
+short_description: "[INTERNAL] The fixed ports of all components"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

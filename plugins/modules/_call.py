@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _call
-short_description: Call functions of this collection on a host, for its action plugins
+short_description: "[INTERNAL] Call functions of this collection on a host, for its action plugins"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

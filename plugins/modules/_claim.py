@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _claim
-short_description: Claim a host for this run, so that earlier runs stop
+short_description: "[INTERNAL] Claim a host for this run, so that earlier runs stop"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

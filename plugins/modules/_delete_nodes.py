@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _delete_nodes
-short_description: Delete the Node objects of lost hosts
+short_description: "[INTERNAL] Delete the Node objects of lost hosts"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _etcd_alarm
-short_description: Disarm the alarm NOSPACE of etcd if every member has room again
+short_description: "[INTERNAL] Disarm the alarm NOSPACE of etcd if every member has room again"
 description:
   - Internal. Do not use it in a task.
   - Warns if the alarm has to stay. That must not keep a run from repairing other things.

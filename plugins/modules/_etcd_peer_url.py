@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _etcd_peer_url
-short_description: Change the peer URL of an etcd member, for the role etcd
+short_description: "[INTERNAL] Change the peer URL of an etcd member, for the role etcd"
 description:
   - Internal. Do not use it in a task.
   - Refuses unless all other members are healthy at one of O(endpoints).

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _etcd_restore_choice
-short_description: Say which backup or file a restore of etcd uses, for the role etcd_restore
+short_description: "[INTERNAL] Say which backup or file a restore of etcd uses, for the role etcd_restore"
 description:
   - Internal. Do not use it in a task.
 version_added: 0.4.0

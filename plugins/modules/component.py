@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: component
-short_description: Run a component of the cluster, and roll back when a change fails
+short_description: "[INTERNAL] Run a component of the cluster, and roll back when a change fails"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

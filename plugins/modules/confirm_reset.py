@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: confirm_reset
-short_description: Refuse a reset of the wrong hosts
+short_description: "[INTERNAL] Refuse a reset of the wrong hosts"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

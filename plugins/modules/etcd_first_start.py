@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_first_start
-short_description: Decide how an etcd member without data may start
+short_description: "[INTERNAL] Decide how an etcd member without data may start"
 description:
   - Returns whether the member creates a new cluster with the others, or joins an existing one that expects it.
   - Refuses if the member has lost its data. It would vote as if it had never seen any data, and two such members of

@@ -253,6 +253,10 @@ key_count:
   returned: with V(all) and V(finish), when it was finished
   type: int
   sample: 100000
+keys:
+  description: The old name of RV(key_count). Templates must write C(['keys']).
+  returned: with V(all) and V(finish), when it was finished
+  type: int
 revision:
   description: Revision of the new cluster.
   returned: with V(all) and V(finish), when it was finished
@@ -288,6 +292,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_census import Rules
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_requests import REQUEST_BYTES
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 
 COMMAND = {"type": "list", "elements": "str"}
 MEMBER_ARGUMENTS = {
@@ -482,7 +487,7 @@ def main() -> None:
         answer = call.run()
     except PlainkubeError as error:
         module.fail_json(msg=str(error), **(call.known() if call else {}))
-    module.exit_json(**answer)
+    module.exit_json(**with_old_keys("etcd_migrate", answer))
 
 
 if __name__ == "__main__":

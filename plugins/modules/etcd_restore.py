@@ -46,8 +46,10 @@ options:
         restored with O(raw).
       - To undo a finished restore, restore the data that it kept. This way, the revision never decreases.
       - V(set_aside) renames the live data and creates an empty folder, for a member that starts again without data.
+      - V(known) changes nothing. It is the old name of M(plainkube.cluster.etcd_restore_info).
     type: str
-    choices: [claimed, proven, staged, stopped, swapped, started, checked, finished, rolled_back, salvaged, set_aside]
+    choices: [claimed, proven, staged, stopped, swapped, started, checked, finished, rolled_back, salvaged, set_aside,
+      known]
     required: true
   token:
     description:
@@ -154,17 +156,6 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Verify the snapshot on every host
-  plainkube.cluster.etcd_restore:
-    state: proven
-    snapshot: /var/backups/etcd/etcd.db
-    name: "{{ inventory_hostname }}"
-    members:
-      alpha: https://192.0.2.11:2380
-      beta: https://192.0.2.12:2380
-      gamma: https://192.0.2.13:2380
-  register: proof
-
 - name: Restore the snapshot next to the live data
   plainkube.cluster.etcd_restore:
     state: staged
@@ -175,7 +166,6 @@ EXAMPLES = r"""
       alpha: https://192.0.2.11:2380
       beta: https://192.0.2.12:2380
       gamma: https://192.0.2.13:2380
-    sha256: "{{ hostvars['alpha'].proof.sha256 }}"
     owner: etcd
     group: etcd
 
@@ -200,6 +190,13 @@ phase:
   returned: always
   type: str
   sample: staged
+token: {description: The token of the latest restore., returned: always, type: str}
+finished: {description: The token of the latest finished restore., returned: always, type: str}
+restored_revision: {description: The revision of the data from the latest restore., returned: always, type: int}
+kept: {description: Folder of the data that was live before the latest restore., returned: always, type: str}
+kept_revision: {description: The revision of the data that RV(finished) kept., returned: with V(known), type: int}
+has_data: {description: Whether there is a live database., returned: always, type: bool}
+running: {description: Whether the member is running., returned: always, type: bool}
 same_request:
   description: Whether that restore has the same file, members and O(bump_revision).
   returned: with V(proven)
@@ -274,9 +271,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import MIGRATION, Layout
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
 
 STATES = ["claimed", "proven", "staged", "stopped", "swapped", "started", "checked", "finished", "rolled_back"]
-STATES += ["salvaged", "set_aside"]
+STATES += ["salvaged", "set_aside", "known"]
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "state": {"type": "str", "required": True, "choices": STATES},
     "token": {"type": "str", "no_log": False},
@@ -340,6 +338,11 @@ class Restore:
         return {**self.answer, **host_io.standing(self.params)}
 
     # One method for each state
+
+    def state_known(self) -> None:
+        self.module.warn(notice("The state known of etcd_restore", "the module plainkube.cluster.etcd_restore_info"))
+        finished = self.journal.latest_finished if self.journal else ""
+        self.answer["kept_revision"] = io.revision_of(self.places_of(finished).kept_member) if finished else 0
 
     def state_claimed(self) -> None:
         # A step of an earlier run may still be in progress.

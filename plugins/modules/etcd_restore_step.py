@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_restore_step
-short_description: Decide on the next step of an etcd restore
+short_description: "[INTERNAL] Decide on the next step of an etcd restore"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

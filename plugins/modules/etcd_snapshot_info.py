@@ -108,7 +108,7 @@ entries:
   returned: with O(keys), or O(prefix) without O(compare_with)
   type: list
   elements: dict
-  contains:
+  contains: &entries
     key:
       description: The key. Bytes that are not UTF-8 are written as C(\xff).
       type: str
@@ -136,6 +136,12 @@ entries:
     lease:
       description: Its lease, 0 if it has none.
       type: int
+keys:
+  description: The old name of RV(entries). Templates must write C(['keys']).
+  returned: with O(keys), or O(prefix) without O(compare_with)
+  type: list
+  elements: dict
+  contains: *entries
 missing:
   description: Keys in O(keys) that do not exist.
   returned: with O(keys)
@@ -176,6 +182,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import verify_snapshot
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import content_of, difference
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 
 
 def shown(name: bytes) -> str:
@@ -266,7 +273,7 @@ def main() -> None:
         answer = look(module.params)
     except (PlainkubeError, OSError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(**answer)
+    module.exit_json(**with_old_keys("etcd_snapshot_info", answer))
 
 
 if __name__ == "__main__":

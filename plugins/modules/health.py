@@ -70,6 +70,9 @@ options:
         C(nodes_ready): the same for all C(names). C(node_reports): the running process of C(unit) has renewed the Lease
         of the node C(name)."
       - "C(changes_finished): no change of a component is waiting to be finished or rolled back."
+      - "Two old types keep working with a warning. C(dial): the pod that runs agnhost's netexec at C(via) reaches
+        C(target), and the answer contains C(contains). C(etcd_first_start): C(data_dir) has data, or no cluster at
+        C(endpoints) remembers that C(member) had some; with C(ca), C(certificate), C(key)."
     type: dict
 attributes:
   check_mode:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: network_policy_rules
-short_description: Remove the rules of NetworkPolicies from a host's kernel
+short_description: "[INTERNAL] Remove the rules of NetworkPolicies from a host's kernel"
 description:
   - The rules of kube-router's firewall stay in the kernel when it stops, so that policies stay enforced while it
     restarts. When policies are no longer enforced, the rules must be removed, or they would apply to new pods that get

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: objects
-short_description: Apply a set of Kubernetes API objects and remove what it no longer contains
+short_description: "[INTERNAL] Apply a set of Kubernetes API objects and remove what it no longer contains"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

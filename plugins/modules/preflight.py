@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Check all hosts of the play before anything is changed on them
+short_description: "[INTERNAL] Check all hosts of the play before anything is changed on them"
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
 description:

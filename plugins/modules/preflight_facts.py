@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight_facts
-short_description: Read the facts that decide whether a cluster can be installed on a host
+short_description: "[INTERNAL] Read the facts that decide whether a cluster can be installed on a host"
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
 description:
@@ -133,6 +133,7 @@ options:
         default: []
       node_dns_address:
         description: Address of the node-local DNS cache, empty if there is none.
+        aliases: [dns_cache_address]
         type: str
         default: ""
       dns_service_ip:
@@ -150,7 +151,7 @@ options:
       kubernetes_version:
         description: The requested Kubernetes version. If empty, the cluster keeps its own.
         type: str
-        required: true
+        default: ""
       minimum_kernel:
         description: Oldest supported kernel.
         type: str

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: reset
-short_description: Remove everything that the collection installed on a host, and nothing else
+short_description: "[INTERNAL] Remove everything that the collection installed on a host, and nothing else"
 description:
   - Stops and disables units, removes pods, remaining processes, mounts, interfaces, routes and packet filter tables,
     and deletes data (including etcd's), configuration, programs and users. Needs neither the API nor etcd, and

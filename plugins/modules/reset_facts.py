@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: reset_facts
-short_description: Read the facts that decide whether a host may be reset
+short_description: "[INTERNAL] Read the facts that decide whether a host may be reset"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: validate_contract
-short_description: Validate the inventory and variables of a cluster
+short_description: "[INTERNAL] Validate the inventory and variables of a cluster"
 version_added: 0.1.0
 author: Plainkube contributors (@plainkube)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: verify_workload
-short_description: Run, check and remove the smoke test workload
+short_description: "[INTERNAL] Run, check and remove the smoke test workload"
 description:
   - Runs two small web servers on every node, one of them behind a Service, the other one on a host port. Waits until
     all are ready, reads logs and runs a command in each pod of the Service. Then removes everything.
@@ -342,7 +342,7 @@ class Workload:
 
     def prove(self, pods: list[dict[str, Any]]) -> None:
         """Check pods and NetworkPolicies, which both mostly means waiting, at the same time. Raises PlainkubeError."""
-        checks: list[tuple[Callable[[Any], None], Any]] = [(self.prove_pods, pods)]
+        checks: list[tuple[Callable[[Any], object], Any]] = [(self.prove_pods, pods)]
         if self.options["network_policies"]:
             checks.append((self.policies().check, self.options["domain"]))
         with ThreadPoolExecutor(len(checks)) as pool:

@@ -8,6 +8,7 @@ from typing import Any
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answers import role_of
 
 
@@ -20,6 +21,7 @@ class RoleInputs:
 
     def option(self, name: str) -> dict[str, Any] | None:
         """Return the specification of an input, or None if there is no such input."""
+        name = new_name(name)
         role = role_of(name, self.roles)
         if role is None:
             return None

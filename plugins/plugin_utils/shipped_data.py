@@ -9,6 +9,7 @@ from abc import abstractmethod
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.plugin_utils import old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiModuleAction
 
 
@@ -21,7 +22,10 @@ class ShippedDataAction(ApiModuleAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         shipped = self.shipped()
-        answer = self.run_module({**shipped, **self._task.args}, task_vars)
+        arguments = old_names.with_old_predicates(self._task.args)
+        if self._connection.transport == "local":
+            arguments = old_names.with_old_paths(arguments, self._loader.get_basedir())
+        answer = self.run_module({**shipped, **arguments}, task_vars)
         # Remove the data from the output, where it would hide the task's own arguments.
         for name in shipped:
             answer.get("invocation", {}).get("module_args", {}).pop(name, None)

@@ -218,7 +218,7 @@ def test_variables_from_the_command_line_count(site: Site) -> None:
 def test_the_local_proxy_cannot_be_moved_away_from_its_clients(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     (fault,) = faults_in(site.run(groups, {"api_proxy_port": 7443}))
-    assert "api_proxy_port: unknown variable. Rename it to plainkube_api_port." in fault
+    assert "api_proxy_port: differs from its successor plainkube_api_port. Set only plainkube_api_port." in fault
 
 
 def test_numbers_and_truth_in_quotes_are_named(site: Site) -> None:

@@ -46,6 +46,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results 
     reason_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import sysctls
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.checks import (
+    attempt_dial,
+    attempt_etcd_first_start,
+)
 
 FIRST_PAUSE = 0.1
 LONGEST_PAUSE = 1.0
@@ -392,6 +396,11 @@ KINDS: dict[str, Kind] = {
     "node_ready": Kind(attempt_nodes_ready, frozenset({"url", "name"}), TLS_KEYS),
     "node_reports": Kind(attempt_node_reports, frozenset({"url", "name", "unit"}), TLS_KEYS),
     "nodes_ready": Kind(attempt_nodes_ready, frozenset({"url", "names"}), TLS_KEYS),
+    # Old names.
+    "dial": Kind(partial(attempt_dial, get), frozenset({"via", "target"}), frozenset({"contains"})),
+    "etcd_first_start": Kind(
+        partial(attempt_etcd_first_start, get), frozenset({"data_dir", "member", "endpoints"}), TLS_KEYS
+    ),
 }
 
 

@@ -18,7 +18,7 @@ ROLES = Path(__file__).resolve().parents[3] / "roles"
 
 
 def role_names() -> list[str]:
-    """Return the names of the roles, without old names, which have no specification and only fail."""
+    """Return the names of the roles, without old names, which have no file for a specification."""
     return sorted(path.parents[1].name for path in ROLES.glob("*/meta/argument_specs.yml"))
 
 

@@ -35,13 +35,6 @@ SECRET_VARIABLES = frozenset(
 )
 # Roles decide on one host what all nodes do with these inputs.
 SHARED_INPUTS = ("network_kind", "network_policy_enabled")
-# How the names of variables began up to 0.3.0, and how they begin now.
-RENAMED = {
-    "api_proxy_port": "plainkube_api_port",
-    "dns_cache_": "node_dns_",
-    "etcd_restore_member": "etcd_replace_member",
-    "plainkube_dns_cache": "plainkube_node_dns",
-}
 TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "str": ((str, int), "text"),
     "path": ((str,), "a path"),
@@ -94,31 +87,18 @@ def _unknown(known: Container[str], set_names: Mapping[str, Iterable[str]]) -> l
     return sorted(unknown.items())
 
 
-def _new_name(name: str) -> str:
-    """Return the present name of a variable that was renamed, or an empty string."""
-    return next((new + name.removeprefix(old) for old, new in RENAMED.items() if name.startswith(old)), "")
+def unknown_inputs(inputs: Mapping[str, Iterable[str]], set_names: Mapping[str, Iterable[str]]) -> dict[str, str]:
+    """Return the unknown variables that have the prefix of a role, each with that role.
 
-
-def unknown_inputs(
-    inputs: Mapping[str, Iterable[str]], set_names: Mapping[str, Iterable[str]]
-) -> tuple[list[Fault], dict[str, str]]:
-    """Return faults for old names of inputs, and all other unknown variables with the prefix of a role, with that role.
-
-    inputs: the names that each role reads. set_names: the names that each host sets. The other variables are not
-    faults: they may belong to other software (node_exporter_version).
+    inputs: the names that each role reads. set_names: the names that each host sets. These variables are not faults:
+    they may belong to other software (node_exporter_version).
     """
     known = {name for names in inputs.values() for name in names}
-    faults, unread = [], {}
-    for name, hosts in _unknown(known, set_names):
-        role = max((role for role in inputs if name.startswith(f"{role}_")), key=len, default="")
-        if not role:
-            continue
-        if name in RENAMED or _new_name(name) in known:
-            remedy = f"Rename it to {_new_name(name)}."
-            faults.append(Fault(together(hosts, set_names), name, "", "unknown variable", remedy))
-        else:
+    unread = {}
+    for name, _hosts in _unknown(known, set_names):
+        if role := max((role for role in inputs if name.startswith(f"{role}_")), key=len, default=""):
             unread[name] = role
-    return faults, unread
+    return unread
 
 
 def _variable_of(path: str) -> str:
@@ -138,7 +118,7 @@ def spelling_faults(specification: Mapping[str, Any], set_names: Mapping[str, It
         if not name.startswith(PREFIX):
             continue
         near = nearest(name[len(PREFIX) :], [known[len(PREFIX) :] for known in specification])
-        near = _new_name(name) if _new_name(name) in specification else near and PREFIX + near
+        near = near and PREFIX + near
         remedy = (
             f"Rename it to {near}." if near else "Remove it, or use a variable from the README of the role cluster."
         )

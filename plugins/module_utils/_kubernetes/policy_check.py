@@ -49,10 +49,10 @@ class PolicyCheck:
         service = policy_matrix.service(self.namespace, f"policy-server-{uid[:8]}")
         self.scratch.fill([*policy_matrix.pods(self.namespace, workload.pod_spec(image), self.nodes), service])
 
-    def check(self, domain: str) -> None:
+    def check(self, domain: str) -> tuple[list[Way], float]:
         """Test connections without policies, then create these and test again. Raises PlainkubeError.
 
-        domain: the DNS domain of the cluster.
+        domain: the DNS domain of the cluster. Returns the connections, and the seconds until policies were enforced.
         """
         self.scratch.find()
         self.wait(self.missing)
@@ -65,9 +65,12 @@ class PolicyCheck:
         ways = policy_matrix.ways(self.nodes, addresses, name, outside)
         self.wait(lambda: self.faults(policy_matrix.before(ways)))
         self.scratch.fill(policy_matrix.policies(self.namespace))
+        created = time.monotonic()
         # Denied connections show that the policies are enforced. Only then do the allowed ones prove anything.
         self.wait(lambda: self.faults([way for way in ways if not way.allowed]))
+        seconds = time.monotonic() - created
         self.wait(lambda: self.faults(ways))
+        return ways, seconds
 
     def wait(self, look: Callable[[], list[str]]) -> None:
         """Repeat a check until it returns no problems. Raises PlainkubeError with the last ones after the deadline."""

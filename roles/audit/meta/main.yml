@@ -1,8 +1,8 @@
 ---
 galaxy_info:
   standalone: false
-  description: Renamed to workload_audit
+  description: The old name of workload_audit
 argument_specs:
   main:
-    short_description: Renamed to workload_audit
-    description: Only fails with a message that gives the new name.
+    short_description: The old name of workload_audit
+    description: Runs the role workload_audit, with a warning.

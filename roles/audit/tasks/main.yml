@@ -1,5 +1,9 @@
 ---
-- name: Stop with the new name of this role
-  ansible.builtin.fail:
-    msg: The role audit was renamed. Use plainkube.cluster.workload_audit instead, and change the prefix of its variables to workload_audit_.
-  tags: always
+- name: Warn about this old name
+  plainkube.cluster._old_names:
+    old: The role audit
+    new: plainkube.cluster.workload_audit
+  run_once: true
+
+- name: Run the role workload_audit
+  ansible.builtin.import_role: {name: plainkube.cluster.workload_audit, public: true}

@@ -1,8 +1,8 @@
 ---
 galaxy_info:
   standalone: false
-  description: Renamed to node_dns
+  description: The old name of node_dns
 argument_specs:
   main:
-    short_description: Renamed to node_dns
-    description: Only fails with a message that gives the new name.
+    short_description: The old name of node_dns
+    description: Runs the role node_dns, with a warning.

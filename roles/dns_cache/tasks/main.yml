@@ -1,5 +1,10 @@
 ---
-- name: Stop with the new name of this role
-  ansible.builtin.fail:
-    msg: The role dns_cache was renamed. Use plainkube.cluster.node_dns instead, and change the prefix of its variables to node_dns_.
-  tags: always
+- name: Warn about this old name
+  plainkube.cluster._old_names:
+    old: The role dns_cache
+    new: plainkube.cluster.node_dns
+    inputs_of: node_dns
+  run_once: true
+
+- name: Run the role node_dns
+  ansible.builtin.import_role: {name: plainkube.cluster.node_dns, public: true, rolespec_validate: false}

@@ -2,14 +2,8 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-# With an ignored tenancy_kubeconfig, the quotas would be applied to the wrong cluster.
-- name: Check that no variable has its old name
-  ansible.builtin.assert:
-    that: __quota_old_names | length == 0
-    fail_msg: "Rename {{ __quota_old_names | join(', ') }} to {{ __quota_old_names | map('replace', 'tenancy_', 'quota_') | join(', ') }}."
-    quiet: true
-  vars:
-    __quota_old_names: "{{ query('ansible.builtin.varnames', '^tenancy_(deadline|delete_|document|file|force|kubeconfig|on_shrink|report_)') }}"
+- name: Check variables that have an old name
+  plainkube.cluster._old_names: {inputs_of: quota}
   run_once: true
 
 - name: Check that there is a tenants document

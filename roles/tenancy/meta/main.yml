@@ -1,8 +1,8 @@
 ---
 galaxy_info:
   standalone: false
-  description: Renamed to quota
+  description: The old name of quota
 argument_specs:
   main:
-    short_description: Renamed to quota
-    description: Only fails with a message that gives the new name.
+    short_description: The old name of quota
+    description: Runs the role quota, with a warning.

@@ -1,5 +1,9 @@
 ---
-- name: Stop with the new name of this role
-  ansible.builtin.fail:
-    msg: The role tenancy was renamed. Use plainkube.cluster.quota instead, and change the prefix of its variables to quota_.
-  tags: always
+- name: Warn about this old name
+  plainkube.cluster._old_names:
+    old: The role tenancy
+    new: plainkube.cluster.quota
+  run_once: true
+
+- name: Run the role quota
+  ansible.builtin.import_role: {name: plainkube.cluster.quota, public: true}

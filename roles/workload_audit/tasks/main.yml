@@ -2,16 +2,8 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-# With an ignored audit_kubeconfig, the report would be about the wrong cluster.
-- name: Check that no variable has its old name
-  ansible.builtin.assert:
-    that: __workload_audit_old_names | length == 0
-    fail_msg: "Rename {{ __workload_audit_old_names | join(', ') }} to workload_{{ __workload_audit_old_names | join(', workload_') }}."
-    quiet: true
-  vars:
-    __workload_audit_old_names: >-
-      {{ query('ansible.builtin.varnames', '^workload_audit_') | map('replace', 'workload_', '', 1)
-         | intersect(query('ansible.builtin.varnames', '^audit_')) }}
+- name: Check variables that have an old name
+  plainkube.cluster._old_names: {inputs_of: workload_audit}
   run_once: true
 
 - name: Audit every workload
