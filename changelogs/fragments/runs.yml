@@ -4,17 +4,8 @@ breaking_changes:
     Messages - The texts of errors and warnings have changed. Update scripts and alerts that search logs for the old
     ones. Metrics and exit codes are the same.
   - >-
-    Paths - Relative paths of reports, tenants documents and kubeconfigs begin in the folder where you start
-    ``ansible-playbook``, and no longer in that of the playbook. Check the paths in your jobs.
-  - >-
-    Playbooks - Their names have underscores instead of hyphens, such as ``playbooks/verify_cluster.yml``. Update
-    your commands and job templates: an old name is an error that gives the new one.
-    You can now import each of them from the installed collection, such as
-    ``plainkube.cluster.verify_cluster``.
-  - >-
-    Variables - A misspelt or removed variable of a role is an error, and was ignored before. Use the name that the
-    message suggests, or remove the variable. There is only a warning if it could belong to another program, such as
-    ``node_exporter_version``.
+    Paths - Relative paths of reports begin in the folder where you start ``ansible-playbook``, and no longer in that of
+    the playbook. Check where your jobs collect them. Tenants documents, baselines and kubeconfigs are found in both.
 major_changes:
   - >-
     Changes - If a change fails on a host, that host gets its previous files and versions back, and the run stops
@@ -45,6 +36,8 @@ minor_changes:
   - >-
     Smoke test - In large clusters, the smoke test checks a sample of the paths between nodes: 4,400 checks instead
     of 34,943 for 83 nodes.
+  - >-
+    Variables - There is a warning about a variable that begins with the name of a role and is not one of its inputs.
 security_fixes:
   - >-
     Terminal - Nodes, pods and tenants could change what your terminal shows, with control characters in what they report.

@@ -5,7 +5,7 @@ release_summary: |-
 
   **Before you upgrade** a cluster of version 0.3.0:
 
-  - Read the breaking changes below. The new names of playbooks concern everybody.
+  - Read the breaking changes below. Playbooks, roles and variables keep working under their old names.
   - If hosts install from a mirror, run ``tools/artifacts pin``. If nodes pull images from your own registry, copy the images again
     with ``skopeo copy --all``.
   - Check the disks of your nodes. They keep up to 500 MiB of logs for each container, and control-plane hosts 10 GB of audit logs.

@@ -70,10 +70,12 @@ derived:
   cluster_pod_cidrs: cluster_facts.pod_cidrs
   cluster_runs_kube_router: cluster_facts.runs_kube_router
   cluster_service_cidrs: cluster_facts.service_cidrs
-  cluster_topology: cluster_facts.topology
 
 # The same, where today's value has another form.
 converted:
+  cluster_topology:
+    successor: cluster_facts.topology
+    value: "{{ cluster_facts.topology | dict2items | rejectattr('key', 'eq', 'kinds') | items2dict }}"
   cluster_network:
     successor: cluster_facts.network
     value: "{{ cluster_facts.network | combine({'checks': cluster_facts.network.units | map('splitext') | map('first') | list}) }}"

@@ -77,3 +77,9 @@ def test_module_utils_do_not_need_ansible(path: Path) -> None:
         if isinstance(node, ast.ImportFrom) and node.module:
             names = [node.module]
         assert [name for name in names if name.split(".")[0] == "ansible"] == []
+
+
+@pytest.mark.parametrize("kind", DOCUMENTED_KINDS)
+def test_a_private_plugin_is_labelled_as_internal(kind: str) -> None:
+    private = {name: found["doc"] for name, found in documentation()[kind].items() if "._" in name}
+    assert [name for name, doc in private.items() if not doc["short_description"].startswith("[INTERNAL] ")] == []

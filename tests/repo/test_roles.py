@@ -14,6 +14,7 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import all_openings, expected_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults, successors
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = role_names()
@@ -29,7 +30,7 @@ def loaded(path: Path) -> Any:
 
 
 def defaults_of(role: str) -> dict[str, Any]:
-    return loaded(ROOT / "roles" / role / "defaults" / "main.yml") or {}
+    return plain_defaults(loaded(ROOT / "roles" / role / "defaults" / "main.yml") or {})
 
 
 def options(role: str) -> dict[str, Any]:
@@ -186,7 +187,7 @@ def test_every_variable_of_the_contract_is_known_and_read() -> None:
             text = expressions(path) if jinja else path.read_text(encoding="utf-8")
             for name in re.findall(r"\bplainkube_[a-z0-9_]+\b", text):
                 mentioned.setdefault(name, set()).add(str(path.relative_to(ROOT)))
-    assert {name: paths for name, paths in mentioned.items() if name not in known} == {}
+    assert {name: paths for name, paths in mentioned.items() if name not in {*known, *successors()}} == {}
     readers = [path for path in (ROOT / "plugins").rglob("*.py") if "_contract" not in str(path.relative_to(ROOT))]
     # The rest of this package only validates variables, which does not count as using them.
     readers += [ROOT / "plugins/module_utils/_contract" / name for name in ("facts.py", "groups.py")]

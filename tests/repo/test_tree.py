@@ -22,6 +22,8 @@ BIN = Path(sys.executable).parent
 INVENTORIES = sorted(path.parent.name for path in (ROOT / "inventories").glob("*/hosts.yml"))
 PLAYBOOKS = [path.name for path in playbooks(ROOT)]
 SAMPLES = [name for name in INVENTORIES if name != "lab"]
+# Nobody reads these from top to bottom.
+LISTS = ("LICENSE", "surface.txt")
 NOT_OURS = {
     ".venv",
     ".cache",
@@ -63,7 +65,7 @@ def test_tests_that_only_run_on_request_can_be_loaded() -> None:
 def test_files_and_functions_are_short_enough_to_be_read() -> None:
     """Markdown pages are exempt: readers jump to a heading."""
     tracked = [ROOT / name for name in ran("git", "ls-files", "-z").stdout.split("\0")[:-1]]
-    sources = [path for path in tracked if path.is_file() and path.suffix != ".md" and path.name != "LICENSE"]
+    sources = [path for path in tracked if path.is_file() and path.suffix != ".md" and path.name not in LISTS]
     texts = {path: path.read_text(encoding="utf-8", errors="replace") for path in sources}
     assert [path for path, text in texts.items() if text.count("\n") > 600] == []
     functions = [

@@ -74,41 +74,10 @@ def test_inputs_of_roles_have_the_type_that_the_role_says(inputs: dict[str, Any]
     assert "hush" not in str(fault)
 
 
-@pytest.mark.parametrize(
-    ("name", "words"),
-    [
-        ("dns_cache_entries", "Rename it to node_dns_entries."),
-        # The nearest name means the opposite: the member whose data replaces that of all others.
-        ("etcd_restore_member", "Rename it to etcd_replace_member."),
-    ],
-)
-def test_old_inputs_of_roles_are_named_with_the_new_one(name: str, words: str) -> None:
-    inputs = {
-        "control_plane": ["control_plane_apiserver_extra_arguments", "control_plane_scheduler_extra_arguments"],
-        "dns": ["dns_cache_seconds"],
-        "node_dns": ["node_dns_entries"],
-        "etcd": ["etcd_version", "etcd_replace_member"],
-        "etcd_backup": ["etcd_backup_folder"],
-        "etcd_restore": ["etcd_restore_from_member"],
-        "node": ["node_maximum_pods"],
-    }
-    good = ["node_maximum_pods", "plainkube_zone", "nodes"]
-    (fault,), unread = specification.unknown_inputs(inputs, {"a": [*good, name], "b": good})
-    assert (fault.host, fault.variable) == ("a", name)
-    assert words in str(fault)
-    assert unread == {}
-
-
-def test_an_old_name_of_the_contract_is_an_error_that_gives_the_new_one() -> None:
-    known: dict[str, Any] = {"plainkube_dns_hosts": {}, "plainkube_node_dns": {}}
-    (fault,) = specification.spelling_faults(known, {"a": ["plainkube_dns_cache"]})
-    assert "Rename it to plainkube_node_dns." in str(fault)
-
-
 @pytest.mark.parametrize(("name", "role"), [("node_max_pods", "node"), ("node_dns_x", "node_dns")])
 def test_variables_that_may_be_of_something_else_are_no_faults(name: str, role: str) -> None:
     inputs = {"node": ["node_maximum_pods"], "node_dns": []}
-    assert specification.unknown_inputs(inputs, {"a": [name]}) == ([], {name: role})
+    assert specification.unknown_inputs(inputs, {"a": [name]}) == {name: role}
 
 
 @pytest.mark.parametrize(("rate", "sound"), [(1, True), (0.5, True), ("0.5", False), ("2", False)])
