@@ -134,7 +134,7 @@ def test_the_validation_refuses_wrong_values_of_old_variables() -> None:
 @pytest.fixture(scope="module")
 def expected() -> dict[str, Any]:
     """Return expressions, each with the value that release 0.3.0 gave it with its inventory ha."""
-    found: dict[str, Any] = json.loads((ROOT / "tests/released/0.3.0/expressions.json").read_text(encoding="utf-8"))
+    found: dict[str, Any] = json.loads((ROOT / "tests/released/503e27b5/expressions.json").read_text(encoding="utf-8"))
     return found
 
 
@@ -144,7 +144,7 @@ def test_derived_variables_and_filters_have_their_old_values(expected: dict[str,
     values = "[" + ", ".join(expected) + "]"
     write = {"copy": {"content": f"{{{{ {values} | to_json }}}}", "dest": f"{tmp_path}/values"}, "run_once": True}
     play = playbook(tmp_path, {"hosts": "control_plane", "tasks": [CONTRACT, write]})
-    inventory = ("-i", "tests/released/0.3.0/inventories/ha")
+    inventory = ("-i", "tests/released/503e27b5/inventories/ha")
     _said, warnings = run(*inventory, *LOCAL[2:], play, ansible_become=False, cluster_versions=VERSIONS)
     found = dict(zip(expected, json.loads((tmp_path / "values").read_text())))
     # Instances have gained keys.

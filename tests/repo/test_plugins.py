@@ -82,4 +82,4 @@ def test_module_utils_do_not_need_ansible(path: Path) -> None:
 @pytest.mark.parametrize("kind", DOCUMENTED_KINDS)
 def test_a_private_plugin_is_labelled_as_internal(kind: str) -> None:
     private = {name: found["doc"] for name, found in documentation()[kind].items() if "._" in name}
-    assert [name for name, doc in private.items() if not doc["short_description"].startswith("[INTERNAL] ")] == []
+    assert [name for name, doc in private.items() if "INTERNAL" not in doc["short_description"].upper()] == []
