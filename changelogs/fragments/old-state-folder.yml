@@ -2,7 +2,7 @@
 minor_changes:
   - >-
     Workload audit - The new rule ``namespace-policy-one-way`` reports namespaces whose NetworkPolicies cover only
-    ingress or only egress. It only warns until you write a new baseline or set ``warn_only: false`` for it:
+    ingress or only egress. It only warns until you write a new baseline or set ``since: 1`` for it:
     `audit <docs/audit.md#start-with-a-baseline>`__.
 bugfixes:
   - >-

@@ -140,6 +140,7 @@ class ActionModule(AnsweringAction):
         with contextlib.nullcontext() if check_mode else folder.lock():
             maker.name_cluster(cluster)
             maker.make_parts()
+            maker.record_format()
             # In check mode, files that are still missing cannot be compared.
             if not maker.take_back(comparison):
                 names = {name for name in arguments["hosts"] or () if is_control_plane(task_vars["hostvars"][name])}

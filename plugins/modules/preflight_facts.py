@@ -337,6 +337,7 @@ facts:
       type: dict
     identity:
       description:
+        - C(format) is the version of the format of the collection's files on the host.
         - The identity of the host's cluster, empty if it belongs to none. C(authorities), C(kubelet) and
           C(signer) are certificates, C(service_account) is a public key, and C(encryption_keys) are digests of the keys
           that encrypt Secrets. C(encrypts_otherwise) is true if their name or provider is not the one that this

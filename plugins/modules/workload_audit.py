@@ -89,7 +89,9 @@ options:
     choices: [critical, high, medium, low, never]
     default: high
   baseline:
-    description: File with known findings, which do not make the module fail.
+    description:
+      - File with known findings, which do not make the module fail.
+      - Built-in rules that are newer than the file only warn.
     type: path
   write_baseline:
     description:
@@ -195,6 +197,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit import re
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
     read_baseline,
     read_cluster,
+    require_replaceable,
     require_template,
     write,
     write_reports,
@@ -219,7 +222,9 @@ class Run:
         self.waivers = audits.waivers_of(options["exemptions"], self.rules)
         self.warnings: list[str] = []
         self.baseline = None
-        if options["baseline"] and not options["write_baseline"]:
+        if options["write_baseline"]:
+            require_replaceable(options["baseline"])
+        elif options["baseline"]:
             self.baseline = read_baseline(options["baseline"])
         self.scope = Scope(tuple(options["namespaces"]), tuple(options["exclude_namespaces"]))
 
@@ -231,9 +236,7 @@ class Run:
             name: thing["metadata"] for (_namespace, name), thing in cluster.kept.get("Namespace", {}).items()
         }
         audit = audits.look(cluster.subjects(), self.rules, now, self.waivers, namespaces)
-        baseline = (
-            audits.baseline_of(audit.findings, audit.checked) if self.options["write_baseline"] else self.baseline
-        )
+        baseline = audits.baseline_of(audit.findings, self.rules) if self.options["write_baseline"] else self.baseline
         if baseline is not None:
             audits.compare(audit, baseline)
         self.warnings = audits.only_warn(audit, self.rules, baseline)
@@ -248,9 +251,9 @@ class Run:
         return audit, report
 
 
-def hold_baseline(path: str, audit: audits.Audit, check_mode: bool) -> bool:
+def hold_baseline(path: str, baseline: dict[str, Any], check_mode: bool) -> bool:
     """Write the baseline if it differs, and return whether it does."""
-    text = json.dumps(audits.baseline_of(audit.findings, audit.checked), indent=1) + "\n"
+    text = json.dumps(baseline, indent=1) + "\n"
     if Path(path).is_file() and Path(path).read_text(encoding="utf-8") == text:
         return False
     if not check_mode:
@@ -307,7 +310,9 @@ def main() -> None:
         run = Run(options)
         api = Api(options)
         audit, report = run.look(api, datetime.now(timezone.utc))
-        changed = options["write_baseline"] and hold_baseline(options["baseline"], audit, module.check_mode)
+        changed = options["write_baseline"] and hold_baseline(
+            options["baseline"], audits.baseline_of(audit.findings, run.rules), module.check_mode
+        )
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])
     except PlainkubeError as error:

@@ -20,6 +20,7 @@ from typing import Any
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
     INTERRUPTED,
     CertificateError,
@@ -35,6 +36,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
+    FORMAT,
     RESTORE,
     SERVICE_ACCOUNT_KEY,
     SERVICE_ACCOUNT_PUBLIC_KEY,
@@ -133,6 +135,13 @@ class StateMaker:
         for part in ("pki", "secrets"):
             if not self.check_mode:
                 self.folder.file(part).mkdir(mode=0o700, exist_ok=True)
+
+    def record_format(self) -> None:
+        """Record the version of the folder's format, so that a release that is too old for it refuses the folder."""
+        found, version = self.folder.version(), str(STATE_FOLDER.version)
+        if found != version:
+            self.write(FORMAT, f"{version}\n".encode(), 0o644)
+            self.outcomes.append(Outcome(FORMAT, (f"was {found}" if found else MISSING,)))
 
     def take_back(self, comparison: Comparison) -> bool:
         """Recover missing certificates from the hosts. In check mode, return whether something is still missing.

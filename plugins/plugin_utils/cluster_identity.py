@@ -13,9 +13,15 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import HOST_FILES
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES, ENCRYPTION, digest
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import (
+    AUTHORITIES,
+    ENCRYPTION,
+    FORMAT,
+    digest,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import (
     SIGNER,
@@ -51,7 +57,7 @@ class Host:
     """The identity of the cluster that a host belongs to.
 
     encrypts_otherwise: its API server has another key name, provider or resource than this collection configures.
-    trusted_clients: its list of the CAs that API servers trust.
+    trusted_clients: its list of the CAs that API servers trust. format: the version of our files on it.
     """
 
     name: str
@@ -62,6 +68,7 @@ class Host:
     encryption_keys: Sequence[str] = ()
     encrypts_otherwise: bool = False
     trusted_clients: str = ""
+    format: str | None = None
 
 
 @dataclass(frozen=True)
@@ -102,7 +109,13 @@ def read_host(name: str, identity: Mapping[str, Any]) -> Host:
         tuple(identity.get("encryption_keys") or ()),
         bool(identity.get("encrypts_otherwise")),
         identity.get("trusted_clients") or "",
+        identity.get("format"),
     )
+
+
+def format_faults(hosts: Iterable[Host]) -> list[str]:
+    """Return which hosts have files that this release cannot read."""
+    return [f"{fault}." for host in hosts if (fault := HOST_FILES.fault(host.format, f"{FORMAT} on {host.name}"))]
 
 
 def is_control_plane(variables: Mapping[str, Any]) -> bool:
@@ -149,7 +162,7 @@ class _Comparer:
 
     def __init__(self, folder: StateFolder, cluster: str, hosts: Sequence[Host], unknown: Sequence[str]) -> None:
         self.folder, self.cluster, self.unknown = folder, cluster, unknown
-        self.faults: list[str] = []
+        self.faults = format_faults(hosts)
         self.lost: list[str] = []
         self.certificates: dict[str, str] = {}
         self.secrets: dict[str, tuple[str, ...]] = {}

@@ -21,6 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import (
     Host,
     cluster_of,
+    format_faults,
     listed,
     read_host,
     shown,
@@ -85,6 +86,8 @@ def identity_faults(
 
     unverified: hosts that the user has named. Even these must not belong to a cluster with another name.
     """
+    if unreadable := format_faults(asked.host for asked in hosts):
+        return unreadable
     own = {name: _authority(folder, name) for name in AUTHORITIES}
     foreign: dict[str, list[str]] = {}
     doubtful: dict[str, list[str]] = {}

@@ -24,10 +24,16 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io i
     sync_folder,
     write_atomically,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import (
+    SEALED_STATE,
+    STATE_FOLDER,
+    version_in,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
     ADMIN_KUBECONFIG,
     CLUSTER_NAME,
+    FORMAT,
     StateFolder,
     authority_key,
 )
@@ -67,7 +73,12 @@ _Readable.add_representer(
 
 def seal(state: State, passphrase: str) -> str:
     """Return a state as the text of an ansible-vault file."""
-    content = {"cluster": state.cluster, "number": state.number, "files": dict(state.files)}
+    content = {
+        "format": SEALED_STATE.version,
+        "cluster": state.cluster,
+        "number": state.number,
+        "files": dict(state.files),
+    }
     secret = VaultSecret(passphrase.encode())
     sealed: bytes = VaultLib().encrypt(yaml.dump(content, Dumper=_Readable, sort_keys=True), secret=secret)
     return sealed.decode()
@@ -80,6 +91,11 @@ def unseal(text: str, passphrases: Sequence[str]) -> State | None:
         content = yaml.safe_load(VaultLib(secrets).decrypt(text))
     except AnsibleError:
         return None
+    where = "The sealed state"
+    fault = SEALED_STATE.fault(content.get("format"), where)
+    fault = fault or STATE_FOLDER.fault(version_in(content["files"].get(FORMAT, "")), where)
+    if fault:
+        raise SealedStateError(f"{fault}.")
     for name in content["files"]:
         # Users who know the passphrase are trusted, but may make mistakes.
         if ".." in Path(name).parts or (name not in FILES and Path(name).parts[0] not in FOLDERS):

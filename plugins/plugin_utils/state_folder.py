@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import locked_within
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER, version_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.x509 import (
     Authority,
@@ -20,6 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.x509 import (
 )
 
 CLUSTER_NAME = "cluster-name"
+# The version of the folder's format. It is in pki because older releases refuse a sealed state with other new names.
+FORMAT = "pki/format"
 SERVICE_ACCOUNT_KEY = "secrets/service-account.key"
 SERVICE_ACCOUNT_PUBLIC_KEY = "secrets/service-account.pub"
 ENCRYPTION_KEY = "secrets/encryption-key"
@@ -50,9 +53,21 @@ class StateFolder:
     """Reads the files in the folder. Its path may start with ~, and does not have to exist yet."""
 
     def __init__(self, path: str) -> None:
+        """Raises CertificateError if the path is relative, or if the folder is from a newer release."""
         self.path = Path(path).expanduser()
         if not self.path.is_absolute():
             raise CertificateError(f"state_dir '{path}' is not an absolute path on the controller")
+        if fault := STATE_FOLDER.fault(self.version(), str(self.file(FORMAT))):
+            raise CertificateError(fault)
+
+    def version(self) -> str | None:
+        """Return the version of the folder's format, None if it has none. Raises CertificateError."""
+        try:
+            return version_in(self.file(FORMAT).read_text(encoding="utf-8", errors="replace"))
+        except (FileNotFoundError, NotADirectoryError):
+            return None
+        except OSError as error:
+            raise CertificateError(f"{self.file(FORMAT)} on the controller cannot be read: {error.strerror}") from error
 
     def file(self, name: str) -> Path:
         return self.path / name

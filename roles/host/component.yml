@@ -40,6 +40,8 @@ rollback:
       mode: "0644"
     - {template: usr/local/lib/plainkube/undo.j2, mode: "0755"}
     - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
+    # It is part of this component because every host has it. The number is HOST_FILES of module_utils/_base/formats.py.
+    - {path: /var/lib/plainkube/format, content: "# Managed by plainkube.cluster. The format of its files on this host.\n2\n", mode: "0644"}
   units:
     # Only runs at boot, and only if there is a change to roll back.
     - {name: plainkube-undo.service, state: stopped, enabled: true}

@@ -37,6 +37,7 @@ rules:
   - id: ephemeral-storage-limit-missing
     title: No limit for what is written to the node's disk
     severity: low
+    since: 2
     kinds: [Workload]
     why: One container wrote debugging output into its own file system until the node's disk was full. The kubelet then evicted other teams' pods as well.
     expression: containers[?!(resources.limits."ephemeral-storage")].name
@@ -167,6 +168,7 @@ rules:
   - id: pdb-overlap
     title: Several PodDisruptionBudgets for the same pods
     severity: high
+    since: 2
     kinds: [Workload]
     why: A Helm chart contained a budget, and the team already had one. Kubernetes does not evict a pod that two budgets select, so no node could be drained.
     expression: length(facts.budgets) > `1` && facts.budgets
@@ -189,6 +191,7 @@ rules:
   - id: single-replica-exposed
     title: A single replica behind an Ingress
     severity: medium
+    since: 2
     kinds: [Deployment, StatefulSet]
     why: A shop's front end had one replica. Whenever its node was drained for an update, the shop was offline until the pod had started on another node.
     expression: facts.replicas == `1` && facts.ingresses
@@ -198,6 +201,7 @@ rules:
   - id: replicas-beside-autoscaler
     title: Manifest that sets the number of replicas of an autoscaled workload
     severity: medium
+    since: 2
     kinds: [Deployment, StatefulSet]
     why: >-
       The autoscaler had scaled an application to 20 replicas. Each deployment at noon reset it to 3, and it took minutes to scale up again at the busiest time.
@@ -208,6 +212,7 @@ rules:
   - id: autoscaler-without-target
     title: Autoscaler whose target does not exist
     severity: medium
+    since: 2
     kinds: [HorizontalPodAutoscaler]
     why: A Deployment was renamed, but its autoscaler was not changed. Nobody noticed until the day on which it should have scaled up.
     expression: "!(facts.target) && join(' ', [spec.scaleTargetRef.kind, spec.scaleTargetRef.name])"

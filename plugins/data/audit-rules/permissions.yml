@@ -28,6 +28,7 @@ rules:
   - id: runtime-socket
     title: Volume that mounts the container runtime's socket
     severity: critical
+    since: 2
     kinds: [Workload]
     why: A build tool had access to the socket of the container runtime. Anybody who could change its pipeline could start any container on the node as root.
     predicate: runtime_socket
@@ -56,6 +57,7 @@ rules:
   - id: privileges-kept
     title: Container with privileges that it does not need
     severity: low
+    since: 2
     kinds: [Workload]
     why: >-
       An attacker ran code through a flaw in an image library. The container could still use setuid programs and raw sockets, which made it easy to get further.
@@ -69,6 +71,7 @@ rules:
   - id: secret-in-manifest
     title: Password or token in a manifest
     severity: high
+    since: 2
     kinds: [Workload]
     why: A Deployment contained a database password. Everybody who could read workloads knew it, and so did everybody with access to the repository.
     predicate: secret_in_manifest
@@ -163,6 +166,7 @@ rules:
   - id: rbac-read-secrets
     title: Permission to read all Secrets
     severity: medium
+    since: 2
     kinds: [ClusterRoleBinding, RoleBinding]
     why: A monitoring agent could list Secrets, because its role was copied from another tool. With its token, an attacker could use any service account.
     predicate: rbac_grants
@@ -173,6 +177,7 @@ rules:
   - id: rbac-create-workloads
     title: Permission to create pods
     severity: low
+    since: 2
     kinds: [ClusterRoleBinding, RoleBinding]
     why: >-
       A deployment account had no permission to read Secrets. But it could create pods, and a pod can mount every Secret and use every service account of its

@@ -34,7 +34,7 @@ rules:
   - id: namespace-policy-one-way
     title: Namespace with NetworkPolicies for only one direction
     severity: low
-    warn_only: true
+    since: 3
     kinds: [Namespace]
     not_in_namespaces: [kube-*]
     why: A namespace restricted only incoming connections. An intruder in one of its pods downloaded tools and sent the data to the internet.
@@ -124,6 +124,7 @@ rules:
   - id: ingress-without-tls
     title: Ingress without TLS
     severity: medium
+    since: 2
     enabled: false
     kinds: [Ingress]
     why: >-

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -11,7 +12,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import AuditError, Rule, all_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import (
+    AuditError,
+    Rule,
+    all_facts,
+    require_known_format,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
@@ -143,6 +149,12 @@ def deprecated_requests(metrics: str) -> list[dict[str, str]]:
             if labels.get("removed_release"):
                 found.append({key: labels[key] for key in ("group", "version", "resource", "removed_release")})
     return sorted(found, key=lambda entry: (entry["group"], entry["version"], entry["resource"]))
+
+
+def require_replaceable(path: str) -> None:
+    """Raise AuditError if a baseline from a newer release is at this path. A damaged one may be replaced."""
+    with contextlib.suppress(OSError, ValueError):
+        require_known_format(json.loads(Path(path).read_text(encoding="utf-8")), f"baseline {path}")
 
 
 def read_baseline(path: str) -> Any:

@@ -17,6 +17,7 @@ from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BASELINE
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import WORKLOADS, Object
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import (
@@ -41,7 +42,8 @@ NEVER = "never"
 EXEMPTION_PREFIX = "audit.plainkube.io/"
 EXEMPTION_WANTED = "'until YYYY-MM-DD: the reason'"
 EXEMPTION_RULES = ("exemption-expired", "exemption-not-valid")
-BASELINE_VERSION = 1
+# The last edition of the built-in rules that applies in full to audits without a baseline.
+EDITION_WITHOUT_BASELINE = 2
 ONLY_WARNS = "the rule only warns"
 STATES = ("new", "known", "exempt")
 
@@ -62,9 +64,9 @@ RULE_KEYS: dict[str, tuple[type, bool]] = {
     "not_in_namespaces": (list, False),
     "enabled": (bool, False),
     "guard": (str, False),
-    "warn_only": (bool, False),
+    "since": (int, False),
 }
-TYPE_WORDS = {str: "text", list: "a list of texts", dict: "a mapping", bool: "true or false"}
+TYPE_WORDS = {str: "text", list: "a list of texts", dict: "a mapping", bool: "true or false", int: "a whole number"}
 
 
 class AuditError(PlainkubeError):
@@ -91,7 +93,8 @@ class Rule:
     not_in_namespaces: tuple[str, ...] = ()
     enabled: bool = True
     guard: str = ""
-    warn_only: bool = False
+    # The edition of the built-in rules that added it.
+    since: int = 1
 
     @property
     def facts(self) -> frozenset[str]:
@@ -132,11 +135,13 @@ def rules_of(shipped: Sequence[Any], changes: Sequence[Any]) -> dict[str, Rule]:
                     and "predicate" not in entry
                     and "expression" not in entry
                 ]
-                # A new way to search replaces the old one, and the guard that matched the old one.
+                # A new way to search replaces the old one, and the guard that matched the old one. The rule is then
+                # the user's own, which is never newer than a baseline.
                 kept = {
                     key: value
                     for key, value in merged[name].items()
-                    if key not in ("expression", "predicate", "guard") or not {"expression", "predicate"} & set(entry)
+                    if key not in ("expression", "predicate", "guard", "since")
+                    or not {"expression", "predicate"} & set(entry)
                 }
                 merged[name] = {**kept, **entry, "settings": settings}
             else:
@@ -429,7 +434,7 @@ def _exempt(finding: Finding, exemptions: Iterable[Exemption], today: date) -> N
 
 
 def baseline_of(findings: Iterable[Finding], rules: Iterable[str] = ()) -> Object:
-    """Return findings as a baseline: known findings that do not make an audit fail. rules: the checked ones."""
+    """Return findings as a baseline: known findings that do not make an audit fail. rules: all that exist."""
     entries = [
         {
             "rule": finding.rule,
@@ -441,7 +446,13 @@ def baseline_of(findings: Iterable[Finding], rules: Iterable[str] = ()) -> Objec
         for finding in findings
         if finding.state != "exempt"
     ]
-    return {"version": BASELINE_VERSION, "rules": sorted(rules), "findings": entries}
+    return {"version": BASELINE.version, "rules": sorted(rules), "findings": entries}
+
+
+def require_known_format(baseline: Any, where: str) -> None:
+    """Raise AuditError if a baseline is from a newer release."""
+    if isinstance(baseline, dict) and (fault := BASELINE.fault(baseline.get("version"), where)):
+        raise AuditError(fault)
 
 
 def compare(audit: Audit, baseline: Any) -> None:
@@ -449,10 +460,7 @@ def compare(audit: Audit, baseline: Any) -> None:
 
     A finding with a part that the baseline lacks is new.
     """
-    if not isinstance(baseline, dict) or baseline.get("version") != BASELINE_VERSION:
-        raise AuditError(
-            f"baseline: the file does not have format version {BASELINE_VERSION}; write it again with write_baseline"
-        )
+    require_known_format(baseline, "the baseline")
     try:
         known = {
             (entry["rule"], entry["kind"], entry["namespace"], entry["name"]): (entry, frozenset(entry["parts"]))
@@ -468,22 +476,37 @@ def compare(audit: Audit, baseline: Any) -> None:
     audit.resolved = [entry for key, (entry, _parts) in known.items() if key not in found]
 
 
-def only_warn(audit: Audit, rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -> list[str]:
-    """Let the findings of rules with warn_only count as known, unless the baseline was written with the rule.
+def known_rules(rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -> set[str]:
+    """Return the rules that are not newer than a baseline. Raises AuditError.
 
-    A rule that a release adds must not fail an audit that passed before. Returns a warning for each such rule.
+    If it does not record its rules, one finding of an edition shows that it knew the whole edition.
     """
-    enforced = (baseline or {}).get("rules", [])
-    if not isinstance(enforced, list):
+    if baseline is None:
+        edition, recorded = EDITION_WITHOUT_BASELINE, []
+    elif "rules" in baseline:
+        edition, recorded = 1, baseline["rules"]
+    else:
+        found = [rules[entry["rule"]].since for entry in baseline["findings"] if entry["rule"] in rules]
+        edition, recorded = max([1, *found]), []
+    if not isinstance(recorded, list):
         raise AuditError("baseline: rules is not a list; write the file again with write_baseline")
+    return {name for name, rule in rules.items() if rule.since <= edition or name in recorded}
+
+
+def only_warn(audit: Audit, rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -> list[str]:
+    """Let the findings of rules that are newer than the baseline count as known. Returns a warning for each such rule.
+
+    A rule that a release adds must not fail an audit that passed before.
+    """
+    enforced = known_rules(rules, baseline)
     counts: Counter[str] = Counter()
     for finding in audit.findings:
-        if finding.state == "new" and rules[finding.rule].warn_only and finding.rule not in enforced:
+        if finding.state == "new" and finding.rule not in enforced:
             finding.state, finding.reason = "known", ONLY_WARNS
             counts[finding.rule] += 1
     return [
-        f"rule {name} ({rules[name].title}) has {number_of(count, 'finding')}, but only warns. To enforce it, write a "
-        "new baseline, or set warn_only to false for the rule."
+        f"the new rule {name} ({rules[name].title}) has {number_of(count, 'finding')}, but only warns. To enforce it, "
+        "write a new baseline, or set since to 1 for the rule."
         for name, count in counts.items()
     ]
 

@@ -40,6 +40,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.folder_io 
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof, digest_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.repository_io import (
+    SPARE_BYTES,
     Restic,
     find_repository,
     look,
@@ -80,8 +81,6 @@ UNCHANGED = timedelta(hours=24)
 SNAPSHOT_SECONDS = 1200.0
 # Snapshots kept on the host leave 1/FREE_PART of the disk free, since etcd itself may use it.
 FREE_PART = 20
-# What a restore needs besides the copies, mainly the write-ahead log of the new member.
-SPARE_BYTES = 128 << 20
 
 
 # --- Commands ---------------------------------------------------------------------------------------------------------
@@ -234,10 +233,10 @@ def store_files(configuration: Configuration, store: Store, lineage: str) -> tup
     digest = digest_of_files(paths)
     tags = [etcd_stored.FILES_TAG, f"node={configuration.host}"]
     # Another cluster may have had a host of this name.
-    there = [item for item in store.snapshots(*tags) if item.lineage == lineage]
+    there = [item for item in store.snapshots(*tags) if item.lineage == lineage and not item.unreadable]
     if there and there[-1].tag("digest") == digest:
         return "", []
-    stored = store.store([*tags, f"digest={digest}", f"lineage={lineage}"], "/", paths)
+    stored = store.store([*tags, etcd_stored.FORMAT_TAG, f"digest={digest}", f"lineage={lineage}"], "/", paths)
     old = etcd_stored.files_to_forget([*there, stored])
     return f"; stored this host's files ({', '.join(paths)}) as {stored.short_id}", old
 
@@ -304,7 +303,10 @@ def known(configuration: Configuration) -> Cluster | None:
 
 def find(configuration: Configuration, store: Store, wanted: str, cluster_id: str) -> Stored:
     """Return the stored snapshot that matches. Raises BackupError that lists the choices."""
-    return etcd_stored.chosen(store.snapshots(etcd_stored.SNAPSHOT_TAG), wanted, known(configuration), cluster_id)
+    stored = store.snapshots(etcd_stored.SNAPSHOT_TAG)
+    # Only repositories have backups from before the UID was in the tags.
+    uid_of = store.uid_of if isinstance(store, Restic) else None
+    return etcd_stored.chosen(stored, wanted, known(configuration), cluster_id, uid_of)
 
 
 def fetch(configuration: Configuration, wanted: str, cluster_id: str, target: str) -> Outcome:
@@ -493,7 +495,7 @@ def listing(configuration: Configuration) -> Outcome:
     """
     stored = open_repository(configuration).snapshots(etcd_stored.SNAPSHOT_TAG)
     names = {line.name for line in etcd_stored.candidates(stored, known(configuration))}
-    shown = [item for item in stored if item.lineage in names or not item.proven]
+    shown = [item for item in stored if item.lineage in names or not item.proven or item.unreadable]
     return Outcome("\n".join(json.dumps(item.described(), sort_keys=True) for item in shown), changed=False)
 
 

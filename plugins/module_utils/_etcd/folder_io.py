@@ -86,7 +86,7 @@ class Folder:
 
     def check(self) -> str:
         """Verify every snapshot on the disk again. Raises BackupError that names all damaged ones."""
-        found, faults = self._found(), []
+        found, faults = [pair for pair in self._found() if not pair[1].unreadable], []
         for folder, stored in found:
             path = folder / SNAPSHOT_NAME
             try:

@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import MIGRATION_JOURNAL
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_states as states
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import v2_files as files
@@ -101,7 +102,7 @@ class Workshop:
 
     def note(self, entry: Entry) -> Entry:
         """Write the journal so that it survives a power failure."""
-        content = {"id": entry.id, "state": entry.state, "facts": entry.facts}
+        content = {"format": MIGRATION_JOURNAL.version, "id": entry.id, "state": entry.state, "facts": entry.facts}
         self._write(self.journal, json.dumps(content, indent=2, sort_keys=True))
         return entry
 

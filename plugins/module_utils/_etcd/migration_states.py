@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import MIGRATION_JOURNAL
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
 
 
@@ -59,6 +60,8 @@ class Entry:
 
 def parse_entry(parsed: Any, path: str) -> Entry:
     """Return the entry from a journal's content. Raises MigrationError."""
+    if isinstance(parsed, dict) and (fault := MIGRATION_JOURNAL.fault(parsed.get("format"), path)):
+        raise MigrationError(fault)
     if (
         not isinstance(parsed, dict)
         or parsed.get("state") not in NEXT

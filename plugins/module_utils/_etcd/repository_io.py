@@ -8,6 +8,9 @@ import base64
 import contextlib
 import hashlib
 import json
+import os
+import shutil
+import tempfile
 import threading
 import time
 from collections.abc import Iterator, Sequence
@@ -26,6 +29,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup imp
     RepositoryBusy,
     RepositoryMissing,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
     Etcdctl,
@@ -50,6 +54,8 @@ INCOMPLETE = 3
 # Checks and retention lock the whole repository for some time.
 BUSY_SECONDS = 900.0
 BUSY_PAUSE_SECONDS = 5.0
+# What a restore needs besides the copies, mainly the write-ahead log of the new member.
+SPARE_BYTES = 128 << 20
 
 LEASE_SECONDS = 60
 # How long a host waits for the one that is working, so that it can take over if that one fails.
@@ -118,11 +124,13 @@ class Restic:
             time.sleep(BUSY_PAUSE_SECONDS)
 
     def _run(self, *arguments: str, folder: str) -> Any:
+        return run_command(["env", f"--chdir={folder}", *self._command(), *arguments], RESTIC_SECONDS, self.environment)
+
+    def _command(self) -> list[str]:
         words = [self.configuration.restic, *(["--no-lock", "--no-cache"] if self.read_only else [])]
         if self.configuration.limit_upload:
             words.append(f"--limit-upload={self.configuration.limit_upload}")
-        words += self.sftp
-        return run_command(["env", f"--chdir={folder}", *words, *arguments], RESTIC_SECONDS, self.environment)
+        return [*words, *self.sftp]
 
     def json(self, *arguments: str, folder: str = "/") -> Any:
         """Return restic's JSON output. Raises the same errors as run."""
@@ -149,6 +157,27 @@ class Restic:
     def restore(self, stored: Stored, target: str) -> None:
         """Restore a snapshot's files into a folder. Raises the same errors as run."""
         self.run("restore", stored.id, f"--target={target}", "--verify")
+
+    def uid_of(self, stored: Stored) -> str:
+        """Return the UID of kube-system in a snapshot's data, empty if there is none. Raises EtcdError, OSError.
+
+        The copy has no name, so nothing remains of it, even if this is killed.
+        """
+        folder = self.configuration.folder if Path(self.configuration.folder).is_dir() else tempfile.gettempdir()
+        if shutil.disk_usage(folder).free < stored.number("size") + SPARE_BYTES:
+            raise BackupError(f"{folder} has no room for a copy")
+        with tempfile.TemporaryFile(dir=folder) as copy:
+            path = f"/proc/{os.getpid()}/fd/{copy.fileno()}"
+            redirected = ["sh", "-c", 'exec "$@" >"$0"', path]
+            dump = [*self._command(), "dump", stored.id, f"/{plan.SNAPSHOT_NAME}"]
+            finished = run_command([*redirected, *dump], RESTIC_SECONDS, self.environment)
+            if finished.rc:
+                raise plan.restic_fault(
+                    plan.without_secrets(finished.stderr, self.secrets), self.repository, finished.rc
+                )
+            with open_database(path) as database:
+                found = database.select(lambda key: key == NAMESPACE_KEY.encode())
+                return next((uid_in(item.value) for item in found), "")
 
     def forget(self, stored: Sequence[Stored]) -> None:
         """Remove snapshots from the repository; the next check frees their space. Raises the same errors as run."""

@@ -23,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io i
     sync_folder,
     write_atomically,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
@@ -531,6 +532,8 @@ def read_manifest(path: str) -> dict[str, Any]:
         raise RestoreError(f"{manifest}, the manifest of the snapshot, is not readable: {error}") from None
     if not isinstance(found, dict):
         raise RestoreError(f"{manifest}: not a snapshot manifest: it must be a mapping, not {type(found).__name__}")
+    if fault := SNAPSHOT_MANIFEST.fault(found.get("format"), manifest):
+        raise RestoreError(fault)
     return found
 
 

@@ -11,6 +11,7 @@ import json
 from dataclasses import asdict, dataclass, fields, replace
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import RESTORE_JOURNAL
 
 # The phases of a restore on this host.
 STAGED = "staged"  # the copy next to the live data is complete and checked
@@ -139,13 +140,15 @@ class Journal:
         return replace(self, phase=phase)
 
     def text(self) -> str:
-        return json.dumps(asdict(self), indent=2, sort_keys=True) + "\n"
+        return json.dumps({"format": RESTORE_JOURNAL.version, **asdict(self)}, indent=2, sort_keys=True) + "\n"
 
 
 def parse_journal(text: str, path: str) -> Journal:
     """Return the journal from its content. Raises RestoreError."""
     try:
         found = json.loads(text)
+        if isinstance(found, dict) and (fault := RESTORE_JOURNAL.fault(found.get("format"), path)):
+            raise RestoreError(fault)
         # Another release may have written more fields.
         journal = Journal(**{one.name: found[one.name] for one in fields(Journal) if one.name in found})
     except (TypeError, ValueError) as error:

@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import locked_within, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import snapshots as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
@@ -39,6 +40,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots 
     Existing,
     SnapshotError,
     Source,
+    UnknownManifest,
     UnsoundSnapshot,
     Wish,
 )
@@ -133,6 +135,8 @@ def read_manifest(path: str) -> dict[str, Any] | None:
         return None
     except (OSError, ValueError) as error:
         raise SnapshotError(f"{manifest}, the manifest of a snapshot, is not readable: {error}") from None
+    if isinstance(found, dict) and (fault := SNAPSHOT_MANIFEST.fault(found.get("format"), manifest)):
+        raise UnknownManifest(fault)
     fault = plan.recorded_faults(found)
     if fault:
         raise SnapshotError(f"{manifest} is not a snapshot manifest: {fault}")
@@ -140,16 +144,20 @@ def read_manifest(path: str) -> dict[str, Any] | None:
 
 
 def read_folder(dest: str) -> list[Existing]:
-    """Return the snapshots with a manifest in a folder."""
+    """Return the snapshots with a manifest in a folder. Raises UnknownManifest, since retention would remove it."""
     found = []
     if Path(dest).is_dir():
         for manifest in sorted(Path(dest).glob("*" + plan.MANIFEST_SUFFIX)):
             path = str(manifest)[: -len(plan.MANIFEST_SUFFIX)]
-            # An unusable manifest, or one without its snapshot, must not prevent the next snapshot.
-            with contextlib.suppress(SnapshotError, OSError):
+            try:
                 recorded = read_manifest(path)
                 if recorded:
                     found.append(Existing(path, Path(path).stat().st_size, recorded))
+            except UnknownManifest:
+                raise
+            except (SnapshotError, OSError):
+                # An unusable manifest, or one without its snapshot, must not prevent the next snapshot.
+                continue
     return found
 
 

@@ -16,6 +16,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash, Seen, minor_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import KeyValue
@@ -36,6 +37,10 @@ LOG_BYTES = 64_000_000
 
 class SnapshotError(EtcdError):
     """A snapshot that was not taken, or that does not match the request."""
+
+
+class UnknownManifest(SnapshotError):
+    """A manifest in a format that this release does not know."""
 
 
 class UnsoundSnapshot(SnapshotError):
@@ -298,6 +303,7 @@ def manifest_of(
     """Return the manifest of a snapshot. hash_kv: of a restored copy, equal to that of the member."""
     facts = asdict(proof)
     return {
+        "format": SNAPSHOT_MANIFEST.version,
         "file": name,
         "sha256": facts.pop("digest"),
         **facts,

@@ -13,11 +13,12 @@ This module reads no files and opens no connections.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BACKUP
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
 
 # Tags for kinds of backups. A snapshot has the first two.
@@ -26,6 +27,7 @@ PROVEN_TAG = "proven"
 FILES_TAG = "plainkube-files"
 # The snapshot is from a member that was cut off from the others.
 WITHOUT_QUORUM_TAG = "without-quorum"
+FORMAT_TAG = f"format={BACKUP.version}"
 
 # The time format for each retention period; the newest snapshot of each period is kept.
 PERIODS = {"hourly": "%Y%m%d%H", "daily": "%Y%m%d", "weekly": "%G%V", "monthly": "%Y%m", "yearly": "%Y"}
@@ -95,6 +97,11 @@ class Stored:
         return PROVEN_TAG in self.tags
 
     @property
+    def unreadable(self) -> str:
+        """Why this release must neither restore, count nor remove it. Empty if it knows its format."""
+        return BACKUP.fault(self.tag("format") or None, f"snapshot {self.short_id}")
+
+    @property
     def revision(self) -> int:
         """The revision of its data, -1 if unknown."""
         return self.number("revision")
@@ -139,6 +146,7 @@ def snapshot_tags(manifest: Mapping[str, Any], host: str, lineage: str, cluster:
     return [
         SNAPSHOT_TAG,
         PROVEN_TAG,
+        FORMAT_TAG,
         f"revision={manifest['revision']}",
         f"keys={manifest['key_count']}",
         f"size={manifest['size']}",
@@ -221,7 +229,7 @@ def lineages(stored: Iterable[Stored]) -> list[Lineage]:
     """Return the verified snapshots by lineage; the lineage with the latest snapshot comes last."""
     found: dict[str, list[Stored]] = {}
     for item in stored:
-        if item.proven:
+        if item.proven and not item.unreadable:
             found.setdefault(item.lineage, []).append(item)
     lines = [
         Lineage(name, tuple(sorted(items, key=lambda item: (item.revision, item.time))))
@@ -289,13 +297,22 @@ def candidates(stored: Iterable[Stored], cluster: Cluster | None) -> list[Lineag
 
 
 def chosen(
-    stored: Sequence[Stored], wanted: str = NEWEST, cluster: Cluster | None = None, cluster_id: str = ""
+    stored: Sequence[Stored],
+    wanted: str = NEWEST,
+    cluster: Cluster | None = None,
+    cluster_id: str = "",
+    uid_of: Callable[[Stored], str] | None = None,
 ) -> Stored:
     """Return the snapshot to restore: `newest`, the one with this ID prefix, or the last one taken until a time.
 
     cluster: the running one, if known. cluster_id: etcd's ID of the cluster to restore, if given. Without it, the
-    snapshot is from the running cluster, if no other cluster can be meant. Raises BackupError that lists the choices.
+    snapshot is from the running cluster, if no other cluster can be meant. uid_of: reads the UID of kube-system from
+    the data of a snapshot. Raises BackupError that lists the choices.
     """
+    for item in stored:
+        # It may be the newest one.
+        if item.unreadable and (item.id.startswith(wanted) or not SNAPSHOT_ID.fullmatch(wanted)):
+            raise BackupError(f"{item.unreadable}, or choose another snapshot by its ID")
     proven = [item for item in stored if item.proven]
     if not proven:
         raise BackupError("there is no verified snapshot with this cluster's name")
@@ -311,11 +328,11 @@ def chosen(
     cluster_id = re.sub(r"^(0x)?0*", "", cluster_id.strip().lower())
     named = [item for item in proven if not cluster_id or item.tag("cluster-id") == cluster_id]
     running = None if cluster_id else cluster
-    lines = candidates(named, running)
+    lines, doubt = joined(candidates(named, running), uid_of)
     if not lines:
         reason = f"there is no verified snapshot of the cluster {cluster_id}"
     elif len(lines) > 1:
-        reason = f"there are snapshots of {len(lines)} clusters with this name"
+        reason = f"there are snapshots of {len(lines)} clusters with this name{doubt}"
     elif running and not own_lineage(named, running):
         reason = f"there is no snapshot of the running cluster ({running.id})"
     else:
@@ -324,6 +341,45 @@ def chosen(
             return until[-1]
         reason = f"there is no verified snapshot from before {wanted}"
     raise BackupError(f"{reason}. {choice(candidates(proven, cluster))}")
+
+
+def joined(lines: list[Lineage], uid_of: Callable[[Stored], str] | None) -> tuple[list[Lineage], str]:
+    """Return lineages as one if they are provably from one cluster. Otherwise return them with the reason, if any.
+
+    Backups of the first format have only the cluster ID, which each restore changes. They are from one cluster if each
+    lineage begins after the previous one with a higher revision, and their data has the same UID of kube-system.
+    """
+    if len(lines) < 2 or uid_of is None or any(line.newest.tag("lineage") for line in lines[:-1]):
+        return lines, ""
+    doubt = _order_fault(lines) or _uid_fault([line.newest for line in lines], uid_of)
+    if doubt:
+        return lines, f". They do not count as one cluster that was restored, because {doubt}"
+    return [Lineage(lines[-1].name, tuple(item for line in lines for item in line.snapshots))], ""
+
+
+def _order_fault(lines: Sequence[Lineage]) -> str:
+    for earlier, later in zip(lines, lines[1:]):
+        names = f"{earlier.newest.tag('cluster-id')} and {later.newest.tag('cluster-id')}"
+        if earlier.ended >= later.began:
+            return f"{names} were backed up during the same period"
+        if earlier.newest.revision >= later.snapshots[0].revision:
+            return f"the revision did not rise between {names}"
+    return ""
+
+
+def _uid_fault(snapshots: Sequence[Stored], uid_of: Callable[[Stored], str]) -> str:
+    uids = set()
+    for item in snapshots:
+        try:
+            uid = item.tag("kube-system") or uid_of(item)
+        except (EtcdError, OSError) as error:
+            return f"snapshot {item.short_id} cannot be read ({error})"
+        if not uid:
+            return f"snapshot {item.short_id} has no namespace kube-system that identifies its cluster"
+        uids.add(uid)
+        if len(uids) > 1:
+            return "their namespaces kube-system have different UIDs"
+    return ""
 
 
 def _moment_of(wanted: str) -> datetime | None:

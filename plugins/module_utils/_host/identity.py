@@ -9,6 +9,8 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import version_in
+
 # The files in which roles store the certificate of each CA. The first certificate of the first existing file counts.
 AUTHORITIES: dict[str, tuple[str, ...]] = {
     "cluster": ("/etc/kubernetes/pki/ca.crt", "/etc/plainkube/edge/ca.crt"),
@@ -25,6 +27,8 @@ SIGNER_KEY = "/etc/kubernetes/pki/signer.key"
 TRUSTED_CLIENTS = ("/etc/kubernetes/pki/client-ca.crt", "/etc/kubernetes/pki/trusted-clients")
 PROOF_LINE = "# Proof of the signer: "
 PROOF = re.compile(PROOF_LINE + "([0-9a-f]{64})")
+# The version of the format of all our files on the host.
+FORMAT = "/var/lib/plainkube/format"
 # Certificate and key in one file, renewed by the kubelet.
 KUBELET = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 
@@ -83,6 +87,8 @@ def identity(read: Callable[[str], str]) -> dict[str, Any]:
         found["encryption_keys"] = keys
     if encrypts_otherwise(encryption):
         found["encrypts_otherwise"] = True
+    if version := version_in(read(FORMAT)):
+        found["format"] = version
     return found
 
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import TENANTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
     format_quantity,
@@ -121,6 +122,9 @@ class Member:
 
 def faults_of(document: Any, schema: Mapping[str, Any]) -> list[Fault]:
     """Return all faults in a document: in its structure, and in the content of the valid parts."""
+    # The rest of a newer document may mean something else.
+    if isinstance(document, dict) and (fault := TENANTS.fault(document.get("version"), "the document")):
+        return [Fault("version", fault)]
     shape, sound = checked(document, schema)
     if not isinstance(document, dict):
         return shape

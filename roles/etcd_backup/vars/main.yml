@@ -14,6 +14,9 @@ __etcd_backup_sources: "{{ role_path }}/../../plugins/module_utils"
 __etcd_backup_program_files:
   # With this file, no other package with that name, such as an installed Ansible, interferes.
   - {path: /usr/local/lib/plainkube/ansible_collections/__init__.py, content: "# Managed by plainkube.cluster.\n", mode: "0644"}
+  - path: "{{ __etcd_backup_library }}/_base/formats.py"
+    content: "{{ lookup('ansible.builtin.file', __etcd_backup_sources ~ '/_base/formats.py', rstrip=false) }}"
+    mode: "0644"
   - path: "{{ __etcd_backup_library }}/_etcd/bbolt.py"
     content: "{{ lookup('ansible.builtin.file', __etcd_backup_sources ~ '/_etcd/bbolt.py', rstrip=false) }}"
     mode: "0644"

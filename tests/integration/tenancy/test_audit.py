@@ -305,7 +305,7 @@ def test_a_missing_direction_only_warns_until_the_user_enforces_it(
     policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "spec": {"podSelector": {}}}
     api_server.apply({**policy, "metadata": metadata})
     assert run(baseline=str(baseline)).code == 1
-    assert run({"id": rule, "warn_only": False}).code == 1
+    assert run({"id": rule, "since": 1}).code == 1
 
     baseline.write_text('{"version": 1, "findings": []}')
     for answer in (run(), run(baseline=str(baseline))):

@@ -227,10 +227,27 @@ def test_another_part_makes_a_known_finding_new() -> None:
     assert seen.findings[0].state == "new"
 
 
-@pytest.mark.parametrize("baseline", [None, [], {}, {"version": 2}, {"version": 1, "findings": [{"rule": "odd"}]}])
+@pytest.mark.parametrize("baseline", [None, [], {}, {"version": 1, "findings": [{"rule": "odd"}]}])
 def test_a_baseline_that_is_none_is_refused(baseline: Any) -> None:
     with pytest.raises(audits.AuditError, match="again with write_baseline"):
         audits.compare(audits.Audit(), baseline)
+
+
+@pytest.mark.parametrize(
+    ("baseline", "changes", "known"),
+    [
+        (None, [], "odd second other"),
+        ({"findings": []}, [], "odd"),
+        ({"findings": [{"rule": "second"}, {"rule": "removed"}]}, [], "odd second other"),
+        ({"findings": [], "rules": ["second"]}, [], "odd second"),
+        ({"findings": [], "rules": []}, [{"id": "third", "since": 1}, {**RULE, "id": "own"}], "odd third own"),
+        # The user's own rule, whose ID a built-in one has got since.
+        ({"findings": [{"rule": "second"}]}, [{**RULE, "id": "second"}], "odd second"),
+    ],
+)
+def test_only_built_in_rules_can_be_newer_than_a_baseline(baseline: Any, changes: list, known: str) -> None:
+    later = [{**RULE, "id": name, "since": since} for name, since in (("second", 2), ("other", 2), ("third", 3))]
+    assert audits.known_rules(audits.rules_of([RULE, *later], changes), baseline) == set(known.split())
 
 
 @pytest.mark.parametrize(("fail_on", "count"), [("critical", 0), ("high", 1), ("medium", 2), ("low", 2), ("never", 0)])

@@ -357,3 +357,46 @@ def test_the_list_is_read_oldest_first() -> None:
     assert stored_from(None) == []
     with pytest.raises(BackupError):
         stored_from([{"id": "a"}])
+
+
+# Backups of the first format, from before and after a restore
+
+BEFORE = before_lineages(500, NOW - DAY)
+AFTER = before_lineages(1_000_000_500, NOW, cluster_id="def")
+
+
+@pytest.mark.parametrize("running", [None, Cluster("def", 1_000_000_600, OLD.uid)])
+def test_old_backups_with_the_same_uid_in_their_data_are_one_cluster(running: Cluster | None) -> None:
+    assert chosen([BEFORE, AFTER], "newest", running, uid_of=lambda _item: OLD.uid) == AFTER
+    assert chosen([BEFORE, AFTER], "2026-11-21T00:00", running, uid_of=lambda _item: OLD.uid) == BEFORE
+
+
+def test_old_backups_are_joined_with_those_that_continue_them() -> None:
+    repository, running = Repository(), Cluster("def", 1_000_000_600, OLD.uid)
+    repository.stored = [BEFORE, AFTER]
+    newest = repository.back_up(running, NOW + HOUR)
+    assert chosen(repository.stored, "newest", running, uid_of={BEFORE: OLD.uid}.__getitem__) == newest
+
+
+@pytest.mark.parametrize(
+    ("stored", "uids", "reason"),
+    [
+        ([BEFORE, AFTER], [OLD.uid, NEW.uid], "their namespaces kube-system have different UIDs"),
+        ([BEFORE, AFTER], ["", ""], f"snapshot {BEFORE.short_id} has no namespace kube-system"),
+        ([BEFORE, AFTER], [], rf"snapshot {BEFORE.short_id} cannot be read \(it is damaged\)"),
+        ([BEFORE, before_lineages(7, NOW, cluster_id="def")], [], "the revision did not rise between abc and def"),
+        ([BEFORE, AFTER, before_lineages(9, NOW - 2 * DAY, cluster_id="def")], [], "abc and def were backed up during"),
+    ],
+)
+def test_old_backups_that_may_be_from_two_clusters_are_a_choice(stored: list, uids: list, reason: str) -> None:
+    def uid_of(item: Stored) -> str:
+        if not uids:
+            raise BackupError("it is damaged")
+        return uids[stored.index(item)]
+
+    with pytest.raises(BackupError, match=f"of 2 clusters.*because {reason}.*Choose a snapshot by its ID"):
+        chosen(stored, uid_of=uid_of)
+
+
+def test_a_new_backup_has_its_format() -> None:
+    assert Repository().back_up(OLD, NOW).tag("format") == "2"
