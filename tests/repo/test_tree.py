@@ -67,7 +67,8 @@ def test_files_and_functions_are_short_enough_to_be_read() -> None:
     tracked = [ROOT / name for name in ran("git", "ls-files", "-z").stdout.split("\0")[:-1]]
     sources = [path for path in tracked if path.is_file() and path.suffix != ".md" and path.name not in LISTS]
     texts = {path: path.read_text(encoding="utf-8", errors="replace") for path in sources}
-    assert [path for path, text in texts.items() if text.count("\n") > 600] == []
+    long = [path for path, text in texts.items() if text.count("\n") > 600]
+    assert [path for path in long if not texts[path].startswith("$ANSIBLE_VAULT;")] == []
     functions = [
         (path, node.name, (node.end_lineno or 0) - node.lineno + 1)
         for path, text in texts.items()
