@@ -79,7 +79,12 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     releases = checkout / "tests/repo/test_catalogue.py"
     text = releases.read_text(encoding="utf-8")
     releases.write_text(text.replace("INSTALLED = {", f'INSTALLED = {{"{version}": {{}}, '), encoding="utf-8")
-    git(checkout, "commit", "--quiet", "--all", "--message=List the release")
+    # Both tools have tests of their own, and the second one needs servers.
+    (checkout / "tests/released/surface.py").write_text("print('role dns')\n", encoding="utf-8")
+    copy = "import shutil, sys\nshutil.copytree('tests/released/c5ab7aa2/stored', sys.argv[2])\n"
+    (checkout / "tools/stored-samples").write_text(copy, encoding="utf-8")
+    git(checkout, "add", "--all")
+    git(checkout, "commit", "--quiet", "--message=List the release")
     before = git(checkout, "rev-parse", "HEAD")
     (checkout / "notes").touch()
     dirty = make(checkout, "release", f"VERSION={version}")
@@ -94,6 +99,10 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     assert f"ansible-galaxy collection publish plainkube-cluster-{version}.tar.gz\n" in answer.stdout
     assert git(checkout, "rev-parse", f"{version}^{{commit}}") == git(checkout, "rev-parse", "main")
     assert git(checkout, "rev-parse", "main^") == before
+    frozen = f"{version}:tests/released/{before[:8]}"
+    assert git(checkout, "ls-tree", "--name-only", frozen).split() == ["inventories", "stored", "surface.txt"]
+    assert git(checkout, "show", f"{frozen}/surface.txt") == "role dns"
+    assert git(checkout, "rev-parse", f"{frozen}/inventories") == git(checkout, "rev-parse", f"{before}:inventories")
     assert git(checkout, "cat-file", "-t", version) == "tag"
     assert git(checkout, "status", "--porcelain") == ""
     assert git(checkout, "worktree", "list").count("\n") == 0
