@@ -251,9 +251,10 @@ class Run:
         return audit, report
 
 
-def hold_baseline(path: str, baseline: dict[str, Any], check_mode: bool) -> bool:
+def hold_baseline(run: Run, audit: audits.Audit, check_mode: bool) -> bool:
     """Write the baseline if it differs, and return whether it does."""
-    text = json.dumps(baseline, indent=1) + "\n"
+    path = run.options["baseline"]
+    text = json.dumps(audits.baseline_of(audit.findings, run.rules), indent=1) + "\n"
     if Path(path).is_file() and Path(path).read_text(encoding="utf-8") == text:
         return False
     if not check_mode:
@@ -310,9 +311,7 @@ def main() -> None:
         run = Run(options)
         api = Api(options)
         audit, report = run.look(api, datetime.now(timezone.utc))
-        changed = options["write_baseline"] and hold_baseline(
-            options["baseline"], audits.baseline_of(audit.findings, run.rules), module.check_mode
-        )
+        changed = options["write_baseline"] and hold_baseline(run, audit, module.check_mode)
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])
     except PlainkubeError as error:
