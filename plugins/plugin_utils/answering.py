@@ -13,10 +13,7 @@ from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError, packed, sources_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.orphans import end_workers_with_this_process
-
-# Every action imports this file, and Ansible imports an action in its main process before it starts the workers.
-end_workers_with_this_process()
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.orphans import end_if_orphaned, end_with_playbook
 
 
 class Faults(AnsibleAction):
@@ -39,6 +36,7 @@ class AnsweringAction(ActionBase):
         """Return the result of the task. Raises PlainkubeError."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        end_with_playbook()
         result: dict[str, Any] = super().run(tmp, task_vars)
         self._discovered: dict[str, Any] = {}
         try:
@@ -54,6 +52,7 @@ class AnsweringAction(ActionBase):
 
     def on_host(self, module: str, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run a module of this collection on the host and return its result, even if it failed."""
+        end_if_orphaned()
         answer: dict[str, Any] = self._execute_module(
             module_name=f"plainkube.cluster.{module}", module_args=arguments, task_vars=task_vars
         )

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""When ansible-playbook is killed, nothing of its run goes on on the controller."""
+"""When ansible-playbook is killed, no task of the collection goes on on the controller."""
 
 from __future__ import annotations
 
@@ -10,8 +10,6 @@ import select
 import subprocess
 import sys
 from pathlib import Path
-
-import pytest
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PATIENCE = 60
@@ -23,21 +21,20 @@ def read(pipe: int) -> bytes | None:
     return os.read(pipe, 1) if select.select([pipe], [], [], PATIENCE)[0] else None
 
 
-# The first action of site.yml, that of a role which is used alone, and that of a playbook which only uses the API.
-@pytest.mark.parametrize("action", ["validate_contract", "component", "quota"])
-def test_the_tasks_of_a_killed_playbook_end_with_it(action: str, tmp_path: Path) -> None:
+def test_the_tasks_of_a_killed_playbook_end_with_it(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "running")
     running = os.open(tmp_path / "running", os.O_RDONLY | os.O_NONBLOCK)
-    tasks = [
-        # Ansible loads the plugin of a task even if it skips the task.
-        {f"plainkube.cluster.{action}": None, "when": False},
-        {"ansible.builtin.shell": f"(printf x; sleep {3 * PATIENCE}) > {tmp_path}/running"},
-    ]
+    # The hosts' Python, which never answers.
+    python = tmp_path / "python"
+    python.write_text(f"#!/bin/sh\n(printf x; sleep {3 * PATIENCE}) > {tmp_path}/running\n")
+    python.chmod(0o755)
+    item = {"path": str(tmp_path / "file"), "content": "text", "mode": "0600"}
+    tasks = [{"plainkube.cluster.files": {"items": [item]}}]
     play = {"hosts": "all", "connection": "local", "gather_facts": False, "tasks": tasks}
     (tmp_path / "play.yml").write_text(json.dumps([play]))
     hosts = ",".join(f"host{number}" for number in range(HOSTS))
     command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", hosts, str(tmp_path / "play.yml")]
-    environment = {**os.environ, "ANSIBLE_PYTHON_INTERPRETER": sys.executable}
+    environment = {**os.environ, "ANSIBLE_PYTHON_INTERPRETER": str(python), "ANSIBLE_LOCAL_TEMP": str(tmp_path)}
     with subprocess.Popen(command, cwd=CHECKOUT, env=environment, stdin=subprocess.DEVNULL) as playbook:
         begun = [read(running) for _host in range(HOSTS)]
         playbook.kill()

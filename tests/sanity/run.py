@@ -20,9 +20,8 @@ import re
 import shutil
 import subprocess
 import sys
+from importlib.metadata import distribution
 from pathlib import Path
-
-from ansible_test._internal.python_requirements import get_venv_packages
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 WORK = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube" / "sanity"
@@ -71,10 +70,13 @@ def configure_pip() -> None:
     configuration.touch(mode=0o600)
     lines = [f"{key} = {value}".replace("\n", "\n    ") for key, value in settings.items()]
     configuration.write_text("\n".join(["[global]", *lines, ""]), encoding="utf-8")
-    version = get_venv_packages(argparse.Namespace(version="{}.{}".format(*sys.version_info)))["pip"]
-    script = HOME / ".ansible" / "test" / "cache" / f"get_pip_{version.replace('.', '_')}.py"
-    script.parent.mkdir(parents=True, exist_ok=True)
-    script.write_text("import ensurepip\n\nensurepip.bootstrap()\n", encoding="utf-8")
+    cache = HOME / ".ansible" / "test" / "cache"
+    cache.mkdir(parents=True, exist_ok=True)
+    # The name of the file has the version of pip that ansible-test pins. Without a match, it downloads the file.
+    pins = distribution("ansible-core").locate_file("ansible_test/_internal/python_requirements.py")
+    for version in re.findall(r"\bpip='([\d.]+)'", pins.read_text(encoding="utf-8")):
+        script = cache / f"get_pip_{version.replace('.', '_')}.py"
+        script.write_text("import ensurepip\n\nensurepip.bootstrap()\n", encoding="utf-8")
 
 
 def search_path() -> str:

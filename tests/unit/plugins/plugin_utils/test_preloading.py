@@ -33,24 +33,25 @@ def test_workers_do_not_read_records_and_catalogue_again(monkeypatch: pytest.Mon
     assert shipped_catalogue()
 
 
-SEARCHES = """
-from ansible.plugins.loader import Jinja2Loader, init_plugin_loader
+IMPORTS = """
+import sys
+from ansible.plugins.loader import init_plugin_loader
 
 init_plugin_loader([{collections!r}])
 
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.action import validate_contract
 
-search = Jinja2Loader.get_with_context
-Jinja2Loader.get_with_context = lambda self, name, *rest, **options: print(name) or search(self, name, *rest, **options)
+before = set(sys.modules)
 text = "{{{{ (dict(a='192.0.2.1') | plainkube.cluster.without_empty).a is plainkube.cluster.ip_address }}}}"
 assert Templar(variables={{}}).template(trust_as_template(text)) is True
 assert Templar(variables={{}}).template(trust_as_template("{{{{ [1, 2] | select('equalto', 2) | length }}}}")) == 1
+print([name for name in set(sys.modules) - before if name.startswith("ansible_collections.")])
 """
 
 
-def test_workers_do_not_search_for_filters_and_tests_again() -> None:
+def test_workers_do_not_import_filters_and_tests_again() -> None:
     """Runs in a separate process, because Ansible's collection loader takes over Python's imports."""
-    program = SEARCHES.format(collections=str(Path(__file__).parents[4] / "collections"))
+    program = IMPORTS.format(collections=str(Path(__file__).parents[4] / "collections"))
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False)
-    assert (done.stdout, done.returncode) == ("", 0), done.stderr
+    assert (done.stdout, done.returncode) == ("[]\n", 0), done.stderr
