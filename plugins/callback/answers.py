@@ -16,20 +16,28 @@ description:
   - Ignores empty answers, so that the value of the inventory or the default applies.
   - AWX marks answers as unsafe text, which ansible-core reads as YAML. This would change C(0644), C(1.30) and passwords
     that consist of digits. They keep the value that was typed.
-  - Does not change other variables. M(plainkube.cluster.validate_contract) refuses values that cannot be converted.
+  - Does not change other variables. In a playbook that cannot run tasks of the collection, it only changes those that
+    start with C(plainkube_). M(plainkube.cluster.validate_contract) refuses values that cannot be converted.
 requirements:
   - Enabled in the configuration with C(callbacks_enabled = plainkube.cluster.answers), as in the C(ansible.cfg) of the
     checkout.
 """
 
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
 from ansible import context
 from ansible.playbook import Playbook
+from ansible.playbook.block import Block
 from ansible.plugins.callback import CallbackBase
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import answers
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.role_inputs import RoleInputs
+
+COLLECTION = "plainkube.cluster."
+# What these include is only known when they run.
+INCLUDES = ("include_role", "include_tasks")
 
 
 class CallbackModule(CallbackBase):
@@ -46,11 +54,27 @@ class CallbackModule(CallbackBase):
         if not plays:
             return
         given = plays[0].get_variable_manager().extra_vars
-        for name, value in answers.changes(given, _typed(), RoleInputs().option).items():
+        changes = answers.changes(given, _typed(), RoleInputs().option)
+        # Other roles may have a variable such as etcd_version too.
+        if changes and not any(_may_be_ours(play.compile()) for play in plays):
+            changes = {name: value for name, value in changes.items() if name.startswith(PREFIX)}
+        for name, value in changes.items():
             if value is None:
                 del given[name]
             else:
                 given[name] = value
+
+
+def _may_be_ours(tasks: Iterable[Any]) -> bool:
+    """Return whether these tasks and blocks may run a role or a module of the collection."""
+    for task in tasks:
+        if isinstance(task, Block):
+            if _may_be_ours([*task.block, *task.rescue, *task.always]):
+                return True
+        # The name of a role's task starts with the name of the role.
+        elif task.action.endswith(INCLUDES) or COLLECTION in f"{task.get_name()} {task.resolved_action}":
+            return True
+    return False
 
 
 def _typed() -> dict[str, Any]:

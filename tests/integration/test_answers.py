@@ -88,3 +88,16 @@ def test_without_the_callback_a_changed_secret_and_an_empty_answer_are_refused(
     assert "plainkube_zone: null is not text. Remove it to use the default." in said
     assert password not in said
     assert str(int(password, 8)) not in said
+
+
+@pytest.mark.parametrize("included", [False, True])
+def test_answers_for_other_roles_stay_as_they_are(tmp_path: Path, included: bool) -> None:
+    """An included file may use the collection."""
+    tasks: list[Any] = [{"ansible.builtin.debug": {"msg": "seen {{ verify_workload is boolean }}"}}]
+    if included:
+        (tmp_path / "tasks.yml").write_text(json.dumps(tasks))
+        tasks = [{"block": [{"ansible.builtin.include_tasks": "tasks.yml"}]}]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    command = [PLAYBOOK, "-i", "host,", tmp_path / "play.yml", "-e", "verify_workload=false"]
+    ended = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert f"seen {included}" in ended.stdout, ended.stdout + ended.stderr
