@@ -44,6 +44,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils import (
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import render
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.turns import growing_turn, turn
@@ -73,6 +74,7 @@ class ActionModule(AnsweringAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Return the result of the task."""
         self._task_vars = task_vars
+        self._renderer = Renderer(self._templar, task_vars)
         self._host = str(task_vars.get("inventory_hostname", ""))
         self._arguments = validated(self._task.args, ARGUMENTS)
         self._component = " and ".join(self._arguments["name"])
@@ -103,16 +105,15 @@ class ActionModule(AnsweringAction):
 
     def _record(self) -> dict[str, list[Any]]:
         """Return the rendered and validated record, with its artifacts as described in the catalogue."""
-        if self._task._role is None:
+        if "role_path" not in self._task_vars:
             raise PlainkubeError("this module reads the records of a role: use it only in the tasks of a role")
-        found = records.named(self._task._role._role_path, self._arguments["name"], self._templar)
+        found = records.named(self._task_vars["role_path"], self._arguments["name"], self._renderer)
         if self._arguments["only"]:
             found = {key: items if key == self._arguments["only"] else [] for key, items in found.items()}
         record = validated(found, RECORD_ARGUMENTS)
         record["files"] = completed(record["files"])
-        render(self, record["files"], self._task_vars)
-        self._source = artifact_supply.settings(self, {}, self._task_vars)
-        self._catalogue = artifact_supply.catalogue_for(self._source)
+        render(self, record["files"], self._renderer)
+        self._catalogue = artifact_supply.catalogue_of(self, self._task_vars)
         pairs = [(item["name"], item["version"]) for item in record["artifacts"]]
         refuse([fault_of(self._catalogue, *pair) for pair in pairs])
         record["artifacts"] = [describe(self._catalogue, *pair) for pair in pairs]
@@ -123,7 +124,7 @@ class ActionModule(AnsweringAction):
         facts = last_look.recall(self._host)
         if facts is None or not covers(facts, order):
             # Hosts of the same kinds nearly always need the same. A host that needs more is looked at again.
-            kinds = self._templar.template(self._task_vars.get("cluster_kinds", []))
+            kinds = self._renderer.variable("cluster_kinds", [])
             others = last_look.made_once(f"order {kinds}", self._others) if facts is None else self._others()
             whole = asdict(order.and_also(Order(**others)))
             whole["artifacts"] = [
@@ -142,10 +143,10 @@ class ActionModule(AnsweringAction):
 
     def _others(self) -> dict[str, Any]:
         """Return what to look at for all components of this host."""
-        return asdict(records.whole_order(self._templar, self._task_vars))
+        return asdict(records.whole_order(self._renderer))
 
     def _definitions(self, names: list[str]) -> dict[str, Any]:
-        return named_definitions(None, names, self._templar, self._task_vars)
+        return named_definitions(None, names, self._templar, self._renderer.variables)
 
     def _change(self, change: ComponentChange, own: Order, facts: dict[str, Any]) -> list[dict[str, Any]]:
         """Prepare the change, apply it when it is this host's turn, and look again. Return what the units needed."""
@@ -185,7 +186,9 @@ class ActionModule(AnsweringAction):
         artifacts = [
             resolve(self._catalogue, item["name"], item["version"], change.architecture) for item in change.items
         ]
-        found = artifact_supply.supplies(self._source, change.artifacts, artifacts)
+        found = artifact_supply.supplies(
+            artifact_supply.settings(self, {}, self._task_vars), change.artifacts, artifacts
+        )
         wanted = [
             order
             for order, plan in zip(

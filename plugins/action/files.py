@@ -13,6 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import render
 
 ARGUMENTS = {"items": {"type": "list", "elements": "dict", "required": True}}
@@ -24,7 +25,7 @@ class ActionModule(AnsweringAction):
         if checked.error_messages:
             raise FilesError("; ".join(checked.error_messages))
         items = completed(self._task.args["items"])
-        render(self, items, task_vars)
+        render(self, items, Renderer(self._templar, task_vars))
         if not items:
             return {"changed": False, "files": []}
         answer: dict[str, Any]

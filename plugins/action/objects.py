@@ -13,6 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils import objects, 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.object_set import ObjectSet, Outcome
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import reason, rendered
 
@@ -33,7 +34,8 @@ class ActionModule(ApiAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
         templates = [template for component in arguments["components"] for template in records.objects(component)]
-        things = [thing for name in templates + arguments["templates"] for thing in self._rendered(name, task_vars)]
+        renderer = Renderer(self._templar, task_vars)
+        things = [thing for name in templates + arguments["templates"] for thing in self._rendered(name, renderer)]
         for number, given in enumerate(arguments["definitions"], start=1):
             things += objects.read(given, f"Definition {number}") if isinstance(given, str) else [given]
         wanted = objects.wanted(things, arguments["name"])
@@ -57,8 +59,8 @@ class ActionModule(ApiAction):
             **({"diff": outcome.diff} if self._task.diff else {}),
         }
 
-    def _rendered(self, template: str, task_vars: dict[str, Any]) -> list[Any]:
+    def _rendered(self, template: str, renderer: Renderer) -> list[Any]:
         try:
-            return objects.read(rendered(self, template, task_vars), f"Template {template}")
+            return objects.read(rendered(self, template, renderer), f"Template {template}")
         except AnsibleError as error:
             raise PlainkubeError(f"Template {template}: {reason(error)}") from error

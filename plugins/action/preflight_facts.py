@@ -121,6 +121,6 @@ class ActionModule(AnsweringAction):
 
     def _described(self, items: list[dict[str, str]], task_vars: dict[str, Any]) -> list[dict[str, Any]]:
         """Return artifacts as in the catalogue, without unknown ones, which a later task reports."""
-        catalogue = artifact_supply.catalogue_for(artifact_supply.settings(self, {}, task_vars))
+        catalogue = artifact_supply.catalogue_of(self, task_vars)
         pairs = [(item["name"], item["version"]) for item in items]
         return [describe(catalogue, *pair) for pair in pairs if not fault_of(catalogue, *pair)]

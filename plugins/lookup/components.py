@@ -55,6 +55,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import purposes, users
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
 
 
 class LookupModule(LookupBase):
@@ -63,23 +64,24 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[Any]:
         """Return the entries under these keys in all records."""
         self.set_options(var_options=variables, direct=kwargs)
+        task = Renderer(self._templar, variables or {})
         try:
-            found = [entry for term in terms for entry in self._entries(term, variables or {})]
+            found = [entry for term in terms for entry in self._entries(term, task)]
         except PlainkubeError as error:
             raise AnsibleLookupError(f"components: {error}") from error
         return [entry for number, entry in enumerate(found) if entry not in found[:number]]
 
-    def _entries(self, term: str, variables: Mapping[str, Any]) -> list[Any]:
+    def _entries(self, term: str, task: Renderer) -> list[Any]:
         if term == "users":
             return users()
         if term == "rights":
-            return records.rights(self._templar, variables)
+            return records.rights(task)
         if term == "packages":
-            lists = records.packages(self._templar, variables, self.get_option("component"))
+            lists = records.packages(task, self.get_option("component"))
             family = self.get_option("family")
             return records.of_family(lists, family) if family else lists
         if term == "certificates":
-            found = records.of_host(self._templar, variables, term, "explained")
+            found = records.of_host(task, term, "explained")
             return [path for record, _known in found for path in purposes(record)[term]]
-        found = records.of_host(self._templar, variables, term)
+        found = records.of_host(task, term)
         return [entry for record, known in found for entry in known.template(record[term])]

@@ -47,6 +47,11 @@ def catalogue_for(where_from: Mapping[str, Any]) -> dict[str, Any]:
     return with_checksums(where_from["catalogue"], where_from["checksums"])
 
 
+def catalogue_of(action: ActionBase, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the shipped catalogue with the user's checksums, for a task that may not need the other settings."""
+    return with_checksums(shipped_catalogue(), action._templar.template(task_vars.get("plainkube_artifact_checksums")))
+
+
 def supplies(where_from: Mapping[str, Any], plans: list[Any], artifacts: list[Any]) -> list[dict[str, Any]]:
     """Return the source of each item that has to be installed, and an empty mapping for the others.
 

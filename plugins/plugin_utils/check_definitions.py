@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError, pick, require_sound
 from ansible_collections.plainkube.cluster.plugins.plugin_utils import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
 
 VARIABLE = "cluster_checks"
 
@@ -30,7 +31,7 @@ def named_definitions(
             definitions = templar.template(definitions)
         if not isinstance(definitions, Mapping):
             raise CheckError(f"{VARIABLE} is of type {type(definitions).__name__}, not a dict of definitions by name")
-    available = records.checks(templar, task_vars)
+    available = records.checks(Renderer(templar, task_vars))
     available.update({name: (definition, templar) for name, definition in definitions.items()})
     picked = {name: known.template(definition) for name, (definition, known) in pick(available, names).items()}
     require_sound(picked)

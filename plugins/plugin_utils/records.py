@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import LISTS, Order, order_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
 
 FILE = "component.yml"
 
@@ -32,34 +33,34 @@ class Role(NamedTuple):
     defaults: dict[str, Any]
     derived: dict[str, Any]
 
-    def templar(self, templar: Any, variables: Mapping[str, Any]) -> Any:
-        """Return a templar with the variables that the role's own tasks would have."""
-        return templar.copy_with_new_env(available_variables={**self.defaults, **variables, **self.derived})
+    def renderer(self, task: Renderer) -> Renderer:
+        """Return a renderer with the variables that the role's own tasks would have."""
+        return task.of_role(self.defaults, self.derived)
 
 
-def named(role_path: str, names: list[str], templar: Any) -> dict[str, list[Any]]:
+def named(role_path: str, names: list[str], renderer: Renderer) -> dict[str, list[Any]]:
     """Return the lists in the named records of a role as one record, rendered with the role's variables."""
     records = _load(Path(role_path, FILE).resolve())
     unknown = [name for name in names if name not in records]
     if unknown:
         raise RecordError(f"unknown component {', '.join(unknown)}: add it to {Path(role_path, FILE)}")
-    return {key: [item for name in names for item in templar.template(records[name].get(key, []))] for key in LISTS}
+    return {key: [item for name in names for item in renderer.template(records[name].get(key, []))] for key in LISTS}
 
 
-def of_host(templar: Any, variables: Mapping[str, Any], *keys: str) -> Iterator[tuple[dict[str, Any], Any]]:
-    """Yield the records of a host's components that have one of these keys, each with a templar for its role."""
-    kinds = templar.template(variables.get("cluster_kinds", []))
-    for _role, record, known in _with(keys, templar, variables):
+def of_host(task: Renderer, *keys: str) -> Iterator[tuple[dict[str, Any], Renderer]]:
+    """Yield the records of a host's components that have one of these keys, each with a renderer for its role."""
+    kinds = task.variable("cluster_kinds", [])
+    for _role, record, known in _with(keys, task):
         if record["hosts"] in kinds and known.template(record.get("when", True)):
             yield record, known
 
 
-def packages(templar: Any, variables: Mapping[str, Any], component: str | None) -> list[dict[str, list[str]]]:
+def packages(task: Renderer, component: str | None) -> list[dict[str, list[str]]]:
     """Return the packages of one component, or of each on a host, by family of distributions."""
     if component:
         role = _role_of(component)
-        return [role.templar(templar, variables).template(role.records[component].get("packages", {}))]
-    return [known.template(record["packages"]) for record, known in of_host(templar, variables, "packages")]
+        return [role.renderer(task).template(role.records[component].get("packages", {}))]
+    return [known.template(record["packages"]) for record, known in of_host(task, "packages")]
 
 
 def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str]:
@@ -70,11 +71,11 @@ def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str
     return names_for(family, lists)
 
 
-def rights(templar: Any, variables: Mapping[str, Any]) -> list[str]:
+def rights(task: Renderer) -> list[str]:
     """Return the paths of the templates with RBAC and admission rules, for all components of the cluster."""
     return [
         str(role.folder / "templates" / template)
-        for role, record, known in _with(["rights"], templar, variables)
+        for role, record, known in _with(["rights"], task)
         if known.template(record.get("when", True))
         for template in record["rights"]
     ]
@@ -86,11 +87,11 @@ def objects(component: str) -> list[str]:
     return [str(role.folder / "templates" / template) for template in role.records[component].get("objects", ())]
 
 
-def checks(templar: Any, variables: Mapping[str, Any]) -> dict[str, tuple[dict[str, Any], Any]]:
-    """Return the health checks of all records by name, each with a templar that has its role's variables."""
+def checks(task: Renderer) -> dict[str, tuple[dict[str, Any], Renderer]]:
+    """Return the health checks of all records by name, each with a renderer that has its role's variables."""
     return {
         name: (definition, known)
-        for _role, record, known in _with(["checks"], templar, variables)
+        for _role, record, known in _with(["checks"], task)
         for name, definition in record["checks"].items()
     }
 
@@ -103,32 +104,32 @@ def _role_of(component: str) -> Role:
     raise RecordError(f"unknown component {component}: add it to the {FILE} of its role")
 
 
-def _with(keys: Sequence[str], templar: Any, variables: Mapping[str, Any]) -> Iterator[tuple[Role, Any, Any]]:
-    """Yield the records that have one of these keys, each between its role and a templar for that role."""
+def _with(keys: Sequence[str], task: Renderer) -> Iterator[tuple[Role, Any, Renderer]]:
+    """Yield the records that have one of these keys, each between its role and a renderer for that role."""
     for role in of_all_roles():
         if found := [record for record in role.records.values() if any(key in record for key in keys)]:
-            known = role.templar(templar, variables)
+            known = role.renderer(task)
             yield from ((role, record, known) for record in found)
 
 
-def whole_order(templar: Any, variables: Mapping[str, Any]) -> Order:
+def whole_order(task: Renderer) -> Order:
     """Return what to look at for all components of a host.
 
     Records that need variables of their own task are skipped: that task reads the host itself.
     """
     order = Order()
-    for record, known in of_host(templar, variables, *LISTS):
+    for record, known in of_host(task, *LISTS):
         with contextlib.suppress(AnsibleError, KeyError, TypeError):
             order = order.and_also(order_of({key: _places(record.get(key, []), known) for key in LISTS}))
     return order
 
 
-def _places(items: Any, templar: Any) -> list[dict[str, Any]]:
+def _places(items: Any, renderer: Renderer) -> list[dict[str, Any]]:
     """Return only the keys of items that are needed to look at the host, rendered."""
     kept = ("name", "version", "certificate", "key", "path", "template", "state", "inputs")
     if isinstance(items, str):
-        items = templar.template(items)
-    rendered: list[dict[str, Any]] = templar.template(
+        items = renderer.template(items)
+    rendered: list[dict[str, Any]] = renderer.template(
         [{key: item[key] for key in kept if key in item} for item in items]
     )
     return rendered

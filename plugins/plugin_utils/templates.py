@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -12,16 +13,20 @@ from ansible.module_utils.common.text.converters import to_text
 from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
+
+INCLUDES = re.compile(r"\b(include|import|extends)\b")
 
 
-def rendered(action: ActionBase, template: str, task_vars: dict[str, Any]) -> str:
+def rendered(action: ActionBase, template: str, renderer: Renderer) -> str:
     """Return the rendered text of a template. Raises AnsibleError."""
     source = action._find_needle("templates", template)
-    folders = [*task_vars.get("ansible_search_path", []), action._loader.get_basedir(), str(Path(source).parent)]
-    search_path = [path for folder in folders for path in (f"{folder}/templates", folder)]
-    templar = action._templar.copy_with_new_env(searchpath=search_path, available_variables=task_vars)
     text = trust_as_template(action._loader.get_text_file_contents(source))
-    result = templar.template(text, escape_backslashes=False)
+    folders = [*renderer.variables.get("ansible_search_path", []), action._loader.get_basedir()]
+    # Templates with the same search path share a templar.
+    if INCLUDES.search(text):
+        folders.append(str(Path(source).parent))
+    result = renderer.file(text, tuple(path for folder in folders for path in (f"{folder}/templates", folder)))
     return "" if result is None else str(to_text(result, nonstring="simplerepr", errors="surrogate_or_strict"))
 
 
@@ -30,7 +35,7 @@ def reason(error: Exception) -> str:
     return str(error).partition("\n")[0]
 
 
-def render(action: ActionBase, items: list[dict[str, Any]], task_vars: dict[str, Any]) -> None:
+def render(action: ActionBase, items: list[dict[str, Any]], renderer: Renderer) -> None:
     """Replace each item's template with its rendered content. Raises FilesError with all templates that fail."""
     faults = []
     for item in items:
@@ -38,7 +43,7 @@ def render(action: ActionBase, items: list[dict[str, Any]], task_vars: dict[str,
         if template is None:
             continue
         try:
-            item["content"] = rendered(action, template, task_vars)
+            item["content"] = rendered(action, template, renderer)
         except AnsibleError as error:
             faults.append(f"Template {template} for {item['path']}: {reason(error)}")
     if faults:

@@ -6,9 +6,10 @@ cluster_etcd_watch_seconds: 0
 
 # The version of each component for plainkube_kubernetes_version. plainkube_versions overrides it.
 # If the inventory sets no version, those that the cluster runs count as soon as preflight knows them.
-cluster_versions: >-
-  {{ cluster_preflight.versions | default({}, true)
-     or (plainkube_kubernetes_version | plainkube.cluster.component_versions(plainkube_versions, plainkube_artifact_checksums)) }}
+cluster_versions: "{{ cluster_preflight.versions | default({}, true) or lookup('vars', '__cluster_inventory_versions') }}"
+# Read with a lookup: Jinja renders every variable that a template names, even if the result does not need it.
+__cluster_inventory_versions: >-
+  {{ plainkube_kubernetes_version | plainkube.cluster.component_versions(plainkube_versions, plainkube_artifact_checksums) }}
 
 # Preflight has found all packages, users and artifacts on all hosts of the play. Tasks that would add them use this for run_once:
 # skipping a task once saves a process for each of the other hosts.

@@ -4,7 +4,7 @@
 
 - name: Inspect the host
   plainkube.cluster.preflight_facts:
-    host: "{{ __preflight_host }}"
+    host: "{{ lookup('plainkube.cluster._rendered', '__preflight_host') }}"
     packages: "{{ query('plainkube.cluster.components', 'packages') }}"
     artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
     set_facts: false
