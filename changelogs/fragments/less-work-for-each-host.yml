@@ -1,3 +1,3 @@
 ---
 trivial:
-  - Workers that start together compile each template once, and calls on hosts exit sooner.
+  - Calls on hosts exit sooner.
