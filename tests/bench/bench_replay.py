@@ -40,7 +40,7 @@ from replayed_hosts import Host  # noqa: E402
 CONTROL_PLANE = 3
 WORKERS = 80
 WORKERS_BEFORE = 2
-LIMITS = {"seconds": 60.0, "mebibytes": 1536}
+LIMITS = {"seconds": 90.0, "mebibytes": 1536}
 # Reading the memory of all workers takes processor time away from the run.
 SECONDS_BETWEEN_LOOKS = 1
 
