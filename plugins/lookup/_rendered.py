@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _rendered
-short_description: The values of large variables (internal)
+short_description: "[INTERNAL] The values of large variables"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:

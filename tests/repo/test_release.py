@@ -127,7 +127,7 @@ def test_a_tarball_with_the_wrong_files_is_refused(checkout: Path) -> None:
 
 def packed_files(checkout: Path) -> set[str]:
     """Return the files that the collection must consist of."""
-    folders = ["docs", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
+    folders = ["data", "docs", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
     files = [":(glob)*.md", "CHANGELOG.rst", "LICENSE", "requirements.txt", "changelogs/changelog.yaml"]
     return {"MANIFEST.json", "FILES.json", *git(checkout, "ls-files", *folders, *files).splitlines()}
 
