@@ -4,17 +4,15 @@
 
 from __future__ import annotations
 
-import os
 import re
 import shlex
 import subprocess
-import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.complaints import complaint
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import CANDIDATES_FOLDER
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import candidates_folder
 
 SECONDS = 60
 # The values that only systemd knows. A path can stay as it is, since a trial opens no credentials.
@@ -40,8 +38,7 @@ def refusal(unit_file: str, trial: Sequence[str], contents: Mapping[str, bytes],
     words = command_of(text.decode("utf-8", "surrogateescape"))
     if not words:
         return ""
-    base = CANDIDATES_FOLDER if os.access(CANDIDATES_FOLDER, os.W_OK) else None
-    with tempfile.TemporaryDirectory(prefix="plainkube-", dir=base) as folder:
+    with candidates_folder() as folder:
         argv, originals = [links.get(words[0], words[0])], {}
         for word in words[1:]:
             flag, equals, path = word.rpartition("=")

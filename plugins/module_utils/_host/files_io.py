@@ -189,14 +189,19 @@ def remove(path: str) -> None:
     sync_folder(str(Path(path).parent))
 
 
+def candidates_folder() -> tempfile.TemporaryDirectory[str]:
+    """Return a private temporary folder for copies of new files, which may be secret."""
+    base = CANDIDATES_FOLDER if os.access(CANDIDATES_FOLDER, os.W_OK) else None
+    return tempfile.TemporaryDirectory(prefix="plainkube-", dir=base)
+
+
 def complaints(changes: Sequence[Change]) -> list[str]:
     """Run the validators of all files that differ on private copies, and return their errors."""
     to_check = [change.wanted for change in changes if change.wanted.validate and change.reasons]
     if not to_check:
         return []
     faults = []
-    base = CANDIDATES_FOLDER if os.access(CANDIDATES_FOLDER, os.W_OK) else None
-    with tempfile.TemporaryDirectory(prefix="plainkube-", dir=base) as folder:
+    with candidates_folder() as folder:
         for number, wanted in enumerate(to_check):
             candidate = Path(folder, str(number), Path(wanted.path).name)
             candidate.parent.mkdir(mode=0o700)
