@@ -10,7 +10,7 @@ breaking_changes:
   - >-
     Kubernetes version - An update of the collection no longer upgrades Kubernetes, etcd and containerd.
     ``site.yml`` shows newer versions and `how to install them
-    <docs/operations.md#upgrade-kubernetes-etcd-and-containerd>`__. It refuses another minor release of Kubernetes.
+    <docs/upgrade.md>`__. It refuses another minor release of Kubernetes.
   - >-
     Services - New Services with ``externalIPs`` are refused, because they redirect all traffic of the cluster for
     an address. Existing ones stay. To allow them, remove ``DenyServiceExternalIPs`` from

@@ -8,7 +8,7 @@ bugfixes:
   - >-
     State folder - ``site.yml`` with a folder from before the replacement of the signer, such as a backup, no longer
     disconnects all kubelets. It takes over the signer of the hosts, or stops before any change:
-    `an old copy <docs/operations.md#an-old-copy-of-the-state-folder>`__.
+    `an old copy <docs/state.md#use-an-old-copy-of-the-directory>`__.
   - >-
     Nodes - A kubelet whose certificate is from a signer that is no longer trusted gets a new one in the next run of
     ``site.yml``.

@@ -7,7 +7,7 @@ major_changes:
   - >-
     Keys - With ``plainkube_state_passphrase``, etcd hosts keep an encrypted copy of the controller's state folder.
     The keys of a cluster are then no longer on a single machine, and runs can start anywhere, for example in AWX:
-    `how <docs/security.md#the-sealed-state>`__.
+    `how <docs/state.md#the-sealed-state>`__.
 minor_changes:
   - >-
     Python packages - ``requirements.txt`` has ranges of versions, so that the collection can share an execution

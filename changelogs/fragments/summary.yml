@@ -15,4 +15,4 @@ release_summary: |-
   it replaces the CA that signs the kubelets' certificates. See what it will change with ``--check --diff``.
 
   **After the upgrade**, set ``plainkube_state_passphrase``, so that the hosts keep an `encrypted copy of the keys
-  <docs/security.md#the-sealed-state>`__.
+  <docs/state.md#the-sealed-state>`__.

@@ -315,7 +315,6 @@ never:
     - make scale
     - make scale NODES=20 PODS=1000
     - tests/bench/bench_dns.py --inventory inventories/lab
-    - tests/bench/bench_tenancy.py --everything
   It needs a server on the Internet:
     - ansible-galaxy collection install awx.awx
     - apt-get install rsyslog rsyslog-gnutls
