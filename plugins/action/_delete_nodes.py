@@ -7,9 +7,12 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import path_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
+)
 
 ARGUMENTS = {"names": {"type": "list", "elements": "str", "required": True}}
 

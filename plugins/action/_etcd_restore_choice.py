@@ -10,8 +10,8 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_choice import choose_backup, choose_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "source": {"type": "str", "choices": ["controller", "hosts", "repository"], "required": True},
@@ -22,7 +22,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     """Uses the results of earlier tasks, without connecting to hosts."""
 
     _requires_connection = False

@@ -8,13 +8,13 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction, Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ARGUMENTS = {"old": {"type": "str"}, "new": {"type": "str"}, "inputs_of": {"type": "str"}}
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     _requires_connection = False
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:

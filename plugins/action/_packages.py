@@ -8,13 +8,13 @@ from functools import partial
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ARGUMENTS = {"packages": {"type": "list", "elements": "dict", "required": True}}
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     """The packages of one host."""
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -28,21 +28,21 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     fault_of,
     resolve,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import look, machine
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import inspect, machine
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.artifact_supply import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import (
     catalogue_for,
-    orders,
+    requests,
     settings,
     supplies,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     """Reads the host's state in one round trip. If something is missing, a second one installs it."""
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -53,7 +53,7 @@ class ActionModule(AnsweringAction):
         except PlainkubeError as error:
             faults = error.faults if isinstance(error, ArtifactFaults) else [str(error)]
             result = {"failed": True, "msg": f"artifacts: {error}", "faults": faults}
-        last_look.forget_if_changed(result, task_vars)
+        facts_cache.forget_if_changed(result, task_vars)
         return result
 
     def _arguments(self) -> dict[str, Any]:
@@ -67,7 +67,7 @@ class ActionModule(AnsweringAction):
         items = [describe(catalogue, name, version) for name, version in pairs]
 
         root = arguments["root"]
-        hardware, states = self.call(self._task_vars, partial(machine), partial(look, root, items))
+        hardware, states = self.call(self._task_vars, partial(machine), partial(inspect, root, items))
         arch = ARCHITECTURES.get(hardware, "")
         if not arch:
             raise ArtifactsError(
@@ -83,7 +83,7 @@ class ActionModule(AnsweringAction):
         changed = any(is_change(plan) for plan in plans)
         if changed and not self._task.check_mode:
             # Files that only the controller has are copied to the host first.
-            wanted = orders(self, items, supplies(arguments, plans, artifacts), artifacts)
+            wanted = requests(self, items, supplies(arguments, plans, artifacts), artifacts)
             refuse(*self.call(self._task_vars, partial(install, root, wanted, arch)))
         return {
             "changed": changed,

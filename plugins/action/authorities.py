@@ -11,30 +11,33 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.authorities import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
     AdminSpec,
     AuthoritySpec,
     Outcome,
     StateMaker,
     specs_from,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
     Comparison,
     Host,
     compare_soundly,
     hosts_from,
     is_control_plane,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import CLIENTS, SIGNER
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.sealed_state import passphrases_of, refuse_to_lose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.signer import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import CLIENTS, SIGNER
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import (
     ControlPlane,
     control_plane_of,
     make_signer,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import ADMIN_KUBECONFIG, StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import ADMIN_KUBECONFIG, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
+)
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "state_dir": {"type": "str"},
@@ -110,7 +113,7 @@ def check(arguments: dict[str, Any]) -> None:
         raise CertificateError("; ".join(faults))
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     _requires_connection = False
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -7,20 +7,20 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
-    LEAF_ARGUMENTS,
-    leaves,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import (
+    inspect,
     install,
-    look,
     make_key,
     set_attributes,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.leaf_certificates import LeafCertificates
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
+)
 
 ARGUMENTS = {
     "items": {"type": "list", "elements": "dict", "options": LEAF_ARGUMENTS, "required": True},
@@ -28,15 +28,15 @@ ARGUMENTS = {
 }
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
-        wanted = leaves(arguments["items"])
+        wanted = parse_leaves(arguments["items"])
         state_dir = argument_or_variable(
             arguments["state_dir"], "plainkube_state_dir", "state_dir", self._templar, task_vars
         )
         answers = self.call(
-            task_vars, *(partial(look, {"certificate": leaf.certificate, "key": leaf.key}) for leaf in wanted)
+            task_vars, *(partial(inspect, {"certificate": leaf.certificate, "key": leaf.key}) for leaf in wanted)
         )
         certificates = LeafCertificates(
             wanted, answers, state_dir, task_vars["inventory_hostname"], self._task.check_mode
@@ -44,7 +44,7 @@ class ActionModule(AnsweringAction):
         if certificates.changed and not self._task.check_mode:
             self._change(certificates, task_vars)
         answer = {"changed": certificates.changed, "certificates": certificates.report()}
-        last_look.forget_if_changed(answer, task_vars)
+        facts_cache.forget_if_changed(answer, task_vars)
         return {**answer, "diff": certificates.diffs()} if self._task.diff else answer
 
     def _change(self, certificates: LeafCertificates, task_vars: dict[str, Any]) -> None:
@@ -52,7 +52,7 @@ class ActionModule(AnsweringAction):
         answers = self.call(
             task_vars,
             *(partial(make_key, item) for item in keys),
-            *(partial(set_attributes, item) for item in certificates.attribute_orders()),
+            *(partial(set_attributes, item) for item in certificates.attribute_changes()),
         )
         signed = certificates.signed(answers[: len(keys)])
         if signed:

@@ -19,35 +19,34 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
-    Order,
+    Query,
     certificates_to_read_again,
     covers,
-    order_of,
+    query_of,
     unwanted_files,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, look
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_io import retire
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import enter
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, leaves
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import enter
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import (
-    artifact_supply,
-    last_look,
-    records,
-    this_run,
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, this_run
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.component_change import ComponentChange
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import render
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.turns import growing_turn, turn
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import render
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import growing_turn, turn
 
 ARGUMENTS = {
     "name": {"type": "list", "elements": "str", "required": True},
@@ -68,7 +67,7 @@ RECORD_ARGUMENTS = {
 }
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     """One component, or several that change together, on one host."""
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -79,8 +78,8 @@ class ActionModule(AnsweringAction):
         self._arguments = validated(self._task.args, ARGUMENTS)
         self._component = " and ".join(self._arguments["name"])
         record = self._record()
-        wanted = leaves(record["certificates"])
-        own = order_of(record)
+        wanted = parse_leaves(record["certificates"])
+        own = query_of(record)
         facts = self._facts(own)
         record["files"] += unwanted_files(record, facts)
         about = {
@@ -100,7 +99,7 @@ class ActionModule(AnsweringAction):
         to_defer = self._arguments["defer"] if change.interrupts else []
         if to_defer and self._on_host(partial(all_pass, self._definitions(to_defer))) == [True]:
             return {"changed": False, "deferred": True, "changes": [], "units": []}
-        last_look.forget(self._host)
+        facts_cache.forget(self._host)
         return {**answer, "deferred": False, "units": self._change(change, own, facts)}
 
     def _record(self) -> dict[str, list[Any]]:
@@ -119,36 +118,36 @@ class ActionModule(AnsweringAction):
         record["artifacts"] = [describe(self._catalogue, *pair) for pair in pairs]
         return record
 
-    def _facts(self, order: Order) -> dict[str, Any]:
+    def _facts(self, order: Query) -> dict[str, Any]:
         """Return the state of everything in the order, from the cache or from the host, which caches all components."""
-        facts = last_look.recall(self._host)
+        facts = facts_cache.recall(self._host)
         if facts is None or not covers(facts, order):
             # Hosts of the same kinds nearly always need the same. A host that needs more is looked at again.
             kinds = self._renderer.variable("cluster_kinds", [])
-            others = last_look.made_once(f"order {kinds}", self._others) if facts is None else self._others()
-            whole = asdict(order.and_also(Order(**others)))
+            others = facts_cache.made_once(f"order {kinds}", self._others) if facts is None else self._others()
+            whole = asdict(order.and_also(Query(**others)))
             whole["artifacts"] = [
                 describe(self._catalogue, item["name"], item["version"])
                 for item in whole["artifacts"]
                 if not fault_of(self._catalogue, item["name"], item["version"])
             ]
-            facts = self._kept(whole, *self._on_host(partial(look, whole)))
+            facts = self._kept(whole, *self._on_host(partial(gather, whole)))
         return facts
 
     def _kept(self, order: dict[str, Any], found: dict[str, Any]) -> dict[str, Any]:
         """Cache what was found on the host, with the order, and return it."""
         facts = {**found, "order": order}
-        last_look.keep(self._host, facts)
+        facts_cache.keep(self._host, facts)
         return facts
 
     def _others(self) -> dict[str, Any]:
         """Return what to look at for all components of this host."""
-        return asdict(records.whole_order(self._renderer))
+        return asdict(records.whole_query(self._renderer))
 
     def _definitions(self, names: list[str]) -> dict[str, Any]:
         return named_definitions(None, names, self._templar, self._renderer.variables)
 
-    def _change(self, change: ComponentChange, own: Order, facts: dict[str, Any]) -> list[dict[str, Any]]:
+    def _change(self, change: ComponentChange, own: Query, facts: dict[str, Any]) -> list[dict[str, Any]]:
         """Prepare the change, apply it when it is this host's turn, and look again. Return what the units needed."""
         first, public_keys = self._preparation(change), []
         # Certificates are signed on the controller. Installing new versions would make the turn longer.
@@ -158,10 +157,10 @@ class ActionModule(AnsweringAction):
         names = [name for unit in wanted_units(change.units) for name in unit.checks]
         order = {
             "component": self._component,
-            "run": this_run.presented(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)["id"],
+            "run": this_run.identity(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)["id"],
             "files": [item.item for item in change.files],
             "certificates": change.certificates.signed(public_keys),
-            "attributes": change.certificates.attribute_orders(),
+            "attributes": change.certificates.attribute_changes(),
             "links": change.links,
             "units": change.units,
             "interrupts": change.interrupts,
@@ -175,7 +174,7 @@ class ActionModule(AnsweringAction):
         with self._turn() if change.interrupts or change.unfinished else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
             steps += [partial(switch, order), partial(retire, change.replaced)]
-            steps += [partial(create_missing_keys, again["certificates"]), partial(look, again)]
+            steps += [partial(create_missing_keys, again["certificates"]), partial(gather, again)]
             *_prepared, units, _retired, _created, found = self._on_host(*steps)
         self._kept(facts["order"], {**found, "certificates": {**facts["certificates"], **found["certificates"]}})
         # The host only knows change times of files. The reasons that this run has planned are clearer.
@@ -192,7 +191,7 @@ class ActionModule(AnsweringAction):
         wanted = [
             order
             for order, plan in zip(
-                artifact_supply.orders(self, change.items, found, artifacts), change.artifacts, strict=True
+                artifact_supply.requests(self, change.items, found, artifacts), change.artifacts, strict=True
             )
             if plan["install"] or plan["clean"]
         ]
@@ -216,7 +215,7 @@ class ActionModule(AnsweringAction):
         """Call functions on the host and return their answers. Unless in check mode, this run registers there first."""
         if self._task.check_mode:
             return self.call(self._task_vars, *calls)
-        run = this_run.presented(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)
+        run = this_run.identity(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)
         _entered, *answers = self.call(self._task_vars, partial(enter, run), *calls)
         if run["begins"]:
             this_run.has_entered(C.DEFAULT_LOCAL_TMP, self._host)

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction, Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.reset_permission import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
     announcement,
     doomed,
     how_to_confirm,
@@ -16,8 +15,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils.reset_permission
     quorum_fault,
     removal_fault,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "facts": {"type": "str", "required": True},
@@ -31,7 +31,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     _requires_connection = False
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 
 
 def inspected(variables: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -18,7 +18,7 @@ def inspected(variables: Mapping[str, Any]) -> Mapping[str, Any]:
     return preflight if preflight.get("etcd_inspected_folder") == own.get("etcd_inspected_folder") else own
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = dict(self._task.args)
         hostvars = task_vars["hostvars"]

@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_choice import best_backup
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import OPEN, UNDO, RestoreError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_options import SOURCES, RestoreOptions
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import (
     ANY,
     CLAIM,
@@ -32,13 +33,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_st
     next_step,
     steps_ahead,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_wish import SOURCES, Wish
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import missing_members
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import read_host, stranger_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.this_run import who
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import missing_members
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import read_host, stranger_faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.this_run import who
 
 NAMES = {"type": "list", "elements": "str"}
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -68,7 +68,7 @@ SAID = (*OF_MEMBER, "writing", "run", "kept", "cluster_id")
 AFTER_STEPS = tuple(key for key in SAID if key not in ("kept_revision", "revision", "cluster_id"))
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     """Uses the results of earlier tasks, without connecting to hosts."""
 
     _requires_connection = False
@@ -94,36 +94,36 @@ class Decision:
         asked: dict[str, Any] = {key: arguments[key] for key in texts}
         for key in ("members", "nodes", "lost_nodes"):
             asked[key] = tuple(arguments[key])
-        self.wish = Wish(**asked, left_out=tuple(left_out))
+        self.options = RestoreOptions(**asked, left_out=tuple(left_out))
 
     def result(self) -> dict[str, Any]:
         """Return the next step as the result of a task. Raises PlainkubeError."""
-        faults = [*self.wish.faults(self.check), *([] if self.memory else [*self.strangers(), *self.missing()])]
+        faults = [*self.options.faults(self.check), *([] if self.memory else [*self.strangers(), *self.missing()])]
         if faults:
             lines = "".join(f"\n- {fault}" for fault in faults)
-            return {"failed": True, "msg": f"{self.wish.announcement()}\nNothing has been changed yet.{lines}"}
+            return {"failed": True, "msg": f"{self.options.announcement()}\nNothing has been changed yet.{lines}"}
         if not self.memory:
             step = next_step(self.begin(), self.hosts(), claims=not self.check)
             if step.command != DONE and not step.run.clients:
-                self.notes.append(self.wish.announcement())
-            return self.told(step)
+                self.notes.append(self.options.announcement())
+            return self.result_of(step)
 
         run = run_from(self.memory["run"])
         if self.memory["command"] == FIND.title:
-            return self.told(next_step(self.with_backup(run), self.hosts(), claims=not self.check))
-        results = {name: self.said(name, "results") for name in self.memory["hosts"]}
+            return self.result_of(next_step(self.with_backup(run), self.hosts(), claims=not self.check))
+        results = {name: self.registered(name, "results") for name in self.memory["hosts"]}
         failed = {name: why(result) for name, result in results.items() if is_bad(result)}
         if self.memory["hosts"]:
             run = run.after(COMMANDS[self.memory["command"]], failed)
         if failed and not self.memory["look"]:
             # Only the hosts know in which state the failed step has left them.
-            return self.told(Step(LOOK, run))
-        return self.told(next_step(run, self.hosts()))
+            return self.result_of(Step(LOOK, run))
+        return self.result_of(next_step(run, self.hosts()))
 
     def with_backup(self, run: Run) -> Run:
         """Return the run with the digest of the backup that the hosts have found."""
         try:
-            self.backup = best_backup({name: self.said(name, "backups") for name in self.wish.members})
+            self.backup = best_backup({name: self.registered(name, "backups") for name in self.options.members})
         except RestoreError as error:
             return replace(run, faults=(str(error),))
         return replace(run, find=False, sha256=self.backup.get("sha256", ""))
@@ -132,7 +132,7 @@ class Decision:
         """Return which hosts belong to another cluster: an inventory may have been copied from that one."""
         answers = {name: answer["identity"] for name, answer in self.answers().items() if "identity" in answer}
         hosts = [read_host(name, identity) for name, identity in answers.items()]
-        return stranger_faults(StateFolder(self.arguments["state_dir"]), self.wish.cluster, hosts)
+        return stranger_faults(StateFolder(self.arguments["state_dir"]), self.options.cluster, hosts)
 
     def missing(self) -> list[str]:
         """Return which members would go on with the old data, because the inventory lacks their hosts."""
@@ -143,10 +143,10 @@ class Decision:
 
     def begin(self) -> Run:
         """Return a new run. Raises PlainkubeError."""
-        wish = self.wish
-        source = source_of(wish)
-        sha256 = source.removeprefix("file ") if wish.source == "controller" else ""
-        if wish.source == "hosts" and not wish.undo:
+        options = self.options
+        source = source_of(options)
+        sha256 = source.removeprefix("file ") if options.source == "controller" else ""
+        if options.source == "hosts" and not options.undo:
             answers = [answer for answer in self.answers().values() if answer.get("phase") in OPEN]
             if any(answer["other_snapshot"] for answer in answers):
                 # Somebody has replaced the file, so an unfinished restore of the previous one must not go on.
@@ -159,15 +159,15 @@ class Decision:
         again = self.arguments["again"].strip()
         now = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
         return Run(
-            token=f"{UNDO if wish.undo else 'restore-'}{now}-{secrets.token_hex(2)}",
+            token=f"{UNDO if options.undo else 'restore-'}{now}-{secrets.token_hex(2)}",
             source=source,
-            undo=wish.undo,
+            undo=options.undo,
             sha256=sha256,
-            find=wish.source == "repository" and bool(self.arguments["backups"]),
+            find=options.source == "repository" and bool(self.arguments["backups"]),
             again=ANY if again.lower() in ("true", "yes") else again,
-            members=len(wish.members),
+            members=len(options.members),
             who=f"of {self.who}",
-            giver=wish.member if wish.source == "member" and not wish.undo else "",
+            giver=options.member if options.source == "member" and not options.undo else "",
         )
 
     def end(self, run: Run, answers: Mapping[str, Mapping[str, Any]]) -> str:
@@ -188,7 +188,7 @@ class Decision:
             if is_bad(answer) or not answer:
                 found[name] = why(answer)
                 continue
-            member = Member(**{key: answer[key] for key in OF_MEMBER}) if name in self.wish.members else None
+            member = Member(**{key: answer[key] for key in OF_MEMBER}) if name in self.options.members else None
             writing = bool(answer["writing"]) if name in self.arguments["control_plane"] else None
             found[name] = Host(member, writing, answer["run"])
         return found
@@ -196,18 +196,18 @@ class Decision:
     def answers(self) -> dict[str, dict[str, Any]]:
         """Return the latest known state of each host."""
         if self.memory.get("look", True):
-            return {name: self.said(name, "answers") for name in self.names}
+            return {name: self.registered(name, "answers") for name in self.names}
         known: dict[str, dict[str, Any]] = dict(self.memory["answers"])
         for name in self.memory["hosts"]:
-            result = self.said(name, "results")
+            result = self.registered(name, "results")
             known[name] = {**known[name], **{key: result[key] for key in AFTER_STEPS if key in result}}
         return known
 
-    def said(self, name: str, option: str) -> dict[str, Any]:
+    def registered(self, name: str, option: str) -> dict[str, Any]:
         """Return the result that a task has registered for a host. option: the option that names the variable."""
         return dict(self.hostvars[name].get(self.arguments[option]) or {})
 
-    def told(self, step: Step) -> dict[str, Any]:
+    def result_of(self, step: Step) -> dict[str, Any]:
         """Return a step as the result of a task."""
         command, run, answers = step.command, step.run, self.answers()
         result = {"msg": step.reason or command.title, "token": step.token or run.token, "over": command in ENDS}
@@ -270,19 +270,19 @@ def run_from(found: Mapping[str, Any]) -> Run:
     return Run(**stored)
 
 
-def source_of(wish: Wish) -> str:
+def source_of(options: RestoreOptions) -> str:
     """Return a text that identifies the requested source. Raises PlainkubeError if the file cannot be read."""
-    if wish.undo:
+    if options.undo:
         return ""
-    if wish.source == "repository":
-        return f"repository {wish.snapshot or 'newest'} {wish.cluster_id}".strip()
-    if wish.source != "controller":
-        return f"{wish.source} {wish.member if wish.source == 'member' else wish.snapshot}"
+    if options.source == "repository":
+        return f"repository {options.snapshot or 'newest'} {options.cluster_id}".strip()
+    if options.source != "controller":
+        return f"{options.source} {options.member if options.source == 'member' else options.snapshot}"
     digest = hashlib.sha256()
     try:
-        with Path(wish.snapshot).expanduser().open("rb") as stream:
+        with Path(options.snapshot).expanduser().open("rb") as stream:
             while chunk := stream.read(1 << 20):
                 digest.update(chunk)
     except OSError as error:
-        raise PlainkubeError(f"{wish.snapshot} cannot be read on the controller: {error.strerror}") from error
+        raise PlainkubeError(f"{options.snapshot} cannot be read on the controller: {error.strerror}") from error
     return f"file {digest.hexdigest()}"

@@ -10,16 +10,16 @@ from typing import Any
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import apply
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import render
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import render
 
 ARGUMENTS = {"items": {"type": "list", "elements": "dict", "required": True}}
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         checked = ArgumentSpecValidator(ARGUMENTS).validate(self._task.args)
         if checked.error_messages:
@@ -33,5 +33,5 @@ class ActionModule(AnsweringAction):
             [answer] = self.call(task_vars, partial(apply, items, self._task.check_mode, self._task.diff))
         except HostError as error:
             answer = {"failed": True, "msg": str(error), "faults": error.faults}
-        last_look.forget_if_changed(answer, task_vars)
+        facts_cache.forget_if_changed(answer, task_vars)
         return answer

@@ -9,9 +9,9 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_sound
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ARGUMENTS = {
     "checks": {"type": "list", "elements": "str", "required": True},
@@ -20,7 +20,7 @@ ARGUMENTS = {
 }
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
         known = named_definitions(arguments["definitions"], arguments["checks"], self._templar, task_vars)

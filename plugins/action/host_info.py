@@ -7,11 +7,11 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import host_text
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import host_text
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self._task.args
         result = self.on_host("host_info", arguments, task_vars)

@@ -10,22 +10,25 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
     Host,
     compare_soundly,
     hosts_from,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import HostSigners, place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.silence import silenced
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import HostSigners, place_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
     ENCRYPTION_KEY,
     FORMER,
     SERVICE_ACCOUNT_KEY,
     StateFolder,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
+)
 
 ARGUMENTS = {
     "state_dir": {"type": "str"},
@@ -47,7 +50,7 @@ def secret_in(name: str, text: str, host: Host) -> str:
     raise CertificateError(f"{PLACES[name]} on {host.name} has changed since this run started: run again")
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         names = self._take_back(task_vars)
         return {"changed": bool(names), "files": names}

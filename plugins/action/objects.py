@@ -9,13 +9,17 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import objects, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.api_action import ApiAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.object_set import ObjectSet, Outcome
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.templates import reason, rendered
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet, Outcome
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import reason, rendered
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "default": ""},

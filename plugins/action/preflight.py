@@ -17,12 +17,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import evaluate
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction, Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_identity import compare, hosts_from
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.running_versions import Choice, choose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import Choice, choose
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import compare, hosts_from
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 display = Display()
 ARGUMENTS = {
@@ -39,7 +39,7 @@ ARGUMENTS = {
 TOGETHER = [["hosts", "cluster_name", "state_dir"]]
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     """Checks facts that an earlier task gathered, without connecting to hosts."""
 
     _requires_connection = False

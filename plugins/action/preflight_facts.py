@@ -15,14 +15,16 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     describe,
     fault_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import latest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports, users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import clock_offset
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight_io import inspect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import artifact_supply, old_names, this_run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import latest
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import clock_offset
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 PORT = {
     "port": {"type": "int", "required": True},
@@ -94,7 +96,7 @@ def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
     )
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(old_names.with_old_host(self._task.args), ARGUMENTS)
         arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}

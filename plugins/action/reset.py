@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import leavings
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return self.on_host("reset", {"leavings": leavings(), **self._task.args}, task_vars)
+        return self.on_host("reset", {"leavings": cleanups(), **self._task.args}, task_vars)

@@ -7,18 +7,21 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.sealed_copies import ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.sealed_state import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
     SealedFolder,
     SealedStateError,
     passphrases_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.silence import silenced
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable, validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
+    argument_or_variable,
+    validated,
+)
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Copy the state from the host to the controller's folder, or from the folder to the host."""
         arguments = validated(self._task.args, ARGUMENTS)

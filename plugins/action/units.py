@@ -9,11 +9,11 @@ from typing import Any
 from ansible import constants as C
 from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ARGUMENTS, UnitError, wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import last_look
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.turns import turn
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import turn
 
 display = Display()
 
@@ -26,13 +26,13 @@ class _TurnFailed(UnitError):
         self.answer = answer
 
 
-class ActionModule(AnsweringAction):
+class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
             found = self._bring_up(task_vars)
         except _TurnFailed as error:
             found = error.answer
-        last_look.forget_if_changed(found, task_vars)
+        facts_cache.forget_if_changed(found, task_vars)
         return found
 
     def _bring_up(self, task_vars: dict[str, Any]) -> dict[str, Any]:

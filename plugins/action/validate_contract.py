@@ -41,8 +41,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     unknown_inputs,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.server_certificates import edge_faults, instance_faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
+    edge_faults,
+    instance_faults,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
 ARGUMENTS = {
     "require_complete": {"type": "bool", "default": False},
@@ -56,7 +59,7 @@ UNORDERED_STRATEGIES = ("free", "host_pinned")
 # This is the first task of most playbooks, and Ansible imports its plugin in the main process.
 # With an ansible-core that is too old, the import fails, and the task explains why.
 with contextlib.suppress(ImportError):
-    from ansible_collections.plainkube.cluster.plugins.plugin_utils.preloading import preload
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.preloading import preload
 
     preload()
 

@@ -32,8 +32,8 @@ from ansible.playbook import Playbook
 from ansible.playbook.block import Block
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import answers
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.role_inputs import RoleInputs
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import answers
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
 
 COLLECTION = "plainkube.cluster."
 # What these include is only known when they run.

@@ -38,7 +38,7 @@ from ansible import constants as C
 from ansible.playbook.play import Play
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.run_summary import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summary import (
     attention,
     change_of,
     incomplete,

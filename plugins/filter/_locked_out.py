@@ -7,9 +7,9 @@ from __future__ import annotations
 from datetime import datetime, timezone
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_signers import is_locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import is_locked_out
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
 
 DOCUMENTATION = r"""
 name: _locked_out

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     component_versions,
     shipped_catalogue,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.running_versions import choose
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import choose
 
 DOCUMENTATION = r"""
 name: running_versions

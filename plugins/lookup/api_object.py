@@ -37,9 +37,9 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.control_plane_hosts import Login
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import argument_or_variable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
 
 
 class LookupModule(LookupBase):

@@ -54,8 +54,8 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import purposes, users
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
 
 class LookupModule(LookupBase):

@@ -16,7 +16,7 @@ description:
     takes longer than most of these functions.
 options:
   calls:
-    description: The functions and their arguments, packed by C(plugin_utils/host_calls.py).
+    description: The functions and their arguments, packed by C(plugin_utils/_run/host_calls.py).
     type: str
     required: true
   sources:

@@ -95,12 +95,10 @@ import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import holding
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
-    EtcdError,
     connection_from,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
@@ -116,6 +114,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
     defragment_refusal,
     next_leader,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,

@@ -99,8 +99,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, EtcdError, http_get
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, http_get
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Member
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.first_start import (
@@ -152,7 +152,7 @@ def has_quorum(connection: Connection, lists: dict[str, tuple[Member, ...]]) -> 
     return False
 
 
-def look(params: dict[str, Any], connection: Connection) -> Evidence:
+def gather(params: dict[str, Any], connection: Connection) -> Evidence:
     """Return everything known about the cluster."""
     lists = peer_lists(connection, {name: url for name, url in params["members"].items() if name != params["name"]})
     environment = Path(params["environment_file"])
@@ -174,7 +174,7 @@ def wait_for_start(params: dict[str, Any], connection: Connection, seconds: floa
     settled = time.monotonic() + SETTLED_SECONDS
     while True:
         try:
-            start = decide(look(params, connection))
+            start = decide(gather(params, connection))
             if start.state == EXISTING or not params["with_data"] or time.monotonic() > settled:
                 return start
         except MustNotStart as error:

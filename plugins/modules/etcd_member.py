@@ -135,12 +135,10 @@ from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import holding
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
-    EtcdError,
     Refused,
     connection_from,
 )
@@ -174,6 +172,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
     promotion_refusal,
     wanted_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,

@@ -394,7 +394,7 @@ class Call:
         if self.module.check_mode or phase in ("census", "known"):
             self.migration.entry = self.migration.shop.read()
             if phase != "known":
-                self.look(phase)
+                self.inspect(phase)
         else:
             with self.migration.alone():
                 getattr(self, "phase_" + phase)()
@@ -413,7 +413,7 @@ class Call:
             known["census"] = migration.census.facts()
         return known
 
-    def look(self, phase: str) -> None:
+    def inspect(self, phase: str) -> None:
         """Return what the phase would do, without changing anything."""
         if phase not in ("all", "census", "copy"):
             # In check mode, the results of earlier phases do not exist.

@@ -270,7 +270,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     connection_from,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import MIGRATION, Layout
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
+    FINISHED,
+    MIGRATION,
+    OPEN,
+    SWAPPED,
+    Journal,
+    Layout,
+    RestoreError,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
 
 STATES = ["claimed", "proven", "staged", "stopped", "swapped", "started", "checked", "finished", "rolled_back"]
@@ -375,7 +383,7 @@ class Restore:
             return
         fingerprint = proven.request.fingerprint(proven.proof.digest)
         with self.alone():
-            if not plan.must_stage(self.journal, self.token, fingerprint, io.look(self.places)):
+            if not plan.must_stage(self.journal, self.token, fingerprint, io.inspect(self.places)):
                 return
             self.answer["changed"] = True
             if self.module.check_mode:
@@ -398,7 +406,7 @@ class Restore:
             self.answer["changed"] = True
             return
         with self.alone():
-            steps = plan.swap_steps(self.journal, self.token, io.look(self.places))
+            steps = plan.swap_steps(self.journal, self.token, io.inspect(self.places))
             if steps is None:
                 return
             self.answer["changed"] = True
@@ -409,9 +417,9 @@ class Restore:
     def state_checked(self) -> None:
         if self.module.check_mode:
             return
-        if self.journal is None or self.journal.phase not in (plan.SWAPPED, plan.FINISHED):
+        if self.journal is None or self.journal.phase not in (SWAPPED, FINISHED):
             latest = f"the latest is {self.journal.phase}" if self.journal else "there was no restore"
-            raise plan.RestoreError(f"this host has no restored data to check ({latest})")
+            raise RestoreError(f"this host has no restored data to check ({latest})")
         self.require_obedience()
         found = io.check_cluster(connection_from(self.params), self.journal, self.params["deadline"])
         self.answer["check"] = found
@@ -436,7 +444,7 @@ class Restore:
             return
         self.places = self.places_of(self.journal.token)
         with self.alone():
-            steps = plan.rollback_steps(self.journal, io.look(self.places))
+            steps = plan.rollback_steps(self.journal, io.inspect(self.places))
             if self.params["undo"] and not self.journal.cancelled:
                 self.journal, steps = replace(self.journal, cancelled=True), steps or ()
             if steps is None:
@@ -444,7 +452,7 @@ class Restore:
             self.answer["changed"] = True
             if not self.module.check_mode:
                 discard = self.params["discard"]
-                if self.journal.phase in plan.OPEN:
+                if self.journal.phase in OPEN:
                     io.require_stopped(self.places)
                 # A migration has written too, so that nobody can tell. Its data is set aside.
                 if "set-new-aside" in steps and not discard and not self.journal.token.startswith(MIGRATION):
@@ -457,7 +465,7 @@ class Restore:
         if not io.has_data(member):
             if self.module.check_mode:
                 return
-            raise plan.RestoreError(f"{member}/{io.MEMBER_DATABASE} does not exist, so there is no data to copy")
+            raise RestoreError(f"{member}/{io.MEMBER_DATABASE} does not exist, so there is no data to copy")
         if not params["token"] and not params["units"]:
             io.require_stopped(self.places)
         self.answer["changed"] = True
@@ -478,15 +486,15 @@ class Restore:
         if not Path(self.places.live_member).exists():
             return
         with self.alone():
-            if io.look(self.places).kept:
-                raise plan.RestoreError(f"{self.places.kept} already exists: choose another token")
+            if io.inspect(self.places).kept:
+                raise RestoreError(f"{self.places.kept} already exists: choose another token")
             self.answer["changed"] = True
             if not self.module.check_mode:
                 io.require_stopped(self.places)
                 try:
                     io.set_aside(self.places)
                 except OSError as error:
-                    raise plan.RestoreError(f"cannot rename {self.places.live}: {error}") from error
+                    raise RestoreError(f"cannot rename {self.places.live}: {error}") from error
 
     # Shared by the states
 
@@ -508,17 +516,17 @@ class Restore:
             with self.alone():
                 pass
 
-    def require_unwritten(self, journal: plan.Journal) -> None:
+    def require_unwritten(self, journal: Journal) -> None:
         """Raise RestoreError if the live data contains writes that exist nowhere else."""
         if io.written_since(self.places.live_member, journal):
-            raise plan.RestoreError(plan.written_to(journal))
+            raise RestoreError(plan.written_to(journal))
 
-    def done(self, step: Any, *arguments: Any) -> plan.Journal:
+    def done(self, step: Any, *arguments: Any) -> Journal:
         """Return the journal after a step that renames folders. Raises RestoreError."""
         try:
-            journal: plan.Journal = step(self.places, *arguments)
+            journal: Journal = step(self.places, *arguments)
         except OSError as error:
-            raise plan.RestoreError(
+            raise RestoreError(
                 f"{self.places.data_dir}: the restore {self.places.token} was interrupted: {error}. Fix the cause, "
                 "then run the same step again, or undo it (state rolled_back)"
             ) from error
@@ -545,7 +553,7 @@ class Restore:
             proof = io.prove(path, request.raw)
             manifest = io.read_manifest(path)
         except PlainkubeError as error:
-            raise plan.RestoreError("; ".join([*faults, str(error)])) from error
+            raise RestoreError("; ".join([*faults, str(error)])) from error
         expected = plan.Expectation(
             sha256=params["sha256"] or "",
             cluster_ids=tuple(params["cluster_ids"]),
@@ -553,12 +561,12 @@ class Restore:
             quota_bytes=params["quota_bytes"],
         )
         fingerprint = plan.with_whole_bump(request, expected, proof).fingerprint(proof.digest)
-        host = io.look_at_host(self.places, params["etcd"], params["etcdutl"], params["etcdctl"])
+        host = io.inspect_host(self.places, params["etcd"], params["etcdutl"], params["etcdctl"])
         if plan.is_copied(self.journal, fingerprint):
             host = replace(host, copied=True)
         faults += plan.proof_faults(request, expected, path, proof, manifest, host)
         if faults:
-            raise plan.RestoreError("; ".join(faults))
+            raise RestoreError("; ".join(faults))
         for warning in plan.warnings(request, expected, path, proof, manifest, host):
             self.module.warn(warning)
         request = plan.with_whole_bump(request, expected, proof)

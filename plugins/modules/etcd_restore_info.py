@@ -231,7 +231,7 @@ def compared(snapshot: str, data_dir: str) -> dict[str, Any]:
     return {"snapshot_sha256": digest, "other_snapshot": journal.phase in OPEN and digest != journal.sha256}
 
 
-def look(params: dict[str, Any]) -> dict[str, Any]:
+def gather(params: dict[str, Any]) -> dict[str, Any]:
     """Return the state of this host. Raises PlainkubeError."""
     answer = host.standing(params)
     refusal = replace_refusal(params["data_dir"], params["others"]) if params["member"] else ""
@@ -256,7 +256,7 @@ def look(params: dict[str, Any]) -> dict[str, Any]:
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     try:
-        answer = look(module.params)
+        answer = gather(module.params)
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False, **answer)

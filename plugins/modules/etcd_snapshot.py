@@ -253,7 +253,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots 
     FILE,
     MANIFEST_SUFFIX,
     VERIFY,
-    Wish,
+    SnapshotOptions,
 )
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -297,12 +297,12 @@ def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     options = {name: module.params[name] for name in ARGUMENTS if name not in CONNECTION_ARGUMENTS}
     options["cluster_id"] = options["cluster_id"] or ""
-    wish = Wish(**options)
+    wanted = SnapshotOptions(**options)
     try:
         connection = connection_from(module.params)
         if module.check_mode:
-            module.exit_json(**announce(decide(connection, wish)))
-        taken = take_snapshot(connection, wish)
+            module.exit_json(**announce(decide(connection, wanted)))
+        taken = take_snapshot(connection, wanted)
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
     module.exit_json(

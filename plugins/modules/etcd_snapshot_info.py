@@ -235,7 +235,7 @@ def compare(path: str, older: str, prefix: str) -> dict[str, Any]:
     return {**told, "equal": not any(told.values())}
 
 
-def look(options: dict[str, Any]) -> dict[str, Any]:
+def gather(options: dict[str, Any]) -> dict[str, Any]:
     """Return the result. Raises PlainkubeError, OSError."""
     path = options["path"]
     asks = bool(options["keys"] or options["compare_with"]) or options["prefix"] is not None
@@ -270,7 +270,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        answer = look(module.params)
+        answer = gather(module.params)
     except (PlainkubeError, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(**with_old_keys("etcd_snapshot_info", answer))

@@ -86,18 +86,17 @@ faults:
   elements: str
 """
 
-import time
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
     Etcdctl,
-    EtcdError,
     connection_from,
     last_words,
     run_command,
@@ -117,7 +116,7 @@ PAUSE_SECONDS = 0.5
 STORE_SECONDS = 60.0
 
 
-def look(connection: Connection, params: dict[str, Any]) -> tuple[Move, list[str]]:
+def gather(connection: Connection, params: dict[str, Any]) -> tuple[Move, list[str]]:
     """Return the version change, and everything that prevents it."""
     try:
         view = survey(connection)
@@ -129,10 +128,9 @@ def look(connection: Connection, params: dict[str, Any]) -> tuple[Move, list[str
         if params["data_dir"] and data_version(params["data_dir"]) == minor_of(params["version"]):
             return plan_move([], params["version"]), []
         raise
-    until = time.monotonic() + params["deadline"]
-    while not settled(view) and time.monotonic() < until:
-        time.sleep(PAUSE_SECONDS)
-        view = survey(connection)
+    for _last in attempts(params["deadline"], PAUSE_SECONDS) if not settled(view) else ():
+        if settled(view := survey(connection)):
+            break
     move = plan_move([seen.status.version for seen in view.answered if seen.status], params["version"])
     if move.kind == "none":
         return move, []
@@ -189,17 +187,14 @@ def allow_older(connection: Connection, target: str, deadline: int) -> None:
             # All hosts of a run do this at the same time, and only one of them is first.
             if not step_back_begun(connection, target):
                 raise
-    until = time.monotonic() + deadline
-    while True:
+    for _last in attempts(deadline, PAUSE_SECONDS):
         found = [seen.status.storage_version for seen in survey(connection, hashes=False).answered if seen.status]
         if ready_for_older(found, target):
             return
-        if time.monotonic() > until:
-            raise EtcdError(
-                f"the members' databases still have the format of {', '.join(map(str, found))} after {deadline} s, "
-                f"not {minor}: check the members' logs; `etcdctl downgrade cancel` cancels the downgrade"
-            )
-        time.sleep(PAUSE_SECONDS)
+    raise EtcdError(
+        f"the members' databases still have the format of {', '.join(map(str, found))} after {deadline} s, "
+        f"not {minor}: check the members' logs; `etcdctl downgrade cancel` cancels the downgrade"
+    )
 
 
 def main() -> None:
@@ -217,7 +212,7 @@ def main() -> None:
     params = module.params
     try:
         connection = connection_from(params)
-        move, faults = look(connection, params)
+        move, faults = gather(connection, params)
         if faults:
             raise EtcdError(
                 f"Cannot change etcd from {', '.join(move.versions)} to {move.target}; nothing was changed:\n"

@@ -102,8 +102,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading import ReadError, run, run_json
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import host_views, proxy_rules
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import reset, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import listeners
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
 
 OLD_TABLES = "/proc/net/ip_tables_names"
 END_FORMAT = "%b %d %H:%M:%S %Y %Z"
@@ -192,10 +193,10 @@ def routes_of(family: str) -> list[dict[str, Any]]:
     return run_json(["ip", family, "-j", "route", "show", "table", "all"]) or []
 
 
-def look(families: Sequence[str], expected: Mapping[str, Any]) -> host_views.Facts:
+def gather(families: Sequence[str], expected: Mapping[str, Any]) -> host_views.Facts:
     """Read everything from the host. What is unreadable is left out and reported.
 
-    families: options of ip(8) for routes. expected: the result of openings.expected_on.
+    families: options of ip(8) for routes. expected: the result of host_ports.expected_on.
     """
     unreadable: list[str] = []
 
@@ -236,7 +237,7 @@ def main() -> None:
     )
     options = module.params
     dual_stack = any(":" in network for network in options["cluster"].get("pod_cidrs", ()))
-    facts = look(("-4", "-6") if dual_stack else ("-4",), options["expected"])
+    facts = gather(("-4", "-6") if dual_stack else ("-4",), options["expected"])
     answer = host_views.explain(facts, options["expected"], options["cluster"], options["name"], options["address"])
     lists = {key: answer.pop(key) for key in ("wrong", "unknown", "unreadable")}
     module.exit_json(changed=False, host=answer, **lists)

@@ -222,7 +222,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 Page = tuple[str, dict[str, Any]]
 
 
-def look(options: dict[str, Any], api: Api, now: datetime) -> tuple[audits.Audit, dict[str, Any], list[Page]]:
+def gather(options: dict[str, Any], api: Api, now: datetime) -> tuple[audits.Audit, dict[str, Any], list[Page]]:
     """Read the cluster and check it. Returns the findings, everything for the reports, and the same for each namespace.
 
     Raises PlainkubeError.
@@ -241,10 +241,10 @@ def look(options: dict[str, Any], api: Api, now: datetime) -> tuple[audits.Audit
         configured_options=options["configured_options"],
         controllers=options["controllers"],
     )
-    audit, rows = ingresses.look(given, rules, options["namespaces"])
+    audit, rows = ingresses.evaluate(given, rules, options["namespaces"])
     if options["compare"]:
         (other,) = set(DESTINATIONS) - {options["destination"]}
-        _audit, others = ingresses.look(ingresses.moved_to(other, given), rules, options["namespaces"])
+        _audit, others = ingresses.evaluate(ingresses.moved_to(other, given), rules, options["namespaces"])
         rows = ingresses.side_by_side({options["destination"]: rows, other: others})
 
     said = {"now": now, "fail_on": options["fail_on"]}
@@ -293,7 +293,7 @@ def main() -> None:
     try:
         require_template({"html": pages_wanted}, options["report_template"])
         api = Api(options)
-        audit, report, pages = look(options, api, datetime.now(timezone.utc))
+        audit, report, pages = gather(options, api, datetime.now(timezone.utc))
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])
             if folder:

@@ -48,7 +48,12 @@ removed:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import reset, reset_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import (
+    clear_policies,
+    policy_chains,
+    policy_sets,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
 
 
 def main() -> None:
@@ -58,13 +63,13 @@ def main() -> None:
     )
     try:
         saved = reset_io.packet_filters()
-        sets = reset.policy_sets(reset_io.ip_sets())
-        removed = [f"{command} {chain}" for command, text in saved.items() for chain in reset.policy_chains(text)] + [
+        sets = policy_sets(reset_io.ip_sets())
+        removed = [f"{command} {chain}" for command, text in saved.items() for chain in policy_chains(text)] + [
             f"ipset {name}" for name in sets
         ]
         if removed and not module.check_mode:
             for command, text in saved.items():
-                restore = reset.clear_policies(text)
+                restore = clear_policies(text)
                 if restore:
                     reset_io.run([f"{command}-restore", "--noflush"], text=restore)
             for name in sets:

@@ -202,7 +202,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     ARGUMENTS,
     HAS_KUBERNETES,
     Api,
-    NoWayIn,
+    NoKubeconfig,
     problem_lines,
     secrets_in,
 )
@@ -308,7 +308,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     document = quotas_io.load_document(options["tenants"], options["tenants_file"], options["schema"])
     try:
         api = Api(options)
-    except NoWayIn as error:
+    except NoKubeconfig as error:
         if not module.check_mode:
             raise
         module.warn(f"No cluster to compare with: {error}")

@@ -69,8 +69,8 @@ removed:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.runs_io import holding
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import reset, reset_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset, reset_io
 
 
 def main() -> None:
@@ -79,7 +79,7 @@ def main() -> None:
     steps: list[reset.Step] = []
     started = False
     try:
-        facts = reset_io.look(module.params["leavings"])
+        facts = reset_io.gather(module.params["leavings"])
         reset_io.require_removable(facts)
         steps = reset.make_plan(facts)
         if steps and not module.check_mode:

@@ -70,8 +70,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     connection_from,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import reset
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory, member_name
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import identity
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
 
 
 def etcd_facts(params: dict[str, Any]) -> dict[str, Any]:
@@ -98,10 +99,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     unit = text_of(f"{reset.UNIT_FOLDER}/etcd.service")
-    data = reset.data_directory(unit)
+    data = data_directory(unit)
     facts = {
         "identity": identity(text_of),
-        "etcd_name": reset.member_name(unit),
+        "etcd_name": member_name(unit),
         "etcd_data": data if Path(data, "member").exists() else "",
         **(etcd_facts(module.params) if module.params["ask_etcd"] else {"members": [], "silent": ""}),
     }

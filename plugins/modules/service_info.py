@@ -76,7 +76,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     HAS_KUBERNETES,
     RESOURCES,
     Api,
-    NoWayIn,
+    NoKubeconfig,
     Unreachable,
     secrets_in,
 )
@@ -127,7 +127,7 @@ def main() -> None:
         try:
             api = Api(module.params)
             answer.update(service=read(api, namespace, name), nodes=node_addresses(api))
-        except (Unreachable, NoWayIn) as error:
+        except (Unreachable, NoKubeconfig) as error:
             answer["unreadable"].append(f"the API: {error}")
     except PlainkubeError as error:
         module.fail_json(msg=str(error))

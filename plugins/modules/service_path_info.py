@@ -196,7 +196,7 @@ def ask(server: str, name: str) -> dict[str, Any]:
     return {**answer, "code": code, "addresses": sorted(addresses)}
 
 
-def look(options: dict[str, Any]) -> service_paths.Facts:
+def gather(options: dict[str, Any]) -> service_paths.Facts:
     """Read everything needed from this host."""
     view = options["view"]
     endpoints = [endpoint["address"] for endpoint in view.get("endpoints", ())]
@@ -233,7 +233,9 @@ def main() -> None:
     )
     options = module.params
     host = service_paths.Host(options["node"], options["address"], options["nodes"])
-    module.exit_json(changed=False, **service_paths.findings(options["service"], options["view"], host, look(options)))
+    module.exit_json(
+        changed=False, **service_paths.findings(options["service"], options["view"], host, gather(options))
+    )
 
 
 if __name__ == "__main__":

@@ -168,6 +168,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import workload
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_check import PolicyCheck
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     HAS_KUBERNETES,
     RESOURCES,
@@ -179,7 +180,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_
     PodAccess,
     ignore_environment,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.policy_check import PolicyCheck
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import (
     FIELD_MANAGER,
     LIFETIME_SECONDS,

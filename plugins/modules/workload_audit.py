@@ -202,6 +202,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
     write,
     write_reports,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
@@ -209,7 +210,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Api,
     secrets_in,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import Scope
 
 
 class Run:
@@ -228,14 +228,14 @@ class Run:
             self.baseline = read_baseline(options["baseline"])
         self.scope = Scope(tuple(options["namespaces"]), tuple(options["exclude_namespaces"]))
 
-    def look(self, api: Api, now: datetime) -> tuple[audits.Audit, dict[str, Any]]:
+    def gather(self, api: Api, now: datetime) -> tuple[audits.Audit, dict[str, Any]]:
         """Read the cluster and check it against the rules. Returns the findings, and everything for the reports."""
         cluster = read_cluster(api, self.rules.values(), self.scope)
         audits.require_something(cluster.looked_at, self.scope.is_whole_cluster)
         namespaces = {
             name: thing["metadata"] for (_namespace, name), thing in cluster.kept.get("Namespace", {}).items()
         }
-        audit = audits.look(cluster.subjects(), self.rules, now, self.waivers, namespaces)
+        audit = audits.evaluate(cluster.subjects(), self.rules, now, self.waivers, namespaces)
         baseline = audits.baseline_of(audit.findings, self.rules) if self.options["write_baseline"] else self.baseline
         if baseline is not None:
             audits.compare(audit, baseline)
@@ -310,7 +310,7 @@ def main() -> None:
         require_template(paths, options["report_template"])
         run = Run(options)
         api = Api(options)
-        audit, report = run.look(api, datetime.now(timezone.utc))
+        audit, report = run.gather(api, datetime.now(timezone.utc))
         changed = options["write_baseline"] and hold_baseline(run, audit, module.check_mode)
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])

@@ -32,5 +32,5 @@ api-proxy:
       contains: ok
       unit: plainkube-api-proxy.service
       hint: no API server answers through the proxy of this host; see "kubectl does not answer" in docs/operations.md
-  leaves:
+  cleanup:
     folders: [/etc/kubernetes]

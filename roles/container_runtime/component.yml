@@ -32,7 +32,7 @@ containerd:
       type: command
       argv: [/usr/local/bin/ctr, --connect-timeout, 2s, version]
       unit: containerd.service
-  leaves:
+  cleanup:
     folders:
       - /run/containerd
       - /run/nri

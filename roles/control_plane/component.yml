@@ -105,7 +105,7 @@ kube-apiserver:
       contains: ok
       unit: kube-apiserver.service
       hint: no other API server is ready, so a restart of this one would make the API unavailable
-  leaves:
+  cleanup:
     # During a restore, the last one records which run controls this host, also on hosts without etcd.
     folders: [/etc/kubernetes, /var/log/kube-apiserver, /var/lib/etcd.restore.run]
   explained:
@@ -159,7 +159,7 @@ kube-controller-manager:
       insecure: true
       contains: ok
       unit: kube-controller-manager.service
-  leaves:
+  cleanup:
     folders: [/etc/kubernetes]
 
 kube-scheduler:
@@ -203,7 +203,7 @@ kube-scheduler:
       insecure: true
       contains: ok
       unit: kube-scheduler.service
-  leaves:
+  cleanup:
     folders: [/etc/kubernetes]
 
 kubectl:

@@ -78,7 +78,7 @@ edge-backends:
       type: unit
       name: edge-backends.service
       unit: edge-backends.service
-  leaves:
+  cleanup:
     folders:
       - /etc/plainkube/edge
       - /run/edge-backends

@@ -148,7 +148,7 @@ etcd:
       member: "{{ inventory_hostname }}"
       seconds: "{{ cluster_etcd_watch_seconds }}"
       unit: etcd.service
-  leaves:
+  cleanup:
     folders:
       - /etc/etcd
       - /var/lib/etcd

@@ -21,7 +21,7 @@ etcd-backup:
     - {name: etcd-backup.timer, inputs: [/etc/systemd/system/etcd-backup.timer]}
     - {name: etcd-backup-check.timer, inputs: [/etc/systemd/system/etcd-backup-check.timer]}
     - {name: etcd-rehearsal.timer, inputs: [/etc/systemd/system/etcd-rehearsal.timer]}
-  leaves:
+  cleanup:
     folders:
       - /etc/plainkube/etcd-backup
       - /usr/local/lib/plainkube/ansible_collections

@@ -35,8 +35,8 @@ rollback:
   hosts: hosts
   verify: [changes-finished]
   files:
-    - path: "{{ __host_library }}/{{ __host_module_utils }}/_changes/undo.py"
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_changes/undo.py', rstrip=false) }}"
+    - path: "{{ __host_library }}/{{ __host_module_utils }}/_host/undo.py"
+      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_host/undo.py', rstrip=false) }}"
       mode: "0644"
     - {template: usr/local/lib/plainkube/undo.j2, mode: "0755"}
     - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
@@ -47,7 +47,7 @@ rollback:
     - {name: plainkube-undo.service, state: stopped, enabled: true}
   checks:
     changes-finished: {type: changes_finished}
-  leaves:
+  cleanup:
     folders:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/plainkube
@@ -69,7 +69,7 @@ certificate-metrics:
     - {template: etc/systemd/system/certificate-metrics.timer.j2, mode: "0600"}
   units:
     - {name: certificate-metrics.timer, inputs: [/etc/systemd/system/certificate-metrics.timer]}
-  leaves:
+  cleanup:
     folders:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/prometheus/node-exporter/plainkube-certificates.prom

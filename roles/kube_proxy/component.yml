@@ -19,7 +19,7 @@ packet-rules:
       unit: packet-rules.service
       hint: >-
         all packet rules of this host were deleted, probably by a reload of its firewall; packet-rules.service restores those of the cluster within seconds
-  leaves:
+  cleanup:
     tables: {plainkube-canary: shows whether somebody deleted the rules of this host}
 
 pod-routes:
@@ -88,7 +88,7 @@ kube-proxy:
       expect: "{{ cluster_facts.api_service_ip }}"
       unit: kube-proxy.service
       hint: see "Names are not resolved" in docs/operations.md
-  leaves:
+  cleanup:
     folders: [/etc/kubernetes]
     tables: {kube-proxy: translates addresses of Services to their endpoints}
   explained:

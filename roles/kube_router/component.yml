@@ -48,7 +48,7 @@ kube-router:
       contains: kube_router_controller_policy_chains
       unit: kube-router.service
       hint: NetworkPolicies are still enforced for pods from before the failure, but pods that were created since then are not protected
-  leaves:
+  cleanup:
     folders: [/etc/kubernetes, /etc/cni/net.d/10-plainkube.conflist*, /etc/plainkube/kube-router.conflist]
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}
   explained:

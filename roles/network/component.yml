@@ -41,7 +41,7 @@ node-routes:
       type: unit
       name: node-routes.service
       unit: node-routes.service
-  leaves:
+  cleanup:
     folders: [/etc/cni/net.d/10-plainkube.conflist*]
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}
   explained:
@@ -96,7 +96,7 @@ flannel:
       type: unit
       name: flanneld.service
       unit: flanneld.service
-  leaves:
+  cleanup:
     folders: [/etc/cni/net.d/10-plainkube.conflist*, /etc/kubernetes, /run/flannel]
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}
     interfaces:

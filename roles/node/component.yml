@@ -86,7 +86,7 @@ kubelet:
       certificate: /var/lib/kubelet/pki/kubelet-client-current.pem
       key: /var/lib/kubelet/pki/kubelet-client-current.pem
       unit: kubelet.service
-  leaves:
+  cleanup:
     folders: [/etc/kubernetes, /var/lib/kubelet, /var/log/containers, /var/log/pods]
     mounts: [/var/lib/kubelet]
   explained:

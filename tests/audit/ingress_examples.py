@@ -64,7 +64,7 @@ def found(*things: Object, **options: Any) -> Found:
 
 def looked_at(cluster: Found, **options: Any) -> tuple[Audit, list[Object]]:
     given = ingresses.circumstances(cluster, ANNOTATIONS, NOW, **{"in_front": "nothing", **options})
-    return ingresses.look(given, RULES)
+    return ingresses.evaluate(given, RULES)
 
 
 def parts_of(rule: str, cluster: Found, name: str = "shop", **options: Any) -> list[str]:

@@ -26,7 +26,7 @@ from urllib.parse import unquote
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ingress_nginx_rules import PREFIX
 
 Object = dict[str, Any]

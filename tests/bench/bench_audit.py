@@ -31,7 +31,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     path_of,
     resource_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import (  # noqa: E402
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (  # noqa: E402
     report_template,
     shipped_rules,
 )

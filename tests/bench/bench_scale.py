@@ -26,7 +26,10 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab")]
 
 import hollow_nodes  # noqa: E402
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.figures import Histogram, read_figures  # noqa: E402
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (  # noqa: E402
+    Histogram,
+    read_metrics,
+)
 from bench import measured_in_a_lab, play  # noqa: E402
 from bench_services import Cluster, listed  # noqa: E402
 from plainkube_lab.access import installing, ssh_command  # noqa: E402
@@ -178,7 +181,7 @@ def state(cluster: Cluster, hosts: Path, before: list[str] | None = None) -> dic
         latency[name] = round(seen.quantile(0.99) * 1000, 1)
     for host in cluster.nodes:
         cluster.run(host, installing("curl"))
-    members = [read_figures(cluster.run(host, "curl -s http://127.0.0.1:2381/metrics")) for host in cluster.nodes]
+    members = [read_metrics(cluster.run(host, "curl -s http://127.0.0.1:2381/metrics")) for host in cluster.nodes]
     disks = {name: max(member.disk[name].quantile(0.99) for member in members) for name in members[0].disk}
     return {
         "api_p99_milliseconds": latency,

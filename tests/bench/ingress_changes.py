@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 LOAD = CHECKOUT / "tests" / "load" / "load.py"

@@ -17,12 +17,12 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title, wanted_links
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import Order, unit_plans
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import Query, unit_plans
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CERTIFICATE_MODE
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit, wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
 Answer = dict[str, Any]
 MACHINE = "x86_64"
@@ -106,22 +106,22 @@ class Host:
         temporary.replace(path)
 
     def answer(self, function: str, arguments: Sequence[Any]) -> Any:
-        """Return what a function of module_utils, such as facts_io.look, would return on this host."""
+        """Return what a function of module_utils, such as facts_io.gather, would return on this host."""
         functions: dict[str, Callable[..., Any]] = {
             "preflight_io.inspect": self._preflight_facts,
             "runs_io.latest": dict,
             "runs_io.enter": lambda _run: None,
-            "facts_io.look": self._look,
+            "facts_io.gather": self._look,
             "switch_io.prepare": self._prepare,
             "switch_io.switch": self._switch,
             "replaced_io.retire": lambda _items: None,
             "units_run.all_pass": lambda _definitions: False,
-            "certificates_io.look": lambda item: self._certificate(item["certificate"]),
+            "certificates_io.inspect": lambda item: self._certificate(item["certificate"]),
             "certificates_io.make_key": self._make_key,
             "certificates_io.install": self._install_certificate,
             "certificates_io.create_missing_keys": self._create_missing_keys,
             "installed_io.machine": lambda: MACHINE,
-            "installed_io.look": lambda _root, items: [_artifact(item) for item in items],
+            "installed_io.inspect": lambda _root, items: [_artifact(item) for item in items],
             "health_io.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
         }
         if function not in functions:
@@ -201,7 +201,7 @@ class Host:
         for item in order["certificates"]:
             self._install_certificate(item)
         wanted = wanted_units(order["units"])
-        before = self._look(vars(Order(units=order["units"])))
+        before = self._look(vars(Query(units=order["units"])))
         plans = unit_plans(wanted, before, [])
         for unit in wanted:
             up = {"active": "active", "sub": "running", "main_start": MOMENT, "active_enter": MOMENT}

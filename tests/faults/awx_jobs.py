@@ -18,7 +18,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.sealed_state import unseal
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import unseal
 from awx_extravars import extravars
 from faults_lab import CHECKOUT, RECAP, RUN_AT_MOST, KilledRun, Lab, Run
 from plainkube_lab import podman

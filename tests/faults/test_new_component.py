@@ -47,7 +47,7 @@ greeter:
       url: "http://127.0.0.1:{{ cluster_ports.greeter.web }}/"
       contains: "{{ greeter_text }}"
       unit: greeter.service
-  leaves:
+  cleanup:
     folders: [/etc/greeter]
 """.replace("PORT", str(PORT)),
     "defaults/main.yml": "greeter_text: Good morning",

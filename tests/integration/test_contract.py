@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
 ROOT = Path(__file__).resolve().parents[2]
 PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"

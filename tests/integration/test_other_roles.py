@@ -43,7 +43,7 @@ class LookupModule(LookupBase):
     def run(self, terms, variables=None, **options):
         files = [path for path in pathlib.Path(constants.DEFAULT_LOCAL_TMP).rglob("*") if path.is_file()]
         return [{
-            "collection_is_loaded": any(name.endswith("plugin_utils.preloading") for name in sys.modules),
+            "collection_is_loaded": any(name.endswith("plugin_utils._components.preloading") for name in sys.modules),
             "replaced": sorted(replaced()),
             "threads": [thread.name for thread in threading.enumerate() if is_ours(getattr(thread, "_target", None))],
             "frozen": gc.get_freeze_count(),

@@ -24,7 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from api_servers import HOST_ARCH, artifacts, extract, read_log
 
 ACCOUNT = {"username": "robot$pull", "password": 'p@ss:"wörd\\'}

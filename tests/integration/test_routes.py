@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import preflight_routes
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import routes
 from network_namespaces import MARK, inside, namespaces
 
 NAME = f"{MARK}routes"
@@ -50,9 +50,9 @@ def facts() -> dict:
 def obstacles() -> list[tuple[str, str]]:
     found = facts()
     return [
-        *preflight_routes.missing_service_route(found, 4),
-        *preflight_routes.etcd_sources(found),
-        *preflight_routes.overlaps(found, ASKED["etcd_members"]),
+        *routes.missing_service_route(found, 4),
+        *routes.etcd_sources(found),
+        *routes.overlaps(found, ASKED["etcd_members"]),
     ]
 
 
@@ -66,7 +66,7 @@ def test_following_the_advice_removes_the_obstacles() -> None:
 
 def test_other_networks_and_routes_of_all_tables_are_found() -> None:
     run("ip address add 10.244.9.9/16 dev eth1", "ip route add 10.96.7.0/24 via 192.0.2.1 table 7")
-    assert [problem for problem, _remedy in preflight_routes.overlaps(facts(), [])] == [
+    assert [problem for problem, _remedy in routes.overlaps(facts(), [])] == [
         "plainkube_pod_cidr 10.244.0.0/16 overlaps the network 10.244.0.0/16 of interface eth1",
         "plainkube_service_cidr 10.96.0.0/16 overlaps the route to 10.96.7.0/24 via 192.0.2.1",
     ]

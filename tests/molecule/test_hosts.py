@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import expected_on
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import expected_on
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from lab_cluster import Host, connect, description, members

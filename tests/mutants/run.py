@@ -33,24 +33,24 @@ GUARDS = {
     "module_utils/_etcd/members.py": ["module_utils/_etcd/test_members.py"],
     "module_utils/_etcd/quorum.py": ["module_utils/_etcd/test_quorum.py"],
     "module_utils/_host/units.py": ["module_utils/_host/test_units.py", "modules/test_units_module.py"],
-    "plugin_utils/turns.py": ["plugin_utils/test_turns.py"],
+    "plugin_utils/_run/turns.py": ["plugin_utils/_run/test_turns.py"],
     "module_utils/_etcd/restore.py": ["module_utils/_etcd/test_restore.py"],
     "module_utils/_etcd/snapshots.py": ["module_utils/_etcd/test_snapshots.py"],
-    "module_utils/_host/reset.py": ["module_utils/_host/test_reset.py"],
-    "plugin_utils/reset_permission.py": ["plugin_utils/test_reset_permission.py"],
-    "plugin_utils/cluster_identity.py": ["plugin_utils/test_cluster_identity.py"],
-    "plugin_utils/leaf_certificates.py": ["plugin_utils/test_leaf_certificates.py"],
-    "plugin_utils/x509.py": ["plugin_utils/test_leaf_certificates.py"],
+    "module_utils/_reset/reset.py": ["module_utils/_reset/test_reset.py"],
+    "plugin_utils/_components/reset_permission.py": ["plugin_utils/_components/test_reset_permission.py"],
+    "plugin_utils/_pki/cluster_identity.py": ["plugin_utils/_pki/test_cluster_identity.py"],
+    "plugin_utils/_pki/leaf_certificates.py": ["plugin_utils/_pki/test_leaf_certificates.py"],
+    "plugin_utils/_pki/x509.py": ["plugin_utils/_pki/test_leaf_certificates.py"],
 }
 # In these files, only the functions whose names end with these patterns are guards.
 FUNCTIONS = {
     "module_utils/_etcd/restore.py": ["_faults", "_steps", "must_stage", "may_finish"],
     "module_utils/_etcd/snapshots.py": ["_faults", "superfluous", "good_enough"],
-    "module_utils/_host/reset.py": ["faults", "mounts_to_undo", "is_below"],
-    "plugin_utils/reset_permission.py": ["_fault*", "_healthy"],
-    "plugin_utils/cluster_identity.py": ["_Comparer*"],
-    "plugin_utils/leaf_certificates.py": ["present_from", "_refuse_strangers"],
-    "plugin_utils/x509.py": ["issue_leaf", "_key_usage", "is_issued_by"],
+    "module_utils/_reset/reset.py": ["faults", "mounts_to_undo", "is_below"],
+    "plugin_utils/_components/reset_permission.py": ["_fault*", "_healthy"],
+    "plugin_utils/_pki/cluster_identity.py": ["_Comparer*"],
+    "plugin_utils/_pki/leaf_certificates.py": ["present_from", "_refuse_strangers"],
+    "plugin_utils/_pki/x509.py": ["issue_leaf", "_key_usage", "is_issued_by"],
 }
 
 CONFIGURATION = """\

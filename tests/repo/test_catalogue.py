@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     kubernetes_versions,
     shipped_catalogue,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.running_versions import choose
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import choose
 
 ROOT = Path(__file__).resolve().parents[2]
 # What each release of the collection installed by default, by minor release of Kubernetes.

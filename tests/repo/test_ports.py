@@ -9,7 +9,7 @@ import re
 from pathlib import Path
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import all_openings
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import all_ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.ingress_instances import PING_PORT
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -57,7 +57,7 @@ def files_that_name(ports: set[str]) -> dict[str, list[str]]:
 
 def test_the_number_of_a_port_is_only_in_the_record_of_its_component() -> None:
     # Of a range, both ends.
-    ports = {end for opening in all_openings() for end in opening.port.split("-") if end.isdecimal()} - {DNS}
+    ports = {end for opening in all_ports() for end in opening.port.split("-") if end.isdecimal()} - {DNS}
     assert len(ports) > 10
     found = files_that_name(ports)
     assert {path: named for path, named in found.items() if path not in EXCEPTIONS} == {}

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import all_openings, expected_on
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import all_ports, expected_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults, successors
@@ -209,7 +209,7 @@ def records() -> dict[str, dict[str, Any]]:
 
 
 def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
-    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "leaves", "explained", "pruned", "replaces"}
+    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "cleanup", "explained", "pruned", "replaces"}
     keys |= {"artifacts", "images", "archives", "packages", "programs", "users", "certificates", "files", "units"}
     keys |= {"rights", "objects"}
     for name, record in records().items():
@@ -269,6 +269,6 @@ def test_every_port_in_a_role_is_in_the_list_of_ports() -> None:
     named = {
         port: path for path in paths for found in written.findall(path.read_text(encoding="utf-8")) for port in found
     }
-    known = {opening.port for opening in all_openings()}
+    known = {opening.port for opening in all_ports()}
     assert {"10257", "20244"} < named.keys(), "the search finds nothing, so it proves nothing"
     assert {port: str(path.relative_to(ROOT)) for port, path in named.items() if port and port not in known} == {}

@@ -19,10 +19,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
     read_baseline,
     require_replaceable,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import formats
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import (
     backup,
     data_io,
@@ -34,24 +34,26 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.folder_io import Folder
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_io import Workshop
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import parse_journal
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity, undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf, differences
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kubeconfig import Kubeconfig
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import Cluster, Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas_io import load_document
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import cluster_identity, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import DATA, shipped_rules
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.authorities import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
+    Doomed,
+    identity_faults,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import cluster_identity, x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
     AdminSpec,
     AuthoritySpec,
     StateMaker,
     credentials,
     read_kubeconfig,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.reset_permission import Doomed, identity_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.sealed_state import SealedFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.signer import ControlPlane, make_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import DATA, shipped_rules
 from stored_samples import FIRST, LATER, RELEASES, Samples
 
 YEAR = timedelta(days=365)
@@ -202,7 +204,7 @@ def test_an_installed_artifact_is_recognised(samples: Samples) -> None:
     root = samples.path / "host/opt/plainkube"
     (root / "sample/1.0.0/file").chmod(0o755)
     item = {"name": "sample", "version": "1.0.0", "reference": "", "links": ""}
-    (found,) = installed_io.look(str(root), [item])
+    (found,) = installed_io.inspect(str(root), [item])
     assert (list(found["manifest"]["files"]), found["damaged"]) == (["file"], {})
 
 
@@ -349,7 +351,7 @@ def test_an_audit_that_passed_with_its_baseline_and_own_rules_still_passes(sampl
     cluster = Cluster(Scope(("shop",)))
     for thing in samples.json("audit/objects.json"):
         cluster.add(thing["kind"], thing)
-    audit = audits.look(cluster.subjects(), rules, samples.now)
+    audit = audits.evaluate(cluster.subjects(), rules, samples.now)
     baseline = read_baseline(str(samples.path / "audit/baseline.json"))
 
     audits.compare(audit, baseline)

@@ -13,7 +13,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.yaml_text import scalar
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import scalar
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 # The second role calls the first one with its own template.

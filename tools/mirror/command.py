@@ -45,7 +45,7 @@ def main(arguments: Sequence[str]) -> int:
         everything = options.all or (options.command != "fill" and not options.kubernetes and not options.only)
         versions = options.kubernetes or kubernetes_versions(catalogue)[:1]
         artifacts = select(catalogue, versions, options.only, options.arch or [HOST_ARCH], everything)
-        return options.run(Mirror(options.mirror), artifacts, options)
+        return int(options.run(Mirror(options.mirror), artifacts, options))
     except PlainkubeError as error:
         print(f"tools/artifacts: {error}", file=sys.stderr)
         return 2

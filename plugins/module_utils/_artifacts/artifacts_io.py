@@ -34,9 +34,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.downl
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import (
     ctr,
+    inspect,
     leftovers,
     loaded_images,
-    look,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
@@ -76,7 +76,7 @@ def act(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool = F
     Path(root).mkdir(mode=FOLDER, parents=True, exist_ok=True)
     with host_lock(posixpath.join(root, ".lock")):
         # Another run may have changed something while this one waited for the lock: look again.
-        plans = [compare(root, item, state, arch) for item, state in zip(items, look(root, items))]
+        plans = [compare(root, item, state, arch) for item, state in zip(items, inspect(root, items))]
         faults = [fault for plan in plans for fault in plan["faults"]]
         if faults:
             return faults

@@ -60,11 +60,6 @@ class Artifact:
         """The reference of an image, empty for other artifacts."""
         return str(self.image.get("reference", ""))
 
-    @property
-    def executables(self) -> list[str]:
-        """The installed files that get a link: all members except folders."""
-        return [member for member in self.members if not member.endswith("/")]
-
 
 def load(path: str = CATALOGUE) -> dict[str, Any]:
     """Read a catalogue. Raises CatalogueError if the file is missing or not a catalogue."""

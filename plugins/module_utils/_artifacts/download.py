@@ -49,7 +49,7 @@ def fetch_text(url: str, timeout: float = STALL_SECONDS, proxy: str = "") -> str
         with _open(url, timeout, proxy) as answer:
             return str(answer.read(_SMALL).decode("utf-8", "replace"))
     except (OSError, http.client.HTTPException, ValueError) as error:
-        raise _told(url, error, proxy) from error
+        raise _explained(url, error, proxy) from error
 
 
 def probe(url: str, timeout: float = STALL_SECONDS, proxy: str = "") -> None:
@@ -62,7 +62,7 @@ def probe(url: str, timeout: float = STALL_SECONDS, proxy: str = "") -> None:
         _open(request, timeout, proxy).close()
     except (OSError, http.client.HTTPException, ValueError) as error:
         if getattr(error, "code", 0) not in (405, 501):
-            raise _told(url, error, proxy) from error
+            raise _explained(url, error, proxy) from error
 
 
 def download(url: str, path: str, attempts: int = ATTEMPTS, pause: float = 1.0, proxy: str = "") -> None:
@@ -92,7 +92,7 @@ def _attempt(url: str, target: Path, proxy: str) -> None:
         # Range not satisfiable: the file is complete or belongs to another download. The checksum will tell.
         if getattr(error, "code", 0) == 416:
             return
-        raise _told(url, error, proxy) from error
+        raise _explained(url, error, proxy) from error
     with answer, target.open("ab" if start and answer.status == 206 else "wb") as stream:
         announced = answer.length
         received = 0
@@ -100,7 +100,7 @@ def _attempt(url: str, target: Path, proxy: str) -> None:
             try:
                 chunk = answer.read(CHUNK)
             except (OSError, http.client.HTTPException) as error:
-                raise _told(url, error, proxy) from error
+                raise _explained(url, error, proxy) from error
             if not chunk:
                 break
             stream.write(chunk)
@@ -112,7 +112,7 @@ def _attempt(url: str, target: Path, proxy: str) -> None:
         raise DownloadError(f"{url}: the connection was lost after {received} of {announced} bytes")
 
 
-def _told(url: str, error: Exception, proxy: str) -> DownloadError:
+def _explained(url: str, error: Exception, proxy: str) -> DownloadError:
     """Return the error of a request. It names the URL and the proxy, without the proxy's password."""
     if proxy:
         url = f"{url} through the proxy {proxy.partition('://')[2].rpartition('@')[2]}"

@@ -8,9 +8,7 @@ import contextlib
 import json
 import os
 import posixpath
-import shutil
 import stat
-import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     version_folder,
     wanted_links,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
 
@@ -29,13 +28,13 @@ def machine() -> str:
     return os.uname().machine
 
 
-def look(root: str, items: list[dict[str, Any]]) -> list[dict[str, Any]]:
+def inspect(root: str, items: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return each item's manifest, damaged files, links and leftovers, and whether its image is loaded. Read-only."""
     loaded = loaded_images() if any(item["reference"] for item in items) else None
-    return [_look_at(root, item, loaded) for item in items]
+    return [_state_of(root, item, loaded) for item in items]
 
 
-def _look_at(root: str, item: dict[str, Any], loaded: set[str] | None) -> dict[str, Any]:
+def _state_of(root: str, item: dict[str, Any], loaded: set[str] | None) -> dict[str, Any]:
     folder = version_folder(root, item)
     manifest = _read_manifest(folder)
     damaged = {}
@@ -107,20 +106,14 @@ def loaded_images() -> set[str] | None:
 
 def ctr(arguments: list[str], timeout: float) -> str:
     """Run containerd's client for the images of Kubernetes, and return its output. Raises ArtifactsError."""
-    program = shutil.which("ctr", path="/usr/local/bin:" + os.environ.get("PATH", "/usr/bin:/bin"))
-    if not program:
-        raise ArtifactsError("containerd's ctr is not installed")
     try:
-        result = subprocess.run(
-            [program, "-n", "k8s.io", *arguments],
-            capture_output=True,
-            text=True,
-            timeout=timeout,
-            check=False,
-            env={**os.environ, "LC_ALL": "C"},
+        done = commands.run(
+            ["ctr", "-n", "k8s.io", *arguments],
+            timeout,
+            environment={"PATH": commands.PATH},
         )
-    except (OSError, subprocess.TimeoutExpired) as error:
+    except commands.CannotRun as error:
         raise ArtifactsError(f"ctr {arguments[0]} {arguments[1]}: {error}") from error
-    if result.returncode:
-        raise ArtifactsError((result.stderr.strip().splitlines() or [f"ctr failed with {result.returncode}"])[-1])
-    return result.stdout
+    if done.rc:
+        raise ArtifactsError((done.stderr.strip().splitlines() or [f"ctr failed with {done.rc}"])[-1])
+    return done.stdout

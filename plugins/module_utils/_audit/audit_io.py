@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +18,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits im
     all_facts,
     require_known_format,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
+    CLUSTER_WIDE,
+    HELM_LABELS,
+    Cluster,
+    Scope,
+    kinds_meant,
+    kinds_to_read,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
@@ -25,15 +34,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Api,
     Forbidden,
     problem_lines,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import (
-    CLUSTER_WIDE,
-    HELM_LABELS,
-    Cluster,
-    Scope,
-    kinds_meant,
-    kinds_to_read,
 )
 
 METRICS = "/metrics"
@@ -175,7 +175,7 @@ def require_template(paths: Mapping[str, str], template: str | None) -> None:
 
 def write_reports(paths: Mapping[str, str], report: Mapping[str, Any], template: str | None) -> None:
     """Write the requested reports. Raises PlainkubeError."""
-    texts = {
+    texts: dict[str, Callable[[], str]] = {
         "json": lambda: audit_reports.as_json(report),
         "junit": lambda: audit_reports.as_junit(report),
         "html": lambda: audit_reports.as_html(report, template or ""),

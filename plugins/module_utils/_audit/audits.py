@@ -16,17 +16,17 @@ from fnmatch import fnmatchcase
 from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BASELINE
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import WORKLOADS, Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import WORKLOADS, Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
     CLUSTER_WIDE,
     FACTS,
     GROUPS,
     SUBJECT_KINDS,
     kinds_meant,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BASELINE
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 
 try:
     import jmespath
@@ -339,7 +339,7 @@ class Audit:
     resolved: list[Object] = field(default_factory=list)
 
 
-def look(
+def evaluate(
     subjects: Iterable[Object],
     rules: Mapping[str, Rule],
     now: datetime,

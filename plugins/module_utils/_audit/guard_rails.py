@@ -14,8 +14,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import EXEMPTION_PREFIX, AuditError, Rule
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import WORKLOADS
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import kinds_meant
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import WORKLOADS
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import kinds_meant
 
 Object = dict[str, Any]
 

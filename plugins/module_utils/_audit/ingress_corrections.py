@@ -25,7 +25,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_h
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_moves import meanings, redirected_first
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
-    CLASS_ANNOTATION,
     NGINX,
     TO_F5,
     Circumstances,
@@ -34,6 +33,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     controller_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import Site
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 
 try:
     import yaml

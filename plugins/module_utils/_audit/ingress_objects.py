@@ -12,7 +12,7 @@ from functools import cached_property, wraps
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_differences import Difference
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import CLASS_ANNOTATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 
 Object = dict[str, Any]
 Key = tuple[str, str]

@@ -33,7 +33,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_c
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_hosts import answered_otherwise
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
     CHECKS,
-    CLASS_ANNOTATION,
     INGRESS_NGINX,
     TO_TRAEFIK,
     Certificate,
@@ -50,6 +49,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     place,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_path_types import path_findings
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 
 # From worst to best: the outcome of migrating an Ingress unchanged.
 CHANGE, CHECK, READY = "change", "check", "ready"
@@ -247,7 +247,7 @@ class IngressAudit(Audit):
     for_all: dict[str, list[Finding]] = field(default_factory=dict)
 
 
-def look(
+def evaluate(
     given: Circumstances, rules: Mapping[str, Rule], namespaces: Iterable[str] = ()
 ) -> tuple[IngressAudit, list[Object]]:
     """Return the findings, and a row for each Ingress.

@@ -1,44 +1,99 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Running a host's own programs and reading their output."""
+"""Running programs: without a shell, with a fixed locale, and with a time limit."""
 
 from __future__ import annotations
 
+import contextlib
 import os
+import signal
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 
-# Distributions install programs here, whatever the PATH of the login shell is.
+# Distributions and this collection install programs here, whatever the PATH of the login shell is.
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+
+class CannotRun(PlainkubeError):
+    """A program has not started, or has not ended in time. The message is the reason, without the command."""
+
+
+@dataclass(frozen=True)
+class Finished:
+    """The exit code and output of a program. raw: its standard output before it was decoded."""
+
+    rc: int
+    stdout: str
+    stderr: str
+    raw: bytes = b""
+
+    @property
+    def text(self) -> str:
+        """Everything that it has printed."""
+        return self.stdout + self.stderr
+
+
+def search_path() -> str:
+    """Return this process's PATH with the usual folders, which Ansible's PATH lacks on many hosts."""
+    return os.pathsep.join(filter(None, [os.environ.get("PATH"), PATH]))
+
+
+def run(
+    argv: Sequence[str], seconds: float, given: bytes = b"", environment: Mapping[str, str | None] | None = None
+) -> Finished:
+    """Run a program. After the given time, it is killed with everything that it has started.
+
+    given: its standard input. environment: changes to that of this process, with None to remove a variable. Raises
+    CannotRun; the caller judges the exit code.
+    """
+    variables = {**os.environ, "PATH": search_path(), **(environment or {}), "LC_ALL": "C"}
+    try:
+        process = subprocess.Popen(
+            argv,
+            env={name: value for name, value in variables.items() if value is not None},
+            stdin=subprocess.PIPE if given else subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            start_new_session=True,
+        )
+    except FileNotFoundError:
+        raise CannotRun(f"{argv[0]} is not installed on this host") from None
+    except OSError as error:
+        raise CannotRun(f"cannot run {argv[0]}: {error.strerror}") from None
+    with process:
+        try:
+            printed, errors = process.communicate(given or None, timeout=seconds)
+        except BaseException as error:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            if isinstance(error, subprocess.TimeoutExpired):
+                raise CannotRun(f"timed out after {seconds:g} s") from None
+            raise
+    return Finished(process.returncode, printed.decode("utf-8", "replace"), errors.decode("utf-8", "replace"), printed)
 
 
 def output(
     argv: Sequence[str], failure: type[PlainkubeError], seconds: float, text: str = "", errors: str = "replace"
 ) -> str:
-    """Return the standard output of a command; text is its standard input.
+    """Return the standard output of one of the host's own programs; text is its standard input.
 
     errors: the error handler of bytes.decode() for invalid UTF-8. Raises failure with the reason.
     """
-    command = " ".join(argv)
     try:
-        done = subprocess.run(
-            argv,
-            input=text,
-            capture_output=True,
-            text=True,
-            errors=errors,
-            timeout=seconds,
-            check=False,
-            # A fixed locale, since programs parse the output.
-            env={**os.environ, "LC_ALL": "C", "PATH": PATH},
-        )
-    except FileNotFoundError:
-        raise failure(f"{command}: {argv[0]} is not installed on this host") from None
-    except subprocess.TimeoutExpired:
-        raise failure(f"{command}: timed out after {seconds:g} s") from None
-    if done.returncode != 0:
-        reason = " ".join(done.stderr.split()) or f"exit code {done.returncode}"
-        raise failure(f"{command}: {reason}")
-    return done.stdout
+        done = run(argv, seconds, text.encode("utf-8", errors), {"PATH": PATH})
+    except CannotRun as error:
+        raise failure(f"{' '.join(argv)}: {error}") from None
+    if done.rc:
+        raise failure(f"{' '.join(argv)}: {' '.join(done.stderr.split()) or f'exit code {done.rc}'}")
+    return done.raw.decode("utf-8", errors)
+
+
+def printed_by(argv: Sequence[str], seconds: float = 60) -> str:
+    """Return the standard output of a program whatever its exit code is, or nothing if it cannot run."""
+    try:
+        return run(argv, seconds).stdout
+    except CannotRun:
+        return ""

@@ -8,9 +8,10 @@ import contextlib
 import fcntl
 import hashlib
 import os
-import time
 from pathlib import Path
 from typing import IO
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 
 TEMPORARY_SUFFIX = ".plainkube-new"
 LOCK_PAUSE_SECONDS = 0.1
@@ -70,12 +71,8 @@ def replace_link(path: str, target: str) -> None:
 
 def locked_within(file: int | IO[str], seconds: float) -> bool:
     """Lock an open file or folder against other processes. Return whether that succeeded within this time."""
-    end = time.monotonic() + seconds
-    while True:
-        try:
+    for _last in attempts(seconds, LOCK_PAUSE_SECONDS):
+        with contextlib.suppress(BlockingIOError):
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
             return True
-        except BlockingIOError:
-            if time.monotonic() >= end:
-                return False
-        time.sleep(LOCK_PAUSE_SECONDS)
+    return False

@@ -29,7 +29,7 @@ LISTS = ("artifacts", "certificates", "files", "units", "pruned", "replaces")
 
 
 @dataclass(frozen=True)
-class Order:
+class Query:
     """What to look at on a host.
 
     artifacts: {name, version}; certificates: {certificate, key}; files: {path, state}; units: {name, inputs};
@@ -43,9 +43,9 @@ class Order:
     pruned: list[dict[str, Any]] = field(default_factory=list)
     replaces: list[dict[str, Any]] = field(default_factory=list)
 
-    def and_also(self, other: Order) -> Order:
+    def and_also(self, other: Query) -> Query:
         """Return both orders as one, without duplicates."""
-        return Order(*(_once([*getattr(self, name), *getattr(other, name)]) for name in LISTS))
+        return Query(*(_once([*getattr(self, name), *getattr(other, name)]) for name in LISTS))
 
 
 def _once(items: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
@@ -64,9 +64,9 @@ def _key(item: Mapping[str, Any]) -> str:
     return str(item["path"] if "path" in item else item["name"])
 
 
-def order_of(record: Mapping[str, Any]) -> Order:
+def query_of(record: Mapping[str, Any]) -> Query:
     """Return what to look at for a record. Only names and paths have to be rendered for it."""
-    return Order(
+    return Query(
         artifacts=[{"name": item["name"], "version": item["version"]} for item in record.get("artifacts", [])],
         certificates=[
             {"certificate": item["certificate"], "key": item["key"]} for item in record.get("certificates", [])
@@ -84,7 +84,7 @@ def order_of(record: Mapping[str, Any]) -> Order:
     )
 
 
-def covers(facts: Mapping[str, Any], order: Order) -> bool:
+def covers(facts: Mapping[str, Any], order: Query) -> bool:
     """Return whether the facts contain everything in the order, under the same keys."""
     if not all(_key(item) in facts[name] for name in LISTS for item in getattr(order, name)):
         return False
@@ -100,7 +100,7 @@ def unwanted_files(record: Mapping[str, Any], facts: Mapping[str, Any]) -> list[
     return [{"path": path, "state": files.ABSENT} for path in outermost]
 
 
-def certificates_to_read_again(facts: Mapping[str, Any], changed: Order) -> list[dict[str, Any]]:
+def certificates_to_read_again(facts: Mapping[str, Any], changed: Query) -> list[dict[str, Any]]:
     """Return the certificates whose facts a change outdates: its own, and those that get their first key with it.
 
     Reading a key starts openssl, and a control-plane host has more than a dozen keys.

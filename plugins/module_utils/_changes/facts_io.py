@@ -15,21 +15,27 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER, is_ours
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    certificates_io,
+    files,
+    files_io,
+    undo,
+    units_io,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
 
 
-def look(order: dict[str, Any]) -> dict[str, Any]:
+def gather(order: dict[str, Any]) -> dict[str, Any]:
     """Return the state of everything in the order (component.Order). Read-only."""
     pruned = {item["path"]: own_paths(Path(item["path"])) for item in order.get("pruned", [])}
     own = [{"path": path, "state": files.ABSENT} for paths in pruned.values() for path in paths]
     return {
         "machine": installed_io.machine(),
         "artifacts": {
-            title(item): state for item, state in zip(order["artifacts"], installed_io.look(ROOT, order["artifacts"]))
+            title(item): state
+            for item, state in zip(order["artifacts"], installed_io.inspect(ROOT, order["artifacts"]))
         },
-        "certificates": {item["certificate"]: certificates_io.look(item) for item in order["certificates"]},
+        "certificates": {item["certificate"]: certificates_io.inspect(item) for item in order["certificates"]},
         "files": {item["path"]: _file(item) for item in (*own, *order["files"])},
         "pruned": pruned,
         "replaces": {item["path"]: is_ours(Path(item["path"])) for item in order.get("replaces", [])},
@@ -69,7 +75,7 @@ def _file(item: dict[str, Any]) -> dict[str, Any]:
     Errors are part of the result: they concern only the component that uses this path.
     """
     try:
-        found = files_io.look(files.Wanted(path=item["path"], state=item["state"]))
+        found = files_io.inspect(files.Wanted(path=item["path"], state=item["state"]))
     except NotADirectoryError:
         return {"fault": f"{item['path']}: one of its parent folders is not a directory. Check it and move it away."}
     except OSError as error:

@@ -13,14 +13,21 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, refuse
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io, trial_io, undo
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import trial_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import (
     Act,
     failures,
-    look,
     pass_gate,
+    plan_units,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import certificates_io, files, files_io, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    certificates_io,
+    files,
+    files_io,
+    runs_io,
+    undo,
+    units_io,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     OWN_FILES,
     Plan,
@@ -74,8 +81,8 @@ class Switch:
 
     def run(self) -> list[Plan]:
         """Apply the changes and return what the units needed. On failure, roll back and raise PlainkubeError."""
-        changes = files_io.look_at_all(self.order["files"], check_mode=False)
-        before = look(self.wanted, inputs_must_exist=False)
+        changes = files_io.plan_changes(self.order["files"], check_mode=False)
+        before = plan_units(self.wanted, inputs_must_exist=False)
         self._try_out(before, changes)
         self._pass_gates(before)
         # Folders are removed last, when nothing needs them any more: their contents cannot be restored.
@@ -104,7 +111,7 @@ class Switch:
                     )
 
     def _change_or_return(self, changes: list[files_io.Change]) -> list[Plan]:
-        before = look(self.wanted, inputs_must_exist=False)
+        before = plan_units(self.wanted, inputs_must_exist=False)
         self.wanted = [self._with_passing(plan) for plan in before]
         # A component that has never run has no previous state.
         can_return = any(plan.unit.running for plan in before) or self.unfinished
@@ -160,7 +167,7 @@ class Switch:
         if any(change.wanted.path.startswith(OWN_FILES) and change.wanted.path not in known for change in changes):
             # Such as a service that a timer starts. For units in the record, systemd itself says that it needs this.
             units_io.daemon_reload()
-        plans = look(self.wanted, inputs_must_exist=True)
+        plans = plan_units(self.wanted, inputs_must_exist=True)
         self.act = Act(plans, self.definitions, self.deadline, wait=self.order["wait"])
         self.act.run()
         self.act.prove(everything=self.unfinished and self.order["wait"])
@@ -201,9 +208,9 @@ class Switch:
     def _touched(self, before: list[Plan]) -> dict[str, Unit]:
         """Return the units that may have read the new files, with their present state."""
         now = units_io.show([plan.wanted.name for plan in before])
-        told = self.act.told if self.act else {}
+        applied = self.act.applied if self.act else {}
         same = [plan.wanted.name for plan in before if now[plan.wanted.name].invocation == plan.unit.invocation]
-        return {name: unit for name, unit in now.items() if self.unfinished or name in told or name not in same}
+        return {name: unit for name, unit in now.items() if self.unfinished or name in applied or name not in same}
 
     def _refusal(self, touched: dict[str, Unit]) -> str:
         """Return why a rollback would do harm, and what to do instead. Empty if it is safe."""
@@ -239,7 +246,7 @@ class Switch:
         # A process that others depend on, and that has never read the new files, goes on as it is.
         plans = [
             plan.left_for_later() if plan.disturbs and plan.gate and plan.wanted.name not in touched else plan
-            for plan in look(former, inputs_must_exist=False)
+            for plan in plan_units(former, inputs_must_exist=False)
         ]
         act = Act(plans, self.definitions, self.deadline)
         act.run()

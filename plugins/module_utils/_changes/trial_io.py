@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import re
 import shlex
-import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.complaints import complaint
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import candidates_folder
@@ -56,12 +56,8 @@ def refusal(unit_file: str, trial: Sequence[str], contents: Mapping[str, bytes],
 
 def _failure(argv: list[str]) -> str:
     try:
-        done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False)
-    except OSError as error:
-        return f"{argv[0]} cannot run: {error.strerror}"
-    except subprocess.TimeoutExpired:
-        return f"{argv[0]} did not check its command line within {SECONDS} s"
-    if not done.returncode:
-        return ""
-    lines = done.stderr.decode("utf-8", "replace").splitlines()
-    return complaint(lines) or shortened(lines[0] if lines else f"exit code {done.returncode}")
+        done = commands.run(argv, SECONDS)
+    except commands.CannotRun as error:
+        return str(error)
+    lines = done.stderr.splitlines()
+    return complaint(lines) or shortened(lines[0] if lines else f"exit code {done.rc}") if done.rc else ""

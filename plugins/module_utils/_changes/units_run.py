@@ -35,7 +35,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 STAY_SECONDS = 5
 
 
-def look(wanted: list[Wanted], inputs_must_exist: bool) -> list[Plan]:
+def plan_units(wanted: list[Wanted], inputs_must_exist: bool) -> list[Plan]:
     """Return what each unit needs. Raises UnitError."""
     units = units_io.show([want.name for want in wanted])
     clock = units_io.clock()
@@ -113,7 +113,7 @@ class Act:
         self.wait = wait
         self.touched = False
         # The units that were told to start, restart, reload or stop.
-        self.told: dict[str, Waiting] = {}
+        self.applied: dict[str, Waiting] = {}
         # For each unit that is ready: its invocation, and since when.
         self._ready: dict[str, tuple[str, float]] = {}
 
@@ -134,11 +134,11 @@ class Act:
                 waiting = []
             pass_gate(plan, self.definitions, self.deadline)
             if plan.disturbs:
-                self._wait([self._tell(plan)])
+                self._wait([self._apply(plan)])
             elif plan.action == "stop":
-                self._tell(plan)
+                self._apply(plan)
             elif plan.action != "none":
-                waiting.append(self._tell(plan))
+                waiting.append(self._apply(plan))
             elif plan.waits:
                 waiting.append(Waiting(plan))
         if self.wait:
@@ -148,7 +148,7 @@ class Act:
         """Wait until the restarted units have stayed ready. With everything, all that run. Raises UnitError."""
         self._wait(
             [
-                self.told.get(plan.wanted.name, Waiting(plan))
+                self.applied.get(plan.wanted.name, Waiting(plan))
                 for plan in self.plans
                 if plan.wanted.ready and plan.wanted.state == "started" and (everything or plan.action == "restart")
             ],
@@ -164,24 +164,24 @@ class Act:
         if any(faults):
             raise UnitError("\n".join(fault for fault in faults if fault))
 
-    def _tell(self, plan: Plan) -> Waiting:
+    def _apply(self, plan: Plan) -> Waiting:
         name, unit = plan.wanted.name, plan.unit
         waits_for_next_try = unit.sub.startswith("auto-restart")
         self.touched = True
-        self.told[name] = Waiting(plan, unit.invocation if plan.action == "restart" else "")
+        self.applied[name] = Waiting(plan, unit.invocation if plan.action == "restart" else "")
         try:
             if unit.active == "failed" or waits_for_next_try or plan.action == "restart":
                 # Otherwise systemd may refuse to start it because of earlier failures.
                 units_io.systemctl("reset-failed", [name])
             if plan.action in ("reload", "stop"):
                 units_io.systemctl(plan.action, [name], self.deadline)
-                return self.told[name]
+                return self.applied[name]
             # "start" would not end the pause between two automatic restarts.
             verb = "restart" if waits_for_next_try else plan.action
             units_io.systemctl(verb, [name], wait=False)
         except UnitError as error:
             raise UnitError(f"{error}\n{journal_text(name)}") from None
-        return self.told[name]
+        return self.applied[name]
 
     def _wait(self, waiting: list[Waiting], stay: float = 0) -> None:
         """Wait until all these units are ready, and have been for stay seconds.

@@ -12,7 +12,6 @@ Large modules of the standard library are imported where they are used: most cal
 from __future__ import annotations
 
 import contextlib
-import os
 import shlex
 import threading
 import time
@@ -20,17 +19,18 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any, Callable
+from urllib.parse import urlsplit
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands, http_client
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.dns import attempt_dns, attempt_dns_chain
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd import (
-    ETCD_WISHES,
+    ETCD_EXPECTATIONS,
     attempt_etcd_agreement,
-    attempt_etcd_figures,
     attempt_etcd_leads,
     attempt_etcd_members,
+    attempt_etcd_metrics,
     attempt_etcd_older_member,
     attempt_etcd_rollback,
 )
@@ -45,7 +45,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results 
     attempt_seconds,
     reason_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import sysctls
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import sysctls, undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.checks import (
     attempt_dial,
     attempt_etcd_first_start,
@@ -55,7 +55,6 @@ FIRST_PAUSE = 0.1
 LONGEST_PAUSE = 1.0
 # A server counts as useless only after this number of attempts with the same result.
 CERTAIN_AFTER = 3
-ANSWER_BYTES_AT_MOST = 8 * 1024 * 1024
 
 
 class CheckError(PlainkubeError):
@@ -85,51 +84,11 @@ def get(url: str, definition: Definition) -> tuple[int, str]:
     ca, certificate and key of the definition are used for TLS. With insecure, a server on this host may have any
     certificate. host replaces the Host header of the URL. Raises OSError, ValueError.
     """
-    import http.client
-    import socket
-    import ssl
-    from urllib.parse import urlsplit
-
-    parts = urlsplit(url)
-    if parts.scheme not in ("http", "https") or not parts.hostname:
-        raise ValueError(f"{url} is not an http or https URL")
-    timeout = attempt_seconds(definition)
-    secure = parts.scheme == "https"
-    if secure:
-        for key in ("ca", "certificate", "key"):
-            if definition.get(key):
-                # Open the files first: errors of the TLS library do not name the file.
-                open(definition[key], "rb").close()
-        if definition.get("insecure"):
-            if parts.hostname not in (*LOOPBACK, definition.get("own_address")):
-                raise ValueError("insecure is only allowed for servers on this host")
-            # A default context would load the system's CAs, which takes longer than the request.
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            context.check_hostname = False
-            context.verify_mode = ssl.CERT_NONE
-        else:
-            context = ssl.create_default_context(cafile=definition.get("ca") or None)
-            # The default since Python 3.13 rejects certificates of the components that are checked here.
-            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        if definition.get("certificate"):
-            context.load_cert_chain(definition["certificate"], definition.get("key") or None)
-    port = parts.port or (443 if secure else 80)
-    stream: socket.socket = socket.create_connection((parts.hostname, port), timeout)
-    try:
-        if secure:
-            stream = context.wrap_socket(stream, server_hostname=definition.get("server_name") or parts.hostname)
-        connection = http.client.HTTPConnection(parts.hostname, port)
-        connection.sock = stream
-        body = definition.get("body")
-        target = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
-        headers = {"Host": definition["host"]} if definition.get("host") else {}
-        connection.request("GET" if body is None else "POST", target, body, headers)
-        response = connection.getresponse()
-        return response.status, response.read(ANSWER_BYTES_AT_MOST).decode("utf-8", "replace")
-    except http.client.HTTPException as error:
-        raise ValueError(f"not an HTTP response: {error!r}") from None
-    finally:
-        stream.close()
+    elsewhere = urlsplit(url).hostname not in (*LOOPBACK, definition.get("own_address"))
+    if definition.get("insecure") and url.startswith("https:") and elsewhere:
+        raise ValueError("insecure is only allowed for servers on this host")
+    tls = http_client.Tls(**{key: definition[key] for key in (*TLS_KEYS, "insecure") if definition.get(key)})
+    return http_client.ask(url, attempt_seconds(definition), tls, definition.get("body"), definition.get("host"))
 
 
 def attempt_http(definition: Definition) -> Result:
@@ -271,31 +230,14 @@ def attempt_sysctls(_definition: Definition) -> Result:
 
 def attempt_command(definition: Definition) -> Result:
     """Check that the command argv succeeds and prints a text."""
-    import subprocess
-
     argv = [str(word) for word in definition["argv"]]
     contains = definition.get("contains") or ""
     expected = f"'{' '.join(argv)}' succeeds" + (f" and prints '{contains}'" if contains else "")
     try:
-        done = subprocess.run(
-            argv,
-            env={**os.environ, "LC_ALL": "C"},
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            errors="replace",
-            timeout=attempt_seconds(definition),
-            check=False,
-        )
-    except FileNotFoundError:
-        return Result(False, f"{argv[0]} does not exist", expected)
-    except subprocess.TimeoutExpired:
-        return Result(False, f"timed out after {attempt_seconds(definition):g} s", expected)
-    except OSError as error:
-        return Result(False, reason_of(error), expected)
-    seen = f"exit code {done.returncode}: {shortened(done.stdout)}"
-    return Result(done.returncode == 0 and contains in done.stdout, seen, expected)
+        done = commands.run(argv, attempt_seconds(definition))
+    except commands.CannotRun as error:
+        return Result(False, str(error), expected)
+    return Result(not done.rc and contains in done.text, f"exit code {done.rc}: {shortened(done.text)}", expected)
 
 
 # --- Nodes ------------------------------------------------------------------------------------------------------------
@@ -392,7 +334,7 @@ KINDS: dict[str, Kind] = {
     "etcd_older_member": Kind(attempt_etcd_older_member, frozenset({"endpoints", "version"}), TLS_KEYS),
     "etcd_leads": Kind(attempt_etcd_leads, frozenset({"endpoint"}), TLS_KEYS),
     "etcd_agreement": Kind(attempt_etcd_agreement, frozenset({"endpoints"}), TLS_KEYS),
-    "etcd_figures": Kind(attempt_etcd_figures, frozenset({"endpoint", "member"}), frozenset({"seconds"})),
+    "etcd_figures": Kind(attempt_etcd_metrics, frozenset({"endpoint", "member"}), frozenset({"seconds"})),
     "node_ready": Kind(attempt_nodes_ready, frozenset({"url", "name"}), TLS_KEYS),
     "node_reports": Kind(attempt_node_reports, frozenset({"url", "name", "unit"}), TLS_KEYS),
     "nodes_ready": Kind(attempt_nodes_ready, frozenset({"url", "names"}), TLS_KEYS),
@@ -431,10 +373,10 @@ def faults_of(definitions: dict[str, Any]) -> list[str]:
             faults.append(
                 f"check {name} of type {definition['type']}: unknown {', '.join(sorted(unknown))} (known: {known})"
             )
-        wish = definition.get("expect_healthy", "all")
-        if wish not in ETCD_WISHES:
-            faults.append(f"check {name}: expect_healthy '{wish}' is not one of {', '.join(ETCD_WISHES)}")
-        elif wish == "others_safe" and definition.get("own") not in (definition.get("endpoints") or []):
+        options = definition.get("expect_healthy", "all")
+        if options not in ETCD_EXPECTATIONS:
+            faults.append(f"check {name}: expect_healthy '{options}' is not one of {', '.join(ETCD_EXPECTATIONS)}")
+        elif options == "others_safe" and definition.get("own") not in (definition.get("endpoints") or []):
             faults.append(
                 f"check {name}: own '{definition.get('own')}' is not one of its endpoints: set it to that of this host"
             )

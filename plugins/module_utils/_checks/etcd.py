@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
 
-ETCD_WISHES = ("all", "others_safe")
+ETCD_EXPECTATIONS = ("all", "others_safe")
 LOOPBACK = "127.0.0.1"
 ADD_MEMBER = "add it with playbooks/replace_etcd_member.yml"
 
@@ -43,8 +43,8 @@ def attempt_etcd_members(definition: Definition) -> Result:
 
     A member is healthy if it has a leader and can commit.
     """
+    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.addresses import stale_peer_urls
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 
     connection = connection_of(definition)
@@ -103,7 +103,7 @@ def judge_gone(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
 
 def attempt_etcd_rollback(definition: Definition) -> Result:
     """Check that the member at `own`, which has failed its checks after a change, can restart once more."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum import rollback_refusal
 
@@ -122,7 +122,7 @@ def attempt_etcd_rollback(definition: Definition) -> Result:
 
 def attempt_etcd_older_member(definition: Definition) -> Result:
     """Check that a member runs a minor release before `version`. Until none does, etcd keeps the older data format."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import minor_of
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 
@@ -138,7 +138,7 @@ def attempt_etcd_older_member(definition: Definition) -> Result:
 
 def attempt_etcd_leads(definition: Definition) -> Result:
     """Check that the member at endpoint is the leader."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import MemberApi, once
 
     connection = connection_of(definition)
@@ -154,7 +154,7 @@ def attempt_etcd_leads(definition: Definition) -> Result:
 
 def attempt_etcd_agreement(definition: Definition) -> Result:
     """Check that all members have the same data, by comparing HashKV at one revision."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import data_agree, problems
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 
@@ -170,14 +170,15 @@ def attempt_etcd_agreement(definition: Definition) -> Result:
     return Result(False, "; ".join(problems(view)) or answered, expected)
 
 
-def attempt_etcd_figures(definition: Definition) -> Result:
+def attempt_etcd_metrics(definition: Definition) -> Result:
     """Check that a member returns its metrics. Values beyond their limits are warnings: they must not stop a run.
 
     If `seconds` is not 0, the metrics are read twice with this interval.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError, http_get
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.figures import (
-        read_figures,
+    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import http_get
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (
+        read_metrics,
         summary,
         warnings_of,
     )
@@ -193,7 +194,7 @@ def attempt_etcd_figures(definition: Definition) -> Result:
             status, _headers, page = http_get(connection, endpoint, "/metrics")
             if status != 200:
                 return Result(False, f"/metrics answers {status}", expected)
-            readings.append(read_figures(page.decode("utf-8", "replace")))
+            readings.append(read_metrics(page.decode("utf-8", "replace")))
     except EtcdError as error:
         return Result(False, str(error), expected)
     first, last = readings[0], readings[-1]

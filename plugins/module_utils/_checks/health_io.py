@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import (
-    Result,
     failure_text,
     journal_unit,
     wait_for,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import full_name
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import journal
 

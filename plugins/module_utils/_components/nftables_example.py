@@ -7,11 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import (
     CONDITIONS,
     EVERY_ADDRESS,
-    Opening,
-    all_openings,
+    Port,
+    all_ports,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS, PLACES
 
@@ -87,14 +87,14 @@ def example(defaults: Mapping[str, Any]) -> list[str]:
     ]
     lines += [*(f"    jump to_{group}" for group in GROUPS), "  }"]
     # The base chains accept pod addresses and ICMPv6.
-    rows = [row for row in all_openings() if row.sources != ("itself",) and row.protocol not in ("any", "icmpv6")]
+    rows = [row for row in all_ports() if row.sources != ("itself",) and row.protocol not in ("any", "icmpv6")]
     for place in ("hosts", *GROUPS):
         rules = [f"    {line}" for row in rows if row.hosts == place for line in _rules(row)]
         lines += ["", f"  # To {PLACES[place]}", f"  chain to_{place} {{", *rules, "  }"]
     return [*lines, "}"]
 
 
-def _rules(row: Opening) -> Iterator[str]:
+def _rules(row: Port) -> Iterator[str]:
     """Yield a comment, and a rule for each address family in which the port is reached."""
     condition = CONDITIONS[row.only].replace("`", "")
     yield f"# {row.purpose}" + (f" ({condition})" if condition else "")
@@ -110,7 +110,7 @@ def _any_of(names: list[str]) -> str:
     return listed if len(names) == 1 else f"{{ {listed} }}"
 
 
-def _traffic(row: Opening) -> str:
+def _traffic(row: Port) -> str:
     if not row.port:
         return f"ip protocol {PROTOCOL_NUMBERS.get(row.protocol, row.protocol)}"
     port = f"${row.port.strip('{}').upper()}_PORTS" if row.port.startswith("{") else row.port

@@ -47,7 +47,7 @@ def users() -> list[dict[str, str]]:
     return sorted(found, key=lambda user: user["name"])
 
 
-def leavings() -> dict[str, dict[str, list[str]]]:
+def cleanups() -> dict[str, dict[str, list[str]]]:
     """Return what components leave on a host, by the names of the components and of their units.
 
     What an earlier release left is under the path of the file whose header proves it.
@@ -55,11 +55,11 @@ def leavings() -> dict[str, dict[str, list[str]]]:
     found: dict[str, dict[str, list[str]]] = {}
     for name, record in records().items():
         units = [unit["name"].rpartition(".")[0] for unit in record.get("units", ())]
-        for known in {name, *units} if "leaves" in record else ():
-            for kind, names in record["leaves"].items():
+        for known in {name, *units} if "cleanup" in record else ():
+            for kind, names in record["cleanup"].items():
                 found.setdefault(known, {}).setdefault(kind, []).extend(names)
         for item in record.get("replaces", ()):
-            found[item["path"]] = {"folders": [*record.get("leaves", {}).get("folders", ()), *item.get("also", ())]}
+            found[item["path"]] = {"folders": [*record.get("cleanup", {}).get("folders", ()), *item.get("also", ())]}
     return found
 
 
@@ -68,7 +68,7 @@ def purposes(record: Mapping[str, Any]) -> dict[str, dict[str, str]]:
     found: dict[str, dict[str, str]] = {
         "certificates": {item["certificate"]: item["purpose"] for item in record.get("certificates", ())}
     }
-    for things in (record.get("leaves", {}), record.get("explained", {})):
+    for things in (record.get("cleanup", {}), record.get("explained", {})):
         for kind, named in things.items():
             if isinstance(named, dict):
                 found.setdefault(kind, {}).update(named)

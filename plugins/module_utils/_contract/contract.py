@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import node_ports, taken_ports
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import (

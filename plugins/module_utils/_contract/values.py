@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import node_ports, taken_ports
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, passphrases
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words, shown

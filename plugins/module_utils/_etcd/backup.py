@@ -255,8 +255,6 @@ def _message(line: str) -> str:
 
 # --- Records of runs and metrics --------------------------------------------------------------------------------------
 
-RUNS = ("backup", "check", "rehearsal")
-
 
 @dataclass(frozen=True)
 class Record:

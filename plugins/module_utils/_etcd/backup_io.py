@@ -1,40 +1,34 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The program etcd-backup: takes verified snapshots, stores them in a restic repository, and rehearses the restore.
+"""The work of etcd-backup: takes verified snapshots, stores them in a restic repository, and rehearses the restore.
 
-It runs on the etcd hosts from systemd timers, without Ansible, and shares its code with the modules. It keeps no
-important state on the host: the repository tells whether a backup is due, and a lease in etcd makes sure that only one
-host works at a time. The lease writes no key and expires when its host dies. Without a quorum there is no lease;
-members back up anyway, and at worst two hosts store the same data.
+It keeps no important state on the host: the repository tells whether a backup is due, and a lease in etcd makes sure
+that only one host works at a time. The lease writes no key and expires when its host dies. Without a quorum there is no
+lease; members back up anyway, and at worst two hosts store the same data.
 """
 
 from __future__ import annotations
 
-import argparse
 import contextlib
 import fcntl
 import hashlib
-import json
 import os
 import shutil
-import signal
-import sys
-import time
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import asdict, dataclass, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Union
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import backup as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import stored as etcd_stored
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import (
     Configuration,
-    Record,
     RepositoryMissing,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.folder_io import Folder
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
@@ -43,10 +37,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.repository
     SPARE_BYTES,
     Restic,
     find_repository,
-    look,
-    note_of,
     open_repository,
-    read,
+    read_cluster,
     read_record,
     say,
     turn,
@@ -56,7 +48,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_i
     rehearse,
     take_snapshot,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import UnsoundSnapshot, Wish
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import SnapshotOptions, UnsoundSnapshot
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import (
     BackupError,
     Cluster,
@@ -68,10 +60,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored imp
 # Where backups are stored. Both classes have the same methods.
 Store = Union[Restic, Folder]
 
-# Commands whose output is also read by programs.
-PRINTING = ("list", "find", "repository")
-
-CONFIGURATION = "/etc/plainkube/etcd-backup/config.json"
 
 # Some changes (users, member lists) do not raise the revision, so an unchanged revision is stored again after this
 # time.
@@ -114,7 +102,7 @@ def back_up(configuration: Configuration, since: datetime) -> Outcome:
     with turn(configuration, connection) as alone:
         if alone:
             say(alone)
-        cluster = look(connection)
+        cluster = read_cluster(connection)
         if not cluster.quorum:
             say("the cluster has no quorum or does not answer; backing up what this member has")
         stored, moment = store.snapshots(etcd_stored.SNAPSHOT_TAG), datetime.now(timezone.utc)
@@ -180,7 +168,7 @@ def stored_safely(store: Store, tags: Sequence[str], folder: str, manifest: dict
 def take(configuration: Configuration, connection: Connection, folder: str, quorum: bool) -> dict[str, Any]:
     """Take a verified snapshot into a folder and return its manifest. Raises Unproven, EtcdError."""
     disk, stays = os.statvfs(folder), not configuration.environment_file
-    wish = Wish(
+    asked = SnapshotOptions(
         dest=folder,
         name=plan.SNAPSHOT_NAME,
         verify=configuration.verify,
@@ -190,7 +178,7 @@ def take(configuration: Configuration, connection: Connection, folder: str, quor
         etcd=configuration.etcd,
     )
     try:
-        return take_snapshot(connection, wish).manifest
+        return take_snapshot(connection, asked).manifest
     except (DamagedDatabase, UnsoundSnapshot) as error:
         raise Unproven(f"the snapshot was discarded: {error}") from error
 
@@ -294,7 +282,7 @@ def try_restore(configuration: Configuration) -> Outcome:
 def known(configuration: Configuration) -> Cluster | None:
     """Return what the members say about the cluster, or else what this host recorded at its last backup."""
     with contextlib.suppress(EtcdError):
-        return look(connection_of(configuration))
+        return read_cluster(connection_of(configuration))
     last = read_record(configuration, "backup").snapshot
     if not last:
         return None
@@ -401,78 +389,7 @@ def repository(configuration: Configuration, replaced: bool, required: bool) -> 
 # --- Records of runs --------------------------------------------------------------------------------------------------
 
 
-def told(configuration: Configuration, work: Callable[[], Outcome]) -> Outcome:
-    """Prepare the repository. If that fails, the metrics report failed backups. Raises what the work raises."""
-    try:
-        return work()
-    except BackupError as error:
-        before = read_record(configuration, "backup")
-        _write(configuration, "backup", failed(before, time.time(), error))
-        raise
-
-
-def failed(before: Record, started: float, error: BaseException) -> Record:
-    """Return the record of a run that failed."""
-    end = time.time()
-    return replace(
-        before,
-        last_run=end,
-        ok=False,
-        proven=before.proven and not isinstance(error, Unproven),
-        repository_ok=not isinstance(error, RepositoryMissing),
-        seconds=end - started,
-        reason=str(error),
-    )
-
-
-def recorded(configuration: Configuration, run: str, work: Callable[[], Outcome]) -> Outcome:
-    """Do the work, record the result, and write the metrics. Raises what the work raises."""
-    before = read_record(configuration, run)
-    started = time.time()
-    record = before
-    try:
-        outcome = work()
-        end = time.time()
-        record = Record(
-            last_run=end,
-            last_success=outcome.as_of or end,
-            ok=not outcome.fault,
-            proven=True,
-            seconds=end - started,
-            reason=outcome.fault or outcome.text,
-            snapshot=outcome.stored.described() if outcome.stored else {},
-        )
-        return outcome
-    except BaseException as error:
-        record = failed(before, started, error)
-        raise
-    finally:
-        _write(configuration, run, record)
-
-
-def _write(configuration: Configuration, run: str, record: Record) -> None:
-    """Record a run. A failure to write must not hide the result of the run."""
-    note = note_of(configuration, run)
-    try:
-        note.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        write_atomically(str(note), (json.dumps(asdict(record), sort_keys=True) + "\n").encode(), 0o600)
-        if configuration.metrics_folder:
-            path = Path(configuration.metrics_folder, f"plainkube-etcd-{run}.prom")
-            write_atomically(str(path), plan.metrics_text(run, configuration.cluster, record).encode(), 0o644)
-    except OSError as error:
-        say(f"cannot write the record and metrics of this run: {error}")
-
-
 # --- Command line -----------------------------------------------------------------------------------------------------
-
-
-def load_configuration(path: str) -> Configuration:
-    """Return the configuration from a file. Raises BackupError."""
-    try:
-        values = json.loads(read(path))
-    except ValueError as error:
-        raise BackupError(f"{path}: not valid JSON: {error}") from None
-    return plan.configuration_from(values, path)
 
 
 def connection_of(configuration: Configuration) -> Connection:
@@ -486,98 +403,3 @@ def connection_of(configuration: Configuration) -> Connection:
         etcdctl=configuration.etcdctl,
         etcdutl=configuration.etcdutl,
     )
-
-
-def listing(configuration: Configuration) -> Outcome:
-    """Return the snapshots of this cluster, and of those that it may have replaced, as JSON lines, oldest first.
-
-    Raises BackupError.
-    """
-    stored = open_repository(configuration).snapshots(etcd_stored.SNAPSHOT_TAG)
-    names = {line.name for line in etcd_stored.candidates(stored, known(configuration))}
-    shown = [item for item in stored if item.lineage in names or not item.proven or item.unreadable]
-    return Outcome("\n".join(json.dumps(item.described(), sort_keys=True) for item in shown), changed=False)
-
-
-def found(configuration: Configuration, wanted: str, cluster_id: str) -> Outcome:
-    """Return the matching stored snapshot as a line of JSON. Raises BackupError."""
-    stored = find(configuration, open_repository(configuration, read_only=True), wanted, cluster_id)
-    return Outcome(json.dumps(stored.described(), sort_keys=True), stored, changed=False)
-
-
-def parser() -> argparse.ArgumentParser:
-    """Return the parser of the command line."""
-    main = argparse.ArgumentParser(prog="etcd-backup", description="Verified backups of etcd in a restic repository.")
-    main.add_argument("--config", default=CONFIGURATION, metavar="FILE", help=f"default: {CONFIGURATION}")
-    commands = main.add_subparsers(dest="command", required=True)
-    backup = commands.add_parser("backup", help="store a verified snapshot, unless a recent one has the same data")
-    when = backup.add_mutually_exclusive_group()
-    when.add_argument("--now", action="store_true", help="even if the newest snapshot is recent")
-    when.add_argument("--since", metavar="TIME", help="unless there is a snapshot taken after this time")
-    commands.add_parser("check", help="check the repository and part of its data")
-    commands.add_parser("rehearse", help="restore the newest snapshot into a scratch server and compare the data")
-    commands.add_parser("list", help="list the stored snapshots, one JSON line each")
-    init = commands.add_parser("init", help="create the repository, unless it exists or has existed before")
-    there = commands.add_parser("repository", help="print the ID of the repository, or nothing if there is none")
-    there.add_argument("--required", action="store_true", help="fail if there is none")
-    for one in (init, there):
-        one.add_argument(
-            "--replaced", action="store_true", help="accept that the repository is missing or has a new ID"
-        )
-    out = commands.add_parser("fetch", help="write a stored snapshot to a file")
-    out.add_argument("--to", required=True, metavar="FILE")
-    which = commands.add_parser("find", help="print as JSON which snapshot `fetch` would write")
-    for one in (out, which):
-        one.add_argument(
-            "--snapshot",
-            default="newest",
-            help="newest, the beginning of an ID, or a time: the last snapshot taken until then",
-        )
-        one.add_argument("--cluster-id", default="", help="etcd's ID of the cluster, if it is not this one")
-    return main
-
-
-def _since(configuration: Configuration, options: argparse.Namespace) -> datetime:
-    """Return the time after which an existing snapshot makes a new one unnecessary. Raises BackupError."""
-    now = datetime.now(timezone.utc)
-    if options.now:
-        return now
-    if not options.since:
-        return now - timedelta(minutes=configuration.fresh_minutes)
-    try:
-        return etcd_stored.parse_moment(options.since)
-    except ValueError as error:
-        raise BackupError(f"--since: {error}") from None
-
-
-def _end(_number: int, _frame: Any) -> None:
-    raise BackupError("terminated by a signal before it finished")
-
-
-def main(arguments: Sequence[str] | None = None) -> int:
-    """Run the command line and return the exit code."""
-    options = parser().parse_args(arguments)
-    signal.signal(signal.SIGTERM, _end)
-    os.umask(0o077)
-    try:
-        there = load_configuration(options.config)
-        work: dict[str, Callable[[], Outcome]] = {
-            "backup": lambda: recorded(there, "backup", lambda: back_up(there, _since(there, options))),
-            "check": lambda: recorded(there, "check", lambda: check(there)),
-            "rehearse": lambda: recorded(there, "rehearsal", lambda: try_restore(there)),
-            "list": lambda: listing(there),
-            "init": lambda: told(there, lambda: initialize(there, options.replaced)),
-            "repository": lambda: told(there, lambda: repository(there, options.replaced, options.required)),
-            "fetch": lambda: fetch(there, options.snapshot, options.cluster_id, options.to),
-            "find": lambda: found(there, options.snapshot, options.cluster_id),
-        }
-        outcome = work[options.command]()
-    except (EtcdError, OSError) as error:
-        print(f"etcd-backup {options.command}: {error}", file=sys.stderr, flush=True)
-        return 1
-    if outcome.text:
-        say(outcome.text if outcome.changed or options.command in PRINTING else f"unchanged: {outcome.text}")
-    if outcome.fault:
-        print(f"etcd-backup {options.command}: {outcome.fault}", file=sys.stderr, flush=True)
-        return 1
-    return 0

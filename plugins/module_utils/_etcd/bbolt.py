@@ -174,11 +174,6 @@ class Database:
         return found
 
     @property
-    def removed_members(self) -> list[str]:
-        """The IDs of members that were removed. They can never come back."""
-        return [key.decode("ascii", "replace") for key, _value in self.items("members_removed")]
-
-    @property
     def alarms(self) -> list[dict[str, str]]:
         """The active alarms: member_id and alarm (NOSPACE, CORRUPT)."""
         names = {1: "NOSPACE", 2: "CORRUPT"}

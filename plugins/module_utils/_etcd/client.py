@@ -2,32 +2,27 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ways to talk to etcd: its command-line programs, and HTTP to its JSON gateway and to /v2/keys.
 
-Every wait has a time limit: a command's process group is killed at its deadline, and a deadline covers a whole HTTP
-exchange, not each packet. Proxy variables of the environment are ignored. Heavy modules of the standard library are
-imported where they are used.
+Proxy variables of the environment are ignored.
 """
 
 from __future__ import annotations
 
 import contextlib
-import io
 import json
 import os
-import signal
-import subprocess
-import time
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands, http_client
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import CannotRun, Finished
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, shortened
 
 if TYPE_CHECKING:
     import http.client
-    import socket
     import ssl
 
 # The options with which a module reaches etcd; documented in doc_fragments/etcd_connection.py.
@@ -47,7 +42,6 @@ CONNECTION_ARGUMENTS: dict[str, dict[str, Any]] = {
 ENVIRONMENT = {"ETCDCTL_API": "3", "GOMAXPROCS": "1", "GOGC": "200"}
 # A program gets this much longer than its own timeout, so that it can report what it was waiting for.
 GRACE_SECONDS = 1.0
-READ_BYTES = 256 * 1024
 CLOSED_HINT = (
     "it closed the connection without an answer: if it requires a client certificate, set client_cert and "
     "client_key; if it does not speak TLS, start the endpoint with http://"
@@ -163,36 +157,19 @@ def endpoint_faults(endpoint: str) -> list[str]:
 @lru_cache(maxsize=8)
 def tls_context(ca_cert: str | None, client_cert: str | None, client_key: str | None) -> ssl.SSLContext:
     """Return the TLS context for connections. Raises EtcdError that names the unusable file."""
-    import ssl
-
     try:
-        context = ssl.create_default_context(cafile=ca_cert)
+        context = http_client.Tls(ca_cert).context()
     except (OSError, ValueError) as error:
         raise EtcdError(f"ca_cert {ca_cert}: no readable certificate in this file: {error}") from error
-    # Since Python 3.13 the default is stricter than etcd, and than the certificates of older installers.
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if client_cert:
-        try:
-            # Python would prompt on the terminal for the passphrase of a key.
-            context.load_cert_chain(client_cert, client_key, password=lambda: b"")
-        except (OSError, ValueError) as error:
-            raise EtcdError(
-                f"client_cert {client_cert} with client_key {client_key}: not a certificate with its matching key: "
-                f"{error}"
-            ) from error
-    return context
+    try:
+        return http_client.Tls(ca_cert, client_cert, client_key).context() if client_cert else context
+    except (OSError, ValueError) as error:
+        raise EtcdError(
+            f"client_cert {client_cert} with client_key {client_key}: not a certificate with its matching key: {error}"
+        ) from error
 
 
 # --- Programs ---------------------------------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class Finished:
-    """The exit code and output of a program."""
-
-    rc: int
-    stdout: str
-    stderr: str
 
 
 def run_command(
@@ -201,48 +178,17 @@ def run_command(
     environment: Mapping[str, str] | None = None,
     input: str | None = None,
 ) -> Finished:
-    """Run a program without a shell. After deadline seconds, it is killed with everything that it started.
+    """Run one of etcd's programs, without the variables of this process that configure etcd or a proxy.
 
-    environment is added to this process's own, without variables that configure etcd or a proxy. Raises EtcdError if
-    the program does not exist or does not end in time; the caller judges the exit code.
+    Raises EtcdError if the program does not exist or does not end in time; the caller judges the exit code.
     """
-    inherited = {
-        name: value
-        for name, value in os.environ.items()
-        if not name.startswith(FOREIGN_PREFIXES) and name.lower() not in PROXY_VARIABLES
-    }
-    # On many hosts, Ansible's PATH lacks /usr/local/bin, where this collection links its programs.
-    inherited["PATH"] = os.pathsep.join([inherited.get("PATH", os.defpath), "/usr/local/bin"])
-    inherited.update(environment or {}, LC_ALL="C")
-    argv = [program_path(argv[0], inherited["PATH"]), *argv[1:]]
+    foreign = [name for name in os.environ if name.startswith(FOREIGN_PREFIXES) or name.lower() in PROXY_VARIABLES]
+    variables = {**dict.fromkeys(foreign), **(environment or {})}
+    argv = [program_path(argv[0], variables.get("PATH") or commands.search_path()), *argv[1:]]
     try:
-        process = subprocess.Popen(
-            argv,
-            env=inherited,
-            stdin=subprocess.DEVNULL if input is None else subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            text=True,
-            encoding="utf-8",
-            errors="replace",
-            start_new_session=True,
-        )
-    except OSError as error:
-        raise EtcdError(f"cannot run {argv[0]}: {error.strerror}") from error
-    try:
-        stdout, stderr = process.communicate(input, timeout=deadline)
-    except BaseException as error:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGKILL)
-        process.wait()
-        for stream in (process.stdin, process.stdout, process.stderr):
-            if stream:
-                with contextlib.suppress(OSError):
-                    stream.close()
-        if isinstance(error, subprocess.TimeoutExpired):
-            raise EtcdError(f"'{' '.join(argv)}' was killed after {deadline:g} s without a result") from None
-        raise
-    return Finished(process.returncode, stdout, stderr)
+        return commands.run(argv, deadline, (input or "").encode(), variables)
+    except CannotRun as error:
+        raise EtcdError(f"'{' '.join(argv)}': {error}") from None
 
 
 def program_path(name: str, search: str) -> str:
@@ -326,66 +272,14 @@ class Etcdctl:
 # --- HTTP -------------------------------------------------------------------------------------------------------------
 
 
-class _DeadlineReader(io.RawIOBase):
-    """Reads from a socket until its owner's deadline, however slowly the data arrives."""
-
-    def __init__(self, owner: _DeadlineSocket) -> None:
-        self._owner = owner
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: Any) -> int:
-        self._owner.arm()
-        return self._owner.socket.recv_into(buffer)
-
-
-class _DeadlineSocket:
-    """The part of a socket that http.client uses, with one deadline for everything."""
-
-    def __init__(self, stream: socket.socket, deadline: float) -> None:
-        self.socket = stream
-        self.deadline = deadline
-
-    def arm(self) -> None:
-        left = self.deadline - time.monotonic()
-        if left <= 0:
-            raise TimeoutError("no answer in time")
-        self.socket.settimeout(left)
-
-    def sendall(self, content: Any) -> None:
-        self.arm()
-        self.socket.sendall(content)
-
-    def makefile(self, _mode: str) -> io.BufferedReader:
-        return io.BufferedReader(_DeadlineReader(self), READ_BYTES)
-
-    def close(self) -> None:
-        self.socket.close()
-
-    def closed_by_peer(self) -> bool:
-        """Return whether the server closed an idle connection: only then is it readable."""
-        import select
-
-        watch = select.poll()
-        watch.register(self.socket, select.POLLIN | select.POLLHUP)
-        return bool(watch.poll(0))
-
-
-class HttpEndpoint:
-    """One endpoint over HTTP/1.1 with a persistent connection. Not thread-safe."""
+class HttpEndpoint(http_client.Session):
+    """One endpoint of etcd, with errors that say what to do."""
 
     def __init__(self, connection: Connection, endpoint: str) -> None:
+        files = connection.ca_cert, connection.client_cert, connection.client_key
+        super().__init__(endpoint, partial(tls_context, *files))
         self.connection = connection
         self.endpoint = endpoint.rstrip("/")
-        self._open: http.client.HTTPConnection | None = None
-        self._stream: _DeadlineSocket | None = None
-
-    def close(self) -> None:
-        """Close the connection; the next request opens a new one."""
-        if self._open:
-            self._open.close()
-        self._open = self._stream = None
 
     def request(
         self, method: str, target: str, body: bytes | None = None, deadline: float | None = None
@@ -401,46 +295,6 @@ class HttpEndpoint:
         if response.will_close:
             self.close()
         return response.status, response.headers, content
-
-    def start(
-        self, method: str, target: str, body: bytes | None, seconds: float
-    ) -> tuple[http.client.HTTPResponse, _DeadlineSocket]:
-        """Send a request. Returns the response with its body unread, and the socket, whose deadline can be extended.
-
-        Raises any network error.
-        """
-        until = time.monotonic() + seconds
-        if self._stream and self._stream.closed_by_peer():
-            self.close()
-        if not self._open or not self._stream:
-            self._open, self._stream = self._connect(until)
-        self._stream.deadline = until
-        headers = {} if body is None else {"Content-Type": "application/json"}
-        self._open.request(method, target, body, headers)
-        return self._open.getresponse(), self._stream
-
-    def _connect(self, until: float) -> tuple[http.client.HTTPConnection, _DeadlineSocket]:
-        import http.client
-        import socket
-
-        parts = urlsplit(self.endpoint)
-        host, port = str(parts.hostname), parts.port or 2379
-        left = until - time.monotonic()
-        raw = socket.create_connection((host, port), max(left, 0.001))
-        try:
-            # Send small requests at once instead of waiting for more data.
-            raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            if parts.scheme == "https":
-                files = self.connection.ca_cert, self.connection.client_cert, self.connection.client_key
-                raw.settimeout(max(until - time.monotonic(), 0.001))
-                raw = tls_context(*files).wrap_socket(raw, server_hostname=host)
-        except BaseException:
-            raw.close()
-            raise
-        opened = http.client.HTTPConnection(host, port)
-        stream = _DeadlineSocket(raw, until)
-        opened.sock = stream
-        return opened, stream
 
     def explained(self, error: BaseException, seconds: float) -> BaseException:
         """Return the error to raise for a network error."""

@@ -13,12 +13,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import as_int
 
 # A member this many raft entries behind its leader is lagging. On a busy cluster, members always differ by a few.
 LAG_AT_MOST = 1000
-NO_LEADER = "no leader"
 ALARM_KINDS = {1: "NOSPACE", 2: "CORRUPT"}
 
 Version = tuple[int, int, int]

@@ -15,12 +15,9 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    Etcdctl,
-    EtcdError,
-    Refused,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, Etcdctl, Refused
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
     Alarm,
     Hash,
@@ -84,7 +81,7 @@ class MemberApi:
         The page /health also reports a member as unhealthy that has run out of space, although it can still be used.
         """
         try:
-            self._tell("kv/range", {"key": encode(SOME_KEY), "count_only": True}, ["get", SOME_KEY], deadline)
+            self._request("kv/range", {"key": encode(SOME_KEY), "count_only": True}, ["get", SOME_KEY], deadline)
         except Refused as error:
             if error.code != GRPC_PERMISSION_DENIED:
                 raise
@@ -97,13 +94,13 @@ class MemberApi:
 
     def defragment(self, deadline: float) -> None:
         """Rewrite the database file. The member does not answer while this runs."""
-        self._tell("maintenance/defragment", {}, ["defrag"], deadline)
+        self._request("maintenance/defragment", {}, ["defrag"], deadline)
 
     def move_leader(self, target: int, deadline: float | None = None) -> None:
         """Transfer leadership to another member. Only the leader accepts this."""
         # The gateway takes 64-bit numbers as decimal text, etcdctl takes IDs in hexadecimal.
         words = ["move-leader", f"{target:x}"]
-        self._tell("maintenance/transfer-leadership", {"targetID": str(target)}, words, deadline)
+        self._request("maintenance/transfer-leadership", {"targetID": str(target)}, words, deadline)
 
     def add(self, peer_urls: Iterable[str], learner: bool, deadline: float | None = None) -> Member:
         """Add a member and return it. It has no name until it starts."""
@@ -118,22 +115,22 @@ class MemberApi:
 
     def promote(self, id: int, deadline: float | None = None) -> None:
         """Promote a learner to a voting member."""
-        self._tell("cluster/member/promote", {"ID": str(id)}, ["member", "promote", f"{id:x}"], deadline)
+        self._request("cluster/member/promote", {"ID": str(id)}, ["member", "promote", f"{id:x}"], deadline)
 
     def update(self, id: int, peer_url: str, deadline: float | None = None) -> None:
         """Change the URL at which the other members reach a member."""
         words = ["member", "update", f"{id:x}", f"--peer-urls={peer_url}"]
-        self._tell("cluster/member/update", {"ID": str(id), "peerURLs": [peer_url]}, words, deadline)
+        self._request("cluster/member/update", {"ID": str(id), "peerURLs": [peer_url]}, words, deadline)
 
     def remove(self, id: int, deadline: float | None = None) -> None:
         """Remove a member."""
-        self._tell("cluster/member/remove", {"ID": str(id)}, ["member", "remove", f"{id:x}"], deadline)
+        self._request("cluster/member/remove", {"ID": str(id)}, ["member", "remove", f"{id:x}"], deadline)
 
     def _call(self, path: str, body: Mapping[str, Any], words: list[str], deadline: float | None) -> Mapping[str, Any]:
         """Return the answer to a call, or the output of the equivalent etcdctl command."""
         return self._either(path, body, deadline, lambda: _plain(self._etcdctl.json(*words, deadline=deadline)))
 
-    def _tell(self, path: str, body: Mapping[str, Any], words: list[str], deadline: float | None) -> None:
+    def _request(self, path: str, body: Mapping[str, Any], words: list[str], deadline: float | None) -> None:
         """Make a call whose answer is not needed; etcdctl has no JSON output for some of these."""
         self._either(path, body, deadline, lambda: {"printed": self._etcdctl.text(*words, deadline=deadline)})
 
@@ -433,8 +430,7 @@ def wait_for(
 
     Raises EtcdError with the last refusal if that takes longer than seconds.
     """
-    deadline = Deadline(seconds)
-    while True:
+    for _last in attempts(seconds, PAUSE_SECONDS):
         try:
             view = survey(connection, hashes)
             reason = refusal(view)
@@ -442,9 +438,7 @@ def wait_for(
             reason = str(error)
         if not reason:
             return view
-        if deadline.over:
-            raise EtcdError(f"timeout after {seconds:g} s while {what}: {reason}")
-        time.sleep(min(PAUSE_SECONDS, deadline.left))
+    raise EtcdError(f"timeout after {seconds:g} s while {what}: {reason}")
 
 
 def move_leader(connection: Connection, view: View, target: Seen, seconds: float) -> View:

@@ -8,7 +8,7 @@ import contextlib
 import time
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import get
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
 
 CERTIFICATES = "/etc/etcd/pki"
@@ -28,5 +28,5 @@ def has_expired_certificate(folder: str = CERTIFICATES) -> bool:
 def is_full(metrics_port: int) -> bool:
     """Return whether the member on this host reports the alarm NOSPACE."""
     with contextlib.suppress(OSError, ValueError):
-        return "NOSPACE" in get(f"http://127.0.0.1:{metrics_port}/health?serializable=true", {"timeout": 2})[1]
+        return "NOSPACE" in ask(f"http://127.0.0.1:{metrics_port}/health?serializable=true", 2)[1]
     return False

@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_jo
     parse_journal,
     what_next,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.reset import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import (
     data_directory,
     log_directory,
     member_name,

@@ -13,7 +13,7 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Member, parse_members
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members import PRESENT, Wanted, initial_cluster
 

@@ -13,9 +13,9 @@ from collections.abc import Sequence
 from datetime import datetime, timezone
 from pathlib import Path
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder, write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import SNAPSHOT_NAME, Configuration
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import (
     BackupError,

@@ -13,8 +13,8 @@ from typing import Any
 from urllib.parse import quote, urlencode
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import READ_BYTES
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    READ_BYTES,
     Connection,
     HistoryLost,
     HttpEndpoint,

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterable
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_io as io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import data_agree, problems
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, KeysV2, as_int, encode
@@ -27,14 +28,12 @@ PAUSE_SECONDS = 0.02
 def v2_indexes(connection: Connection, endpoints: Iterable[str], index: int) -> dict[str, int]:
     """Return each member's v2 store index, after giving it time to reach the given one."""
     found = {}
-    until = time.monotonic() + connection.timeout
     for endpoint in endpoints:
         keys = KeysV2(connection, endpoint)
-        while True:
+        for _last in attempts(connection.timeout, PAUSE_SECONDS):
             found[endpoint] = keys.get(io.ABSENT_KEY, quorum=False)[1]
-            if found[endpoint] >= index or time.monotonic() > until:
+            if found[endpoint] >= index:
                 break
-            time.sleep(PAUSE_SECONDS)
         keys.close()
     return found
 
@@ -53,9 +52,8 @@ def v3_keys(connection: Connection, endpoints: Iterable[str]) -> dict[str, int]:
 
 def wait_served(connection: Connection, seconds: float) -> None:
     """Return once the old cluster serves its v2 store again. Raises MigrationError."""
-    until = time.monotonic() + seconds
     asked = [KeysV2(connection, endpoint) for endpoint in connection.endpoints]
-    while True:
+    for _last in attempts(seconds, PAUSE_SECONDS):
         for keys in asked:
             try:
                 keys.get(io.ABSENT_KEY, quorum=True)
@@ -64,15 +62,12 @@ def wait_served(connection: Connection, seconds: float) -> None:
                 reason = str(error)
             finally:
                 keys.close()
-        if time.monotonic() > until:
-            raise MigrationError(f"the old data is back, but the old cluster does not answer: {reason}")
-        time.sleep(PAUSE_SECONDS)
+    raise MigrationError(f"the old data is back, but the old cluster does not answer: {reason}")
 
 
 def wait_well(connection: Connection, seconds: float, compare: bool) -> None:
     """Return once all members of the new cluster are healthy and hold the same data. Raises MigrationError."""
-    until = time.monotonic() + seconds
-    while True:
+    for _last in attempts(seconds, PAUSE_SECONDS):
         try:
             view = survey(connection, hashes=compare)
             reasons = problems(view)
@@ -82,9 +77,7 @@ def wait_well(connection: Connection, seconds: float, compare: bool) -> None:
             reason = "; ".join(reasons) or "not all members have answered"
         except EtcdError as error:
             reason = str(error)
-        if time.monotonic() > until:
-            raise MigrationError(f"the new cluster is still not healthy after {seconds:g} s: {reason}")
-        time.sleep(PAUSE_SECONDS)
+    raise MigrationError(f"the new cluster is still not healthy after {seconds:g} s: {reason}")
 
 
 def write_last(connection: Connection, changes: list[Change], snapshot: str, bump: int) -> bool:

@@ -20,13 +20,14 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import MIGRATION_JOURNAL
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_states as states
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import v2_files as files
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import TOMBSTONE_BYTES, open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, EtcdError, HistoryLost
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, HistoryLost
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, KeysV2, decode, encode
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_census import Rules
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_mirror import (
@@ -292,7 +293,7 @@ class Source:
             self.follower.end()
         self.keys.close()
 
-    def look(
+    def scan(
         self, mirror: Mirror, each: Callable[[Leaf], None] | None = None, copy: Callable[[], None] | None = None
     ) -> None:
         """Read everything into the mirror. each: called with each key; copy: called after each folder."""

@@ -55,7 +55,7 @@ def recover(migration: Migration, back: bool = False) -> str:
 def has_new_data(id: str, member: LocalMember) -> bool:
     """Return whether a member has the new data of a migration."""
     places = restore_io.find_layout(member.data_dir, id)
-    journal, there = restore_io.read_journal(places), restore_io.look(places)
+    journal, there = restore_io.read_journal(places), restore_io.inspect(places)
     return bool(journal and journal.token == id and there.kept and there.live)
 
 
@@ -83,7 +83,7 @@ def migrate(migration: Migration) -> dict[str, Any]:
         with migration.copied() as scratch, ThreadPoolExecutor(2) as pool:
             saving = pool.submit(migration.save, scratch, migration.mirror.index)
             staging = pool.submit(lambda: migration.stage(saving.result()))
-            migration.look_again()
+            migration.scan_again()
             saving.result()
             migration.compare_copy()
             staging.result()
@@ -142,7 +142,7 @@ def freeze(migration: Migration) -> None:
         raise MigrationError("; ".join(faults))
     profile = migration.settings.rules.profile
     migration.mirror = Mirror(profile, base_of(io.snapshot_marks(migration.shop.snapshot), profile))
-    migration.look_again()
+    migration.scan_again()
     try:
         migration.freeze()
     except (PlainkubeError, OSError) as error:

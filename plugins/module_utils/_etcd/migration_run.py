@@ -21,16 +21,17 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_io as io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_states as states
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore, restore_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore, restore_io, restore_journal
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import v2_files as files
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
     Etcdctl,
-    EtcdError,
     Refused,
     last_words,
     program_path,
@@ -267,7 +268,7 @@ class Migration:
     def host_of(self, places: Layout) -> restore.Host:
         """Return what this host offers for a restore."""
         connection = self.connection
-        return restore_io.look_at_host(places, self.settings.etcd, connection.etcdutl, connection.etcdctl)
+        return restore_io.inspect_host(places, self.settings.etcd, connection.etcdutl, connection.etcdctl)
 
     def room(self) -> list[str]:
         """Return faults for file systems that are too small for the data that was counted."""
@@ -293,7 +294,7 @@ class Migration:
 
     def take_census(self) -> list[str]:
         """Read everything and return what prevents a migration."""
-        self.source.look(self.mirror, self.count, self.mirror.pending.clear)
+        self.source.scan(self.mirror, self.count, self.mirror.pending.clear)
         self.source.end()
         return self.census_faults()
 
@@ -318,7 +319,7 @@ class Migration:
                 writer.write(self.mirror.changes(self.mirror.take(), time.time()))
 
             try:
-                self.source.look(self.mirror, self.count, send)
+                self.source.scan(self.mirror, self.count, send)
                 faults = self.census_faults()
                 if faults:
                     raise MigrationError("; ".join(faults))
@@ -327,7 +328,7 @@ class Migration:
                 for _round in range(ROUNDS):
                     self.source.drain(self.mirror)
                     if self.mirror.unseen:
-                        self.source.look(self.mirror)
+                        self.source.scan(self.mirror)
                     before = writer.written
                     send()
                     writer.flush()
@@ -372,9 +373,9 @@ class Migration:
             raise MigrationError(f"the snapshot differs from the data that was copied: {difference}")
         self.lap("compare")
 
-    def look_again(self) -> None:
+    def scan_again(self) -> None:
         """Compare all keys and values of the store with the copy; differences are marked to be copied."""
-        self.source.look(self.mirror)
+        self.source.scan(self.mirror)
         self.source.drain(self.mirror)
         self.lap("look_again")
 
@@ -397,7 +398,7 @@ class Migration:
                     restore_io.read_journal(places),
                     self.entry.id,
                     request.fingerprint(proof.digest),
-                    restore_io.look(places),
+                    restore_io.inspect(places),
                 )
                 restore_io.stage(request, places, self.shop.snapshot, proof, tool, owner, STAGE_SECONDS)
 
@@ -412,7 +413,7 @@ class Migration:
         """Freeze the writers, check that nothing writes any more, and save the last changes. Raises EtcdError."""
         self.source.drain(self.mirror)
         if self.mirror.unseen:
-            self.look_again()
+            self.scan_again()
         view = survey(self.connection, hashes=False)
         self.note(states.FREEZING, leader=view.leader.name if view.leader else "")
         self._clock = self.frozen = time.monotonic()
@@ -420,7 +421,7 @@ class Migration:
         index, raft_index = self.prove_still()
         if self.mirror.unseen:
             # Rare and slow: read everything while nothing changes, to find what events did not show.
-            self.source.look(self.mirror)
+            self.source.scan(self.mirror)
         self.source.end()
         now = time.time()
         changes = [list(change) for change in self.mirror.changes(self.mirror.pending, now)]
@@ -497,7 +498,7 @@ class Migration:
         for member in self.settings.members:
             places = restore_io.find_layout(member.data_dir, self.entry.id)
             journal = restore_io.read_journal(places)
-            steps = restore.swap_steps(journal, self.entry.id, restore_io.look(places))
+            steps = restore.swap_steps(journal, self.entry.id, restore_io.inspect(places))
             if steps is not None and journal:
                 self.wait_stopped(places)
                 restore_io.swap(places, journal, steps)
@@ -507,9 +508,7 @@ class Migration:
 
     def wait_stopped(self, places: Layout) -> None:
         """Return once no server has a member's data open. Raises RestoreError if one still does."""
-        until = time.monotonic() + self.settings.deadline
-        while time.monotonic() < until and restore_io.in_use(restore_io.database_path(places)):
-            time.sleep(PAUSE_SECONDS)
+        wait_for(lambda: restore_io.in_use(restore_io.database_path(places)), self.settings.deadline, PAUSE_SECONDS)
         restore_io.require_stopped(places)
 
     # Finish
@@ -558,7 +557,7 @@ class Migration:
         for member in self.settings.members:
             places = restore_io.find_layout(member.data_dir, self.entry.id)
             journal = restore_io.read_journal(places)
-            if journal and journal.token == self.entry.id and journal.phase == restore.SWAPPED:
+            if journal and journal.token == self.entry.id and journal.phase == restore_journal.SWAPPED:
                 restore_io.finish(places, journal)
 
     # Undo
@@ -579,13 +578,13 @@ class Migration:
         places = restore_io.find_layout(member.data_dir, self.entry.id)
         journal = restore_io.read_journal(places)
         mine = journal if journal and journal.token == self.entry.id else None
-        if mine and mine.phase in restore.OPEN:
+        if mine and mine.phase in restore_journal.OPEN:
             # Even if no server has the data open now, one may be about to start.
             self.command(member.new_stop_command, f"stopping {member.name}")
             self.wait_stopped(places)
-        steps = restore.rollback_steps(mine, restore_io.look(places))
+        steps = restore.rollback_steps(mine, restore_io.inspect(places))
         if mine and steps is not None:
             restore_io.roll_back(places, mine, steps, discard=not self.was_killed)
-            self.set_aside += [places.undone] if restore_io.look(places).undone else []
+            self.set_aside += [places.undone] if restore_io.inspect(places).undone else []
         if touched:
             self.command(member.start_command, f"starting {member.name}")

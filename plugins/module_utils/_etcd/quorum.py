@@ -64,11 +64,6 @@ def _others_refusal(view: View, seen: Seen, wanted: int) -> str:
     return ""
 
 
-def safe_to_stop(view: View, seen: Seen) -> bool:
-    """Return whether the cluster keeps a quorum of members with the same data when this one stops."""
-    return not stop_refusal(view, seen)
-
-
 def remove_refusal(view: View, seen: Seen) -> str:
     """Return why a member should not be removed now.
 

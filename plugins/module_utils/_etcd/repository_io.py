@@ -12,15 +12,17 @@ import os
 import shutil
 import tempfile
 import threading
-import time
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import Finished
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.mounts import missing_mount
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import backup as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import (
     Configuration,
@@ -33,7 +35,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
     Etcdctl,
-    EtcdError,
     Refused,
     run_command,
 )
@@ -107,8 +108,7 @@ class Restic:
         Waits while the repository is locked, and removes stale locks. Raises RepositoryMissing, RepositoryBusy,
         BackupError.
         """
-        until = time.monotonic() + BUSY_SECONDS
-        while True:
+        for last in attempts(BUSY_SECONDS, BUSY_PAUSE_SECONDS):
             finished = self._run(*arguments, folder=folder)
             if finished.rc == 0:
                 return finished.stdout
@@ -118,12 +118,12 @@ class Restic:
                 with contextlib.suppress(BackupError):
                     self.run("forget", plan.stored_id(finished.stdout))
             fault = plan.restic_fault(plan.without_secrets(words, self.secrets), self.repository, finished.rc)
-            if not isinstance(fault, RepositoryBusy) or time.monotonic() > until:
-                raise fault
+            if not isinstance(fault, RepositoryBusy) or last:
+                break
             self._run("unlock", folder=folder)
-            time.sleep(BUSY_PAUSE_SECONDS)
+        raise fault
 
-    def _run(self, *arguments: str, folder: str) -> Any:
+    def _run(self, *arguments: str, folder: str) -> Finished:
         return run_command(["env", f"--chdir={folder}", *self._command(), *arguments], RESTIC_SECONDS, self.environment)
 
     def _command(self) -> list[str]:
@@ -264,7 +264,7 @@ def read(path: str) -> str:
 # --- The cluster ------------------------------------------------------------------------------------------------------
 
 
-def look(connection: Connection) -> Cluster:
+def read_cluster(connection: Connection) -> Cluster:
     """Return the state of the cluster; without a quorum, that of the most advanced member.
 
     Raises EtcdError if no member answers.
@@ -328,9 +328,7 @@ def turn(configuration: Configuration, connection: Connection) -> Iterator[str]:
     too long.
     """
     lease = str(lease_id(configuration.cluster))
-    until = time.monotonic() + TURN_SECONDS
-    waited = False
-    while True:
+    for number, last in enumerate(attempts(TURN_SECONDS, TURN_PAUSE_SECONDS)):
         try:
             _ask_any(connection, "lease/grant", {"TTL": str(LEASE_SECONDS), "ID": lease})
             break
@@ -341,15 +339,13 @@ def turn(configuration: Configuration, connection: Connection) -> Iterator[str]:
                     "same time, which only costs space"
                 )
                 return
-        if not waited:
+        if not number:
             say("another host is running a backup; waiting for it to end")
-        waited = True
-        if time.monotonic() > until:
+        if last:
             raise BackupError(
                 f"another host has been running a backup for {TURN_SECONDS / 60:g} minutes; check its journal "
                 "(journalctl -u 'etcd-backup@*')"
             )
-        time.sleep(TURN_PAUSE_SECONDS)
     ended = threading.Event()
 
     def renew() -> None:

@@ -9,16 +9,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import salvage_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    EtcdError,
-    connection_from,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, connection_from
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import hexadecimal
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
@@ -29,7 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_jo
     RestoreError,
     what_next,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import runs_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
 
 # "activating" includes a unit that waits for its next start after a crash: it may write, or open the data, at any time.
@@ -136,7 +132,7 @@ def standing(params: Mapping[str, Any]) -> dict[str, Any]:
     journal = io.read_journal(places) if params["member"] else None
     if journal:
         places = io.find_layout(params["data_dir"], journal.token)
-    there = io.look(places)
+    there = io.inspect(places)
     has_data = params["member"] and io.has_data(places.live_member)
     running = params["member"] and (
         io.in_use(io.database_path(places)) or bool(params["unit"] and at_work([params["unit"]]))

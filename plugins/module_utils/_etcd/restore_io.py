@@ -12,24 +12,24 @@ import os
 import pwd
 import re
 import shutil
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
     locked_within,
     sync_folder,
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
     Etcdctl,
-    EtcdError,
     Refused,
     last_words,
     run_command,
@@ -87,7 +87,7 @@ def find_layout(data_dir: str, token: str) -> Layout:
     return layout(str(real), real.is_mount(), token)
 
 
-def look(places: Layout) -> There:
+def inspect(places: Layout) -> There:
     """Return which of the folders exist."""
     return There(*(os.path.lexists(path) for path in (places.live, places.staged, places.kept, places.undone)))
 
@@ -140,7 +140,7 @@ def free_bytes(folder: str) -> int:
     raise RestoreError(f"{folder}: the parent folder does not exist: create it")
 
 
-def look_at_host(places: Layout, server: str, etcdutl_program: str, etcdctl_program: str) -> Host:
+def inspect_host(places: Layout, server: str, etcdutl_program: str, etcdctl_program: str) -> Host:
     """Return what this host offers for a restore. The programs are given as names or paths."""
     seen: list[str] = []
     etcdutl = _tool(etcdutl_program, seen)
@@ -348,11 +348,10 @@ def clear(places: Layout, stale: bool = False) -> None:
 
 def remove(folder: str) -> None:
     """Remove a folder, even if a program of a killed run still writes to it for a moment."""
-    for _attempt in range(5):
+    for _last in attempts(1, 0.2):
         shutil.rmtree(folder, ignore_errors=True)
         if not os.path.lexists(folder):
             return
-        time.sleep(0.2)
 
 
 def swap(places: Layout, journal: Journal, steps: tuple[str, ...]) -> Journal:

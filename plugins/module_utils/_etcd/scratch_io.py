@@ -9,13 +9,13 @@ import os
 import signal
 import socket
 import subprocess
-import time
 from dataclasses import replace
 from pathlib import Path
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
-    EtcdError,
     last_words,
     program_path,
     run_command,
@@ -127,18 +127,17 @@ class ScratchServer:
                 preexec_fn=_die_with_parent,
             )
         gateway = Gateway(connection, self.endpoint)
-        until = time.monotonic() + START_SECONDS
         try:
-            while True:
+            for last in attempts(START_SECONDS, PAUSE_SECONDS):
                 try:
                     if as_int(gateway.call("maintenance/status", {}).get("leader")):
                         return
                 except EtcdError as error:
                     if self._process.poll() is not None:
                         raise ServerExited(f"the scratch server does not start: {self._last_line()}") from error
-                    if time.monotonic() > until:
+                    if last:
                         raise EtcdError(f"the scratch server does not answer: {self._last_line()} ({error})") from error
-                time.sleep(PAUSE_SECONDS)
+            raise EtcdError(f"the scratch server has no leader: {self._last_line()}")
         finally:
             gateway.close()
 

@@ -21,6 +21,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import locked_within, write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import snapshots as plan
@@ -30,7 +31,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     GRACE_SECONDS,
     Connection,
     Etcdctl,
-    EtcdError,
     last_words,
     run_command,
 )
@@ -39,10 +39,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import (
     Existing,
     SnapshotError,
+    SnapshotOptions,
     Source,
     UnknownManifest,
     UnsoundSnapshot,
-    Wish,
 )
 
 LOCK_NAME = ".plainkube-etcd.lock"
@@ -78,28 +78,32 @@ class Taken:
 # --- Decide -----------------------------------------------------------------------------------------------------------
 
 
-def decide(connection: Connection, wish: Wish) -> Decision:
+def decide(connection: Connection, options: SnapshotOptions) -> Decision:
     """Return what take_snapshot would do, without changing anything.
 
     Raises SnapshotError with everything that prevents the snapshot, EtcdError if the cluster does not answer.
     """
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 
-    faults = plan.wish_faults(wish)
+    faults = plan.option_faults(options)
     if faults:
         raise SnapshotError("; ".join(faults))
     view = survey(connection, hashes=False)
-    source = plan.source_of(best_snapshot_member(view, without_quorum=wish.without_quorum))
-    faults = plan.source_faults(wish, source, view.cluster_ids) + folder_faults(wish.dest)
+    source = plan.source_of(best_snapshot_member(view, without_quorum=options.without_quorum))
+    faults = plan.source_faults(options, source, view.cluster_ids) + folder_faults(options.dest)
     now = datetime.now(timezone.utc)
-    existing = plan.good_enough(wish, source, read_folder(wish.dest), now)
-    free = free_bytes(wish.dest)
-    fault = "" if existing else plan.space_fault(wish, source.db_size, free)
+    existing = plan.good_enough(options, source, read_folder(options.dest), now)
+    free = free_bytes(options.dest)
+    fault = "" if existing else plan.space_fault(options, source.db_size, free)
     faults += [fault] if fault else []
     if faults:
         raise SnapshotError("; ".join(faults))
-    path = existing.path if existing else str(Path(wish.dest, plan.file_name(wish.name, source, source.revision, now)))
-    return Decision(source, path, plan.needed_bytes(wish, source.db_size), free, existing)
+    path = (
+        existing.path
+        if existing
+        else str(Path(options.dest, plan.file_name(options.name, source, source.revision, now)))
+    )
+    return Decision(source, path, plan.needed_bytes(options, source.db_size), free, existing)
 
 
 def folder_faults(dest: str) -> list[str]:
@@ -177,42 +181,42 @@ def prove_with_manifest(path: str) -> tuple[SnapshotProof, dict[str, Any] | None
 # --- Act --------------------------------------------------------------------------------------------------------------
 
 
-def take_snapshot(connection: Connection, wish: Wish) -> Taken:
+def take_snapshot(connection: Connection, options: SnapshotOptions) -> Taken:
     """Take and verify a snapshot, unless there is one that is good enough.
 
     Raises SnapshotError, DamagedDatabase, EtcdError. Then nothing new is left behind, and existing files are unchanged.
     """
-    faults = plan.wish_faults(wish) + folder_faults(wish.dest)
+    faults = plan.option_faults(options) + folder_faults(options.dest)
     if faults:
         raise SnapshotError("; ".join(faults))
     try:
-        Path(wish.dest).mkdir(0o700, parents=True, exist_ok=True)
-        with _alone(wish):
-            decision = decide(connection, wish)
+        Path(options.dest).mkdir(0o700, parents=True, exist_ok=True)
+        with _alone(options):
+            decision = decide(connection, options)
             if decision.existing and _still_sound(decision.existing):
                 taken = Taken(decision.path, dict(decision.existing.manifest), changed=False)
             else:
-                _require_space(wish, decision)
-                taken = _take(connection, wish, decision.source)
-            names = [path.name for path in Path(wish.dest).iterdir()]
-            for name in plan.superfluous(wish, Path(taken.path).name, read_folder(wish.dest), names):
-                Path(wish.dest, name).unlink()
+                _require_space(options, decision)
+                taken = _take(connection, options, decision.source)
+            names = [path.name for path in Path(options.dest).iterdir()]
+            for name in plan.superfluous(options, Path(taken.path).name, read_folder(options.dest), names):
+                Path(options.dest, name).unlink()
             return taken
     except OSError as error:
-        raise SnapshotError(f"{error.filename or wish.dest}: {error.strerror or error}") from error
+        raise SnapshotError(f"{error.filename or options.dest}: {error.strerror or error}") from error
 
 
 @contextlib.contextmanager
-def _alone(wish: Wish) -> Iterator[None]:
+def _alone(options: SnapshotOptions) -> Iterator[None]:
     """Wait until no other run writes to the folder, and remove what killed runs left. Raises SnapshotError."""
-    descriptor = os.open(Path(wish.dest, LOCK_NAME), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, 0o600)
+    descriptor = os.open(Path(options.dest, LOCK_NAME), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, 0o600)
     try:
-        if not locked_within(descriptor, wish.deadline):
+        if not locked_within(descriptor, options.deadline):
             raise SnapshotError(
-                f"{wish.dest}: another run has been taking a snapshot there for {wish.deadline:g} s: wait until it "
-                "ends, or find out why it hangs"
+                f"{options.dest}: another run has been taking a snapshot there for {options.deadline:g} s: wait until "
+                "it ends, or find out why it hangs"
             )
-        for stale in Path(wish.dest).glob(WORK_PREFIX + "*"):
+        for stale in Path(options.dest).glob(WORK_PREFIX + "*"):
             if stale.is_dir() and not stale.is_symlink():
                 shutil.rmtree(stale, ignore_errors=True)
         yield
@@ -228,25 +232,25 @@ def _still_sound(existing: Existing) -> bool:
     return False
 
 
-def _require_space(wish: Wish, decision: Decision) -> None:
-    fault = plan.space_fault(wish, decision.source.db_size, decision.free)
+def _require_space(options: SnapshotOptions, decision: Decision) -> None:
+    fault = plan.space_fault(options, decision.source.db_size, decision.free)
     if fault:
         raise SnapshotError(fault)
 
 
-def _take(connection: Connection, wish: Wish, source: Source) -> Taken:
-    work = str(Path(wish.dest, f"{WORK_PREFIX}{os.getpid()}"))
+def _take(connection: Connection, options: SnapshotOptions, source: Source) -> Taken:
+    work = str(Path(options.dest, f"{WORK_PREFIX}{os.getpid()}"))
     Path(work).mkdir(0o700)
     title = f"the snapshot of {source.title} at {source.endpoint}"
     try:
         for attempt in range(1, ATTEMPTS + 1):
             began, moment = time.monotonic(), datetime.now(timezone.utc)
-            file, proof, stamp = _save(connection.only(source.endpoint), wish, title, work)
+            file, proof, stamp = _save(connection.only(source.endpoint), options, title, work)
             faults = plan.proof_faults(source, proof)
             if faults:
                 raise UnsoundSnapshot(f"{title}: {'; '.join(faults)}")
             found = None
-            if wish.verify == plan.RESTORE:
+            if options.verify == plan.RESTORE:
                 wanted = _hash_of(connection, source, proof.revision)
                 if not wanted or wanted.compact_revision != proof.compact_revision:
                     if attempt < ATTEMPTS:
@@ -255,13 +259,13 @@ def _take(connection: Connection, wish: Wish, source: Source) -> Taken:
                         f"{title}: its history was compacted {ATTEMPTS} times before the snapshot could be compared "
                         f"with the member: find out what compacts so often, or set verify to {plan.FILE}"
                     )
-                found = rehearse(connection, wish.etcd, file, proof, wanted, work)
+                found = rehearse(connection, options.etcd, file, proof, wanted, work)
             break
-        name = plan.file_name(wish.name, source, proof.revision, moment)
+        name = plan.file_name(options.name, source, proof.revision, moment)
         manifest = plan.manifest_of(source, proof, name, moment, time.monotonic() - began, socket.gethostname(), found)
-        path = str(Path(wish.dest, name))
+        path = str(Path(options.dest, name))
         if stamp_of(file) != stamp:
-            raise UnsoundSnapshot(f"{title} changed during verification: find out what writes to {wish.dest}")
+            raise UnsoundSnapshot(f"{title} changed during verification: find out what writes to {options.dest}")
         Path(file).rename(path)
         # After this, both names survive a power failure.
         write_atomically(path + plan.MANIFEST_SUFFIX, (json.dumps(manifest, indent=2) + "\n").encode(), 0o600)
@@ -270,7 +274,7 @@ def _take(connection: Connection, wish: Wish, source: Source) -> Taken:
         shutil.rmtree(work, ignore_errors=True)
 
 
-def _save(connection: Connection, wish: Wish, title: str, work: str) -> tuple[str, SnapshotProof, Stamp]:
+def _save(connection: Connection, options: SnapshotOptions, title: str, work: str) -> tuple[str, SnapshotProof, Stamp]:
     """Save and verify a snapshot of one member. Returns the file, its proof and its stamp."""
     file = f"{work}/snapshot.db"
     with contextlib.suppress(FileNotFoundError):
@@ -278,8 +282,8 @@ def _save(connection: Connection, wish: Wish, title: str, work: str) -> tuple[st
     # etcdctl writes to this file and renames it. Older versions would make it readable for everybody.
     os.close(os.open(file + ".part", os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, 0o600))
     finished = run_command(
-        [connection.etcdctl, *Etcdctl(connection).flags(wish.deadline), "snapshot", "save", file],
-        wish.deadline + GRACE_SECONDS,
+        [connection.etcdctl, *Etcdctl(connection).flags(options.deadline), "snapshot", "save", file],
+        options.deadline + GRACE_SECONDS,
         ENVIRONMENT,
     )
     if finished.rc:
@@ -344,7 +348,7 @@ def rehearse(
     Path(folder).mkdir(0o700)
     server = ScratchServer(folder, connection, etcd)
     layout = etcd_restore_io.find_layout(server.data_dir, "rehearsal")
-    host = etcd_restore_io.look_at_host(layout, etcd, connection.etcdutl, connection.etcdctl)
+    host = etcd_restore_io.inspect_host(layout, etcd, connection.etcdutl, connection.etcdctl)
     if not host.tool:
         raise SnapshotError(f"cannot restore snapshots here ({host.tools_seen}): install etcdutl, or set its path")
     members = {server.name: (server.peer_url,)}

@@ -15,9 +15,9 @@ from dataclasses import asdict, dataclass
 from datetime import datetime, timezone
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash, Seen, minor_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import KeyValue
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
@@ -48,7 +48,7 @@ class UnsoundSnapshot(SnapshotError):
 
 
 @dataclass(frozen=True)
-class Wish:
+class SnapshotOptions:
     """What a caller wants. dest: a folder. min_age: seconds. min_free: bytes that stay free. deadline: seconds.
 
     keep: how many snapshots stay in the folder, 0 for all.
@@ -92,21 +92,21 @@ class Existing:
 # --- Before the snapshot ----------------------------------------------------------------------------------------------
 
 
-def wish_faults(wish: Wish) -> list[str]:
+def option_faults(options: SnapshotOptions) -> list[str]:
     """Return everything that is wrong with the request."""
     faults = []
-    if not wish.dest.startswith("/"):
-        faults.append(f"dest: must be the absolute path of a folder, not {wish.dest!r}")
-    if wish.verify not in VERIFY:
-        faults.append(f"verify: must be {' or '.join(VERIFY)}, not {wish.verify!r}")
+    if not options.dest.startswith("/"):
+        faults.append(f"dest: must be the absolute path of a folder, not {options.dest!r}")
+    if options.verify not in VERIFY:
+        faults.append(f"verify: must be {' or '.join(VERIFY)}, not {options.verify!r}")
     for option in ("min_age", "min_free", "keep"):
-        if getattr(wish, option) < 0:
-            faults.append(f"{option}: must be 0 or more, not {getattr(wish, option)}")
-    if wish.deadline <= 0:
-        faults.append(f"deadline: must be more than 0 seconds, not {wish.deadline:g}")
-    if wish.cluster_id and number_of(wish.cluster_id) is None:
-        faults.append(f"cluster_id: {wish.cluster_id!r} is not a hexadecimal ID as etcdctl shows it")
-    return faults + name_faults(wish.name)
+        if getattr(options, option) < 0:
+            faults.append(f"{option}: must be 0 or more, not {getattr(options, option)}")
+    if options.deadline <= 0:
+        faults.append(f"deadline: must be more than 0 seconds, not {options.deadline:g}")
+    if options.cluster_id and number_of(options.cluster_id) is None:
+        faults.append(f"cluster_id: {options.cluster_id!r} is not a hexadecimal ID as etcdctl shows it")
+    return faults + name_faults(options.name)
 
 
 def number_of(identity: str) -> int | None:
@@ -154,7 +154,7 @@ def source_of(seen: Seen) -> Source:
     )
 
 
-def source_faults(wish: Wish, source: Source, cluster_ids: Sequence[int]) -> list[str]:
+def source_faults(options: SnapshotOptions, source: Source, cluster_ids: Sequence[int]) -> list[str]:
     """Return why no snapshot should be taken from this member. cluster_ids: of all members that answered."""
     faults = []
     found = sorted(f"{cluster:x}" for cluster in cluster_ids)
@@ -162,28 +162,28 @@ def source_faults(wish: Wish, source: Source, cluster_ids: Sequence[int]) -> lis
         faults.append(
             f"the endpoints belong to different clusters, {' and '.join(found)}: give the members of one cluster only"
         )
-    elif wish.cluster_id and number_of(wish.cluster_id) != source.cluster_id:
+    elif options.cluster_id and number_of(options.cluster_id) != source.cluster_id:
         faults.append(
-            f"{source.endpoint} belongs to the cluster {source.cluster_id:x}, not to {wish.cluster_id}: the endpoint "
-            "is wrong, or the cluster was restored since. If it is the right cluster, change cluster_id"
+            f"{source.endpoint} belongs to the cluster {source.cluster_id:x}, not to {options.cluster_id}: the "
+            "endpoint is wrong, or the cluster was restored since. If it is the right cluster, change cluster_id"
         )
     return faults
 
 
-def needed_bytes(wish: Wish, db_size: int) -> int:
+def needed_bytes(options: SnapshotOptions, db_size: int) -> int:
     """Return the space needed for a snapshot. Verifying it with a restore needs the same again."""
     size = int(db_size * ROOM_FACTOR)
-    return size + wish.min_free + (size + LOG_BYTES if wish.verify == RESTORE else 0)
+    return size + options.min_free + (size + LOG_BYTES if options.verify == RESTORE else 0)
 
 
-def space_fault(wish: Wish, db_size: int, free: int) -> str:
+def space_fault(options: SnapshotOptions, db_size: int, free: int) -> str:
     """Return the fault if there is too little space, empty if there is enough."""
-    needed = needed_bytes(wish, db_size)
+    needed = needed_bytes(options, db_size)
     if free >= needed:
         return ""
     return (
-        f"{wish.dest}: a snapshot of {db_size} bytes needs {needed} bytes, but only {free} are free (verify: "
-        f"{wish.verify}, min_free: {wish.min_free}): free space, or choose another dest"
+        f"{options.dest}: a snapshot of {db_size} bytes needs {needed} bytes, but only {free} are free (verify: "
+        f"{options.verify}, min_free: {options.min_free}): free space, or choose another dest"
     )
 
 
@@ -205,7 +205,9 @@ def taken_at(manifest: Mapping[str, Any]) -> datetime | None:
     return moment.replace(tzinfo=timezone.utc)
 
 
-def good_enough(wish: Wish, source: Source, existing: Iterable[Existing], now: datetime) -> Existing | None:
+def good_enough(
+    options: SnapshotOptions, source: Source, existing: Iterable[Existing], now: datetime
+) -> Existing | None:
     """Return the newest snapshot that makes a new one unnecessary: verified, recent, and of the current revision.
 
     Snapshots dated in the future do not count, since they would prevent all others until that time.
@@ -216,12 +218,12 @@ def good_enough(wish: Wish, source: Source, existing: Iterable[Existing], now: d
         age = (now - moment).total_seconds() if moment else -1.0
         if (
             moment
-            and 0 <= age < wish.min_age
+            and 0 <= age < options.min_age
             and not recorded_faults(one.manifest)
             and one.size == one.manifest["size"]
             and one.manifest["revision"] == source.revision
             and one.manifest["cluster_id"] == f"{source.cluster_id:x}"
-            and (one.manifest["verified"] == RESTORE or wish.verify == FILE)
+            and (one.manifest["verified"] == RESTORE or options.verify == FILE)
         ):
             found.append((moment, one))
     return max(found, key=lambda pair: pair[0])[1] if found else None
@@ -241,20 +243,20 @@ def file_name(template: str, source: Source, revision: int | str, moment: dateti
     return name.replace("/", "_")
 
 
-def superfluous(wish: Wish, newest: str, existing: Iterable[Existing], names: Iterable[str]) -> list[str]:
+def superfluous(options: SnapshotOptions, newest: str, existing: Iterable[Existing], names: Iterable[str]) -> list[str]:
     """Return the files to remove, manifests first: old snapshots, and what interrupted runs left.
 
     newest: the name of the snapshot that was just verified. names: all files in the folder. Those that do not have a
     name from this template belong to somebody else.
     """
-    if not wish.keep:
+    if not options.keep:
         return []
     whole = [one for one in existing if one.size == one.manifest["size"]]
     # Two can be taken within one second.
     ranked = sorted(whole, key=lambda one: (str(one.manifest["taken_at"]), one.manifest["revision"]), reverse=True)
     others = [one.path.rpartition("/")[2] for one in ranked if not one.path.endswith(f"/{newest}")]
-    kept = {newest, *others[: wish.keep - 1]}
-    parts = string.Formatter().parse(wish.name)
+    kept = {newest, *others[: options.keep - 1]}
+    parts = string.Formatter().parse(options.name)
     template = "".join(re.escape(text) + (NAME_FIELDS[field] if field else "") for text, field, *_rest in parts)
     own = re.compile(f"({template})({re.escape(MANIFEST_SUFFIX)}({re.escape(TEMPORARY_SUFFIX)})?)?")
     found = {name: own.fullmatch(name) for name in names}

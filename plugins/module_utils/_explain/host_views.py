@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """What exists on a host, and what each thing is for: explanations from facts. Pure functions.
 
-Unknown things are never left out, but listed at the end. expected is always the result of openings.expected_on.
+Unknown things are never left out, but listed at the end. expected is always the result of host_ports.expected_on.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import kinds_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Counts, counts_in_words
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.reset import BUILT_IN_CHAINS
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import BUILT_IN_CHAINS
 
 SOMEBODY_ELSE = "unknown: not managed by plainkube.cluster"
 # Certificates are renewed when a third of their lifetime is left. One with less time left was not renewed.
@@ -53,7 +53,6 @@ SYSTEM_MOUNTS = (
 # It listens on any free port, for the streams of the kubelet's exec, attach and port-forward.
 AT_RANDOM = "containerd"
 DEFAULT_RULES = ("local", "main", "default")
-MANY = 3
 
 
 @dataclass(frozen=True)
@@ -179,7 +178,7 @@ def ports(facts: Facts, expected: Mapping[str, Any]) -> list[dict[str, Any]]:
 
 
 def _row_of(listener: Mapping[str, Any], rows: Sequence[Mapping[str, Any]], own: bool) -> int | None:
-    """Return the index of a listener's opening. For a listener that only the host can reach, local openings come
+    """Return the index of a listener's port. For a listener that only the host can reach, local ports come
     first."""
     fits = [
         number

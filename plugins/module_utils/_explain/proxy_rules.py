@@ -145,7 +145,7 @@ def _obey(table: Table, rule: Mapping[str, Any], packet: Packet, fate: Fate, dep
             fate.endpoints += [end for end in _destinations(value) if end not in fate.endpoints]
         elif kind in ("jump", "goto", "reject", "drop"):
             _verdict(table, statement, packet, fate, depth)
-            return kind == "goto"
+            return bool(kind == "goto")
         elif kind in ("return", "accept"):
             return True
         elif kind not in ("counter", "masquerade"):
@@ -192,7 +192,7 @@ def _matches(table: Table, match: Mapping[str, Any], packet: Packet, fate: Fate,
         return _source_matches(right, same, packet, fate)
     if "fib" in looked and right == "local":
         local = packet.source == "host" if "saddr" in looked["fib"]["flags"] else True
-        return local == same
+        return bool(local == same)
     # These only match packets that were translated before.
     if "concat" in looked and right == "@hairpin-connections":
         return False
@@ -200,7 +200,7 @@ def _matches(table: Table, match: Mapping[str, Any], packet: Packet, fate: Fate,
     if value is None:
         fate.unknown.append(f"{title}: a condition on {', '.join(looked) or left}")
         return False
-    return (value in _members(table, right)) == same
+    return bool((value in _members(table, right)) == same)
 
 
 def _source_matches(right: Any, same: bool, packet: Packet, fate: Fate) -> bool:

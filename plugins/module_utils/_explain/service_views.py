@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import selects
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 
 Object = Mapping[str, Any]
 NEAR_NAMES = 5

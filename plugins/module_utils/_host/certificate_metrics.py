@@ -8,12 +8,12 @@ The role host installs this file, and a timer runs it.
 from __future__ import annotations
 
 import json
-import os
 import ssl
-import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 
 FILE = "plainkube-certificates.prom"
@@ -27,10 +27,11 @@ METRICS = {
 def lifetime(path: str) -> dict[str, int]:
     """Return the ends of the lifetime of the first certificate in a file. Raises ValueError if there is none."""
     command = ["openssl", "x509", "-in", path, "-noout", "-startdate", "-enddate"]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, env={**os.environ, "LC_ALL": "C"})
-    if done.returncode != 0:
-        raise ValueError(f"{path}: openssl cannot read a certificate: {' '.join(done.stderr.split())}")
-    lines = (line.partition("=") for line in done.stdout.splitlines())
+    try:
+        printed = commands.output(command, PlainkubeError, 60)
+    except PlainkubeError as error:
+        raise ValueError(f"{path}: openssl cannot read a certificate: {error}") from None
+    lines = (line.partition("=") for line in printed.splitlines())
     return {name: ssl.cert_time_to_seconds(time) for name, _equals, time in lines}
 
 

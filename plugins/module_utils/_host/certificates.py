@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Comparing a certificate and its key with the desired ones. Pure functions on plain data.
 
-plugin_utils/x509.py parses and signs certificates.
+plugin_utils/_pki/x509.py parses and signs certificates.
 """
 
 from __future__ import annotations
@@ -173,7 +173,7 @@ def leaf_faults(item: Mapping[str, Any]) -> list[str]:
     return faults
 
 
-def leaves(items: Sequence[Mapping[str, Any]]) -> list[Leaf]:
+def parse_leaves(items: Sequence[Mapping[str, Any]]) -> list[Leaf]:
     """Return the certificates that validated items describe. Raises CertificateError with all faults at once."""
     faults = [fault for item in items for fault in leaf_faults(item)]
     for option in ("name", "certificate", "key"):

@@ -10,7 +10,6 @@ import hashlib
 import os
 import pwd
 import stat
-import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -26,10 +25,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 )
 
 # Suffix of a new key or certificate until both can be moved into place.
+OPENSSL_SECONDS = 120
 PENDING_SUFFIX = ".plainkube-pending"
 
 
-def look(item: dict[str, Any]) -> dict[str, Any]:
+def inspect(item: dict[str, Any]) -> dict[str, Any]:
     """Return the present state of an item."""
     certificate = None
     with contextlib.suppress(FileNotFoundError):
@@ -59,7 +59,7 @@ def make_key(item: dict[str, Any]) -> dict[str, Any]:
 def create_missing_keys(items: list[dict[str, Any]]) -> None:
     """Create a key for each certificate that does not exist yet.
 
-    The next look() returns their public keys, so that the controller can sign certificates without asking again.
+    The next inspect() returns their public keys, so that the controller can sign certificates without asking again.
     """
     for item in items:
         if not any(os.path.lexists(path) for path in (item["certificate"], item["key"], _pending(item["key"]))):
@@ -126,18 +126,10 @@ def _openssl(arguments: list[str], name: str, data: bytes | None = None) -> byte
 def _run(arguments: list[str], data: bytes | None = None) -> tuple[int, bytes, bytes]:
     """Return the exit code, output and errors of openssl. data is its standard input."""
     try:
-        done = subprocess.run(
-            ["openssl", *arguments],
-            input=data or b"",
-            capture_output=True,
-            check=False,
-            env={**os.environ, "LC_ALL": "C", "PATH": commands.PATH},
-        )
-    except FileNotFoundError:
-        raise CertificateError(
-            "openssl is not installed on this host, but is needed for private keys: install the package openssl"
-        ) from None
-    return done.returncode, done.stdout, done.stderr
+        done = commands.run(["openssl", *arguments], OPENSSL_SECONDS, data or b"", {"PATH": commands.PATH})
+    except commands.CannotRun as error:
+        raise CertificateError(f"private keys need the package openssl: {error}") from None
+    return done.rc, done.raw, done.stderr.encode()
 
 
 def _pending(path: str) -> str:

@@ -10,12 +10,12 @@ import os
 import pwd
 import shutil
 import stat
-import subprocess
 import tempfile
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
     TEMPORARY_SUFFIX,
     sync_folder,
@@ -36,7 +36,7 @@ class Change:
 
     def __init__(self, wanted: Wanted) -> None:
         self.wanted = wanted
-        self.found = look(wanted)
+        self.found = inspect(wanted)
         self.reasons = files.reasons(wanted, self.found)
         self.leftover = wanted.state == files.FILE and os.path.lexists(wanted.path + TEMPORARY_SUFFIX)
 
@@ -79,7 +79,7 @@ def name_of(number: int, resolve: Any) -> str:
         return str(number)
 
 
-def look(wanted: Wanted) -> Found:
+def inspect(wanted: Wanted) -> Found:
     """Return what is at the path. Raises OSError."""
     path = Path(wanted.path)
     try:
@@ -113,7 +113,7 @@ def look(wanted: Wanted) -> Found:
     )
 
 
-def look_at_all(items: Sequence[dict[str, Any]], check_mode: bool) -> list[Change]:
+def plan_changes(items: Sequence[dict[str, Any]], check_mode: bool) -> list[Change]:
     """Return every item compared with the host. Raises FilesError with all obstacles at once."""
     changes, faults = [], []
     for item in items:
@@ -216,31 +216,12 @@ def complaints(changes: Sequence[Change]) -> list[str]:
 
 def run_validator(argv: Sequence[str], secret: bool) -> str:
     """Return the error of a validator, or an empty string if it accepts the file."""
-    environment = {**os.environ, "LC_ALL": "C"}
     try:
-        done = subprocess.run(
-            argv,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            timeout=VALIDATOR_SECONDS,
-            check=False,
-            env=environment,
-        )
-    except FileNotFoundError:
-        return f"cannot run: {argv[0]} is not installed on this host. Install it first."
-    except OSError as error:
-        return f"cannot run: {error.strerror}."
-    except subprocess.TimeoutExpired:
-        return f"timed out after {VALIDATOR_SECONDS} seconds."
-    if done.returncode == 0:
-        return ""
-    output = (
-        "its output is hidden, since the file is secret"
-        if secret
-        else done.stdout.decode("utf-8", "replace").strip()[-2000:]
-    )
-    return f"failed with exit code {done.returncode}: {output or 'no output'}"
+        done = commands.run(argv, VALIDATOR_SECONDS)
+    except commands.CannotRun as error:
+        return f"failed: {error}."
+    output = "its output is hidden, since the file is secret" if secret else done.text.strip()[-2000:]
+    return f"failed with exit code {done.rc}: {output or 'no output'}" if done.rc else ""
 
 
 def act(changes: Sequence[Change]) -> None:
@@ -289,7 +270,7 @@ def make_new(present: Sequence[Change], made: list[str]) -> None:
 
 def apply(items: list[dict[str, Any]], check_mode: bool, with_diff: bool) -> dict[str, Any]:
     """Change what differs, unless in check mode, and return the result of the task. Raises FilesError."""
-    changes = look_at_all(items, check_mode)
+    changes = plan_changes(items, check_mode)
     if not check_mode:
         act(changes)
     rows = []

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-import subprocess
 from collections.abc import Mapping, Sequence
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 
 # The families of facts.family(), as records and Ansible name them.
 FAMILIES = {"debian": "Debian", "rhel": "RedHat"}
@@ -25,10 +26,6 @@ def installed(family: str, names: Sequence[str]) -> list[str]:
     """Return which of these packages are installed; none if the database does not answer."""
     if not names or family not in QUERIES:
         return []
-    try:
-        # The exit code only says that some are missing.
-        done = subprocess.run([*QUERIES[family], *names], capture_output=True, text=True, check=False)
-    except OSError:
-        return []
-    lines = [line.split() for line in done.stdout.splitlines()]
+    # The exit code only says that some are missing.
+    lines = [line.split() for line in commands.printed_by([*QUERIES[family], *names]).splitlines()]
     return sorted({line[0] for line in lines if line[1:] == ["installed"]} & set(names))

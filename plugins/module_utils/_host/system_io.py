@@ -7,13 +7,12 @@ from __future__ import annotations
 import ctypes
 import gzip
 import platform
-import shutil
 import socket
-import subprocess
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
 
@@ -48,11 +47,7 @@ def system_facts() -> dict[str, Any]:
 
 def systemd_version() -> int:
     """Return systemd's version, or 0 if it is not installed."""
-    program = shutil.which("systemctl")
-    if not program:
-        return 0
-    done = subprocess.run([program, "--version"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, check=False)
-    words = done.stdout.decode("utf-8", "replace").split()
+    words = commands.printed_by(["systemctl", "--version"]).split()
     return int(words[1]) if len(words) > 1 and words[1].isdigit() else 0
 
 

@@ -130,7 +130,7 @@ class NotTried(ApiError):
     """A request that was skipped because the API had stopped answering."""
 
 
-class NoWayIn(PlainkubeError):
+class NoKubeconfig(PlainkubeError):
     """The kubeconfig does not exist: perhaps there is no cluster yet."""
 
 
@@ -293,7 +293,7 @@ def pause_before(attempt: int, retry_after: str | None, chance: float) -> float:
     except ValueError:  # an HTTP date, which the API never sends
         asked = 0.0
     doubling = FIRST_PAUSE * 2**attempt * (0.5 + chance)
-    return min(max(asked, doubling), LONGEST_PAUSE)
+    return float(min(max(asked, doubling), LONGEST_PAUSE))
 
 
 class Api:
@@ -578,7 +578,7 @@ def _load_file(path: str | None, context: str | None, configuration: Any) -> Non
     if path:
         path = str(Path(path).expanduser())
         if not Path(path).is_file():
-            raise NoWayIn(
+            raise NoKubeconfig(
                 f"kubeconfig {path}: the file does not exist. The admin kubeconfig is in plainkube_state_dir on the "
                 "controller that ran site.yml. If the state is sealed, set plainkube_state_passphrase"
             )

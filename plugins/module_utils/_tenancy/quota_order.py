@@ -42,7 +42,7 @@ class Write:
 Chain = list[Write]
 
 
-def order(plan: Plan) -> tuple[list[Chain], list[Chain]]:
+def write_order(plan: Plan) -> tuple[list[Chain], list[Chain]]:
     """Return two rounds of write chains, without refused items.
 
     Chains in a round may run in parallel, the writes in a chain run in order. After the first round, every new limit

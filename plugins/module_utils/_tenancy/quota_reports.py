@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas 
     Item,
     Live,
     Path,
-    leaves,
+    flattened,
     value_at,
 )
 
@@ -35,7 +35,7 @@ def rows(outcomes: Mapping[str, Sequence[Mapping[str, Any]]]) -> list[dict[str, 
 def diff(item: Item, after: Live | None) -> dict[str, str]:
     """Return the fields that we manage in an object, before and after, as text."""
     title = item.title
-    claimed = leaves(item.wanted) if item.wanted else {}
+    claimed = flattened(item.wanted) if item.wanted else {}
     before = {path: value_at(item.live, path) for path in {*claimed, *item.live.owned}} if item.live else {}
     later = {path: value_at(after, path) if after else value for path, value in claimed.items()}
     return {

@@ -141,7 +141,7 @@ def _leaves_of_fields(fields: Mapping[str, Any], path: Path) -> Iterator[Path]:
         yield from _leaves_of_fields(value, (*path, name[2:] if name.startswith("f:") else name))
 
 
-def leaves(thing: Mapping[str, Any]) -> dict[Path, Any]:
+def flattened(thing: Mapping[str, Any]) -> dict[Path, Any]:
     """Return the fields that an applied object sets, by path."""
     found: dict[Path, Any] = {}
     metadata = thing["metadata"]
@@ -233,7 +233,7 @@ class Item:
     @property
     def wanted_hard(self) -> Mapping[str, str]:
         """The amounts of the wanted quota."""
-        return (self.wanted or {}).get("spec", {}).get("hard", {})
+        return dict((self.wanted or {}).get("spec", {}).get("hard", {}))
 
     @property
     def live_hard(self) -> Mapping[str, str]:
@@ -243,7 +243,7 @@ class Item:
 
 def compare(wanted: Object, live: Live | None) -> tuple[Path, ...] | None:
     """Return the fields that an apply would change: empty if only their manager changes, None if nothing does."""
-    claimed = leaves(wanted)
+    claimed = flattened(wanted)
     if live is None:
         return tuple(claimed)
     different = [path for path, value in claimed.items() if not same(path, value, value_at(live, path))]
@@ -258,7 +258,7 @@ def conflicts(item: Item) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     if item.live is None or item.wanted is None:
         return found
-    for path, value in leaves(item.wanted).items():
+    for path, value in flattened(item.wanted).items():
         manager = item.live.others.get(path)
         if manager and not same(path, value, value_at(item.live, path)):
             found.setdefault(manager, []).append(".".join(path))

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
     Api,
@@ -278,7 +278,7 @@ class Writer:
         for item in plan.items:
             if item.reason:
                 self.outcomes[id(item)] = Outcome("refused", item.reason)
-        for chains in quota_order.order(plan):
+        for chains in quota_order.write_order(plan):
             answers = self._api.at_the_same_time(self._write_chain, chains)
             for chain, answer in zip(chains, answers):
                 if isinstance(answer, ApiError):
@@ -360,17 +360,16 @@ def wait_until_counted(api: Api, plan: Plan, seconds: int) -> list[str]:
     """Wait until Kubernetes has counted the usage, because it ignores quotas until then. Returns those still
     ignored."""
     left = {(item.namespace, item.name) for item in plan.items if item.kind == "ResourceQuota"}
-    end = time.monotonic() + seconds
-    while True:
+    for _last in attempts(seconds, PAUSE_SECONDS):
         found = {}
         for thing in api.list(RESOURCES["ResourceQuota"].path(), PAGE) if left else ():
             counted = (thing.get("status") or {}).get("hard") == thing["spec"].get("hard")
             found[thing["metadata"]["namespace"], thing["metadata"]["name"]] = counted
         # A quota that is gone, or was never written, needs no waiting.
         left = {key for key in left if not found.get(key, True)}
-        if not left or time.monotonic() > end:
-            return [f"{namespace}/{name}" for namespace, name in sorted(left)]
-        time.sleep(PAUSE_SECONDS)
+        if not left:
+            break
+    return [f"{namespace}/{name}" for namespace, name in sorted(left)]
 
 
 def _content(live: Live) -> tuple[Any, ...]:

@@ -55,7 +55,7 @@ cluster_dns_upstreams: >-
 # The API server on this host, for its controller manager and scheduler.
 cluster_local_api_endpoint: "https://{{ plainkube_address }}:{{ plainkube_api_port }}"
 
-# The values that determine which ports hosts open, as module_utils/_components/openings.py names them.
+# The values that determine which ports hosts open, as module_utils/_components/host_ports.py names them.
 cluster_traffic:
   topology: "{{ cluster_facts.topology }}"
   api_port: "{{ plainkube_api_port }}"

@@ -146,7 +146,9 @@ def ingress_targets(nodes: Objects, port: int, places: Places) -> dict[Address, 
 def service_port(service: Mapping[str, Any], wanted: str) -> Mapping[str, Any]:
     """Return a Service's port by name or number, or its only port if wanted is empty. Raises ClusterAnswerError."""
     ports = [port for port in service["spec"].get("ports", []) if port.get("protocol", "TCP") == "TCP"]
-    found = [port for port in ports if not wanted or wanted in (port.get("name"), str(port["port"]))]
+    found: list[Mapping[str, Any]] = [
+        port for port in ports if not wanted or wanted in (port.get("name"), str(port["port"]))
+    ]
     if len(found) != 1:
         names = ", ".join(f"{port.get('name', '')} {port['port']}".strip() for port in ports)
         raise ClusterAnswerError(f"port {wanted or '(the only one)'} is not one of the Service's TCP ports: {names}")

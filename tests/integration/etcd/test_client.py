@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
     Etcdctl,
-    EtcdError,
     HistoryLost,
     Refused,
     Unreachable,

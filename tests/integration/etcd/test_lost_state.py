@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from private_etc import CHECKOUT, PrivateEtc
 
 CONTROL_PLANE = CHECKOUT / "roles/control_plane"

@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_st
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore, etcd_restore_info
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from etcd_servers import V3_7, EtcdServers, Member, binaries, cluster, wait_until
 
 ETCD, API = "etcd.service", "kube-apiserver.service"
@@ -78,7 +78,7 @@ class Hosts:
     def look(self, member: Member) -> dict[str, Any]:
         self.here = member
         own = {**self.options(member), "endpoints": [member.endpoint]}
-        return etcd_restore_info.look(Module(own, etcd_restore_info.ARGUMENTS).params)
+        return etcd_restore_info.gather(Module(own, etcd_restore_info.ARGUMENTS).params)
 
     def take(self, member: Member, step: dict[str, Any], snapshot: Path, undo: bool) -> dict[str, Any]:
         """Run a step on a host, as the role does."""

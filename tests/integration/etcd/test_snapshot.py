@@ -27,7 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_i
     WORK_PREFIX,
     take_snapshot,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import UnsoundSnapshot, Wish
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import SnapshotOptions, UnsoundSnapshot
 from etcd_servers import V3_7, EtcdServers, binaries, cluster, wait_until
 from module_processes import start_module
 from run_module import run_module
@@ -281,7 +281,7 @@ def test_of_200_files_that_change_while_they_are_proven_none_is_kept(
     for number in range(200):
         change = threading.Timer(number / 5000, flip)
         with pytest.raises((DamagedDatabase, UnsoundSnapshot)):
-            take_snapshot(connection, Wish(str(dest)))
+            take_snapshot(connection, SnapshotOptions(str(dest)))
         assert visible(dest) == []
 
 
@@ -497,5 +497,5 @@ def test_the_deadline_ends_etcdctl(filled: EtcdServers, tmp_path: Path) -> None:
     hanging.write_text("#!/bin/sh\nfor last; do :; done\ncase $last in */snapshot.db) sleep 60;; esac\n")
     hanging.chmod(0o755)
     answer = snapshot(filled, tmp_path / "snapshots", etcdctl=str(hanging), deadline=1)
-    assert answer["failed"] and "was killed after 2 s" in answer["msg"]
+    assert answer["failed"] and "timed out after 2 s" in answer["msg"]
     assert visible(tmp_path / "snapshots") == []

@@ -24,9 +24,9 @@ from typing import Any
 import pytest
 import urllib3
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import authorities, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.signer import SignerMaker
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import SignerMaker
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import TRUSTED_CLIENTS, StateFolder
 from api_servers import CHECKOUT, ApiServer, programs, read_log
 from cryptography import x509 as requests
 from cryptography.hazmat.primitives import hashes, serialization

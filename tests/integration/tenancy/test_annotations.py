@@ -23,7 +23,7 @@ from urllib.parse import quote, unquote
 import pytest
 from annotation_cases import Case, cases
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ingress_nginx_rules import Rules
 from leaving_ingress_nginx import USERS
 from moved_ingresses import KNOWN, Moved, Object, ask, ingress

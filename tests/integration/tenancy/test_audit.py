@@ -19,7 +19,7 @@ import jinja2
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import path_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 from api_servers import ApiServer, FaultProxy
 from audit_examples import NOW, ROOT, examples, whole
 from module_runs import Answer, run_module

@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import pod_access
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import ROUTE
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.tunnel import RELAY, tunnel
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.tunnel import RELAY, tunnel
 from api_servers import CHECKOUT, ApiServer
 from network_namespaces import MARK, inside, ip, namespaces
 from server_ports import free_port

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Forbidden, path_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 from api_servers import ApiServer, FaultProxy
 from audit_examples import ROOT, examples, whole
 from module_processes import start_module

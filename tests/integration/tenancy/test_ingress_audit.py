@@ -19,14 +19,14 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import load
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
-    CLASS_ANNOTATION,
     DEFAULT_CLASS_ANNOTATION,
     NGINX,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (
     ingress_annotations,
     ingress_rules,
     report_template,

@@ -17,7 +17,7 @@ import leaving_ingress_nginx as leaving
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (
     ingress_annotations,
     ingress_rules,
     report_template,

@@ -23,8 +23,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_h
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import Circumstances, Found
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import Traefik
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patterns import TooCostlyError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import ingress_annotations, ingress_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (
+    ingress_annotations,
+    ingress_rules,
+)
 from moved_ingresses import CLASS, Moved, Object, backend, ingress
 
 NOW = datetime.now(timezone.utc)
@@ -238,7 +241,7 @@ def judged(things: list[Object]) -> Circumstances:
 def found_by_name(things: list[Object]) -> dict[str, set[str]]:
     """Return the rules that found something, by Ingress."""
     rules = ingresses.rules_of(ingress_rules())
-    _audit, rows = ingresses.look(judged(things), rules)
+    _audit, rows = ingresses.evaluate(judged(things), rules)
     return {row["name"]: set(row["findings"]) - {"service-missing"} for row in rows}
 
 

@@ -16,8 +16,8 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import preflight_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import preflight_io
 from api_servers import ApiServer
 from test_access import signing_request
 

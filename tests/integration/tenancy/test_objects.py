@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.object_set import ObjectSet
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet
 from api_servers import CHECKOUT, ApiServer
 from quick_python import quick_python
 from server_ports import free_port

@@ -11,17 +11,17 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import order_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import look
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import query_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.preflight import evaluate
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ITEM_ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import authorities
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.component_change import ComponentChange
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.host_calls import packed
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import packed
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from replayed_hosts import Host, answers
 from replayed_ssh import calls_in
 
@@ -72,8 +72,8 @@ def plan(folder: Path, state: Path, name: str) -> ComponentChange:
         "units": [unit],
         "replaces": [],
     }
-    order = order_of({**record, "certificates": [{"certificate": leaf.certificate, "key": leaf.key}]})
-    facts = ask(folder, name, "facts_io.look", {name: getattr(order, name) for name in order.__dataclass_fields__})
+    order = query_of({**record, "certificates": [{"certificate": leaf.certificate, "key": leaf.key}]})
+    facts = ask(folder, name, "facts_io.gather", {name: getattr(order, name) for name in order.__dataclass_fields__})
     about = {"component": "proxy", "host": name, "state_dir": str(state), "check_mode": False}
     return ComponentChange(record, [leaf], facts, about)
 
@@ -87,7 +87,7 @@ def installed(tmp_path: Path, state: Path) -> Path:
         Host(name, address).save(folder / f"{address}.json")
         change = plan(folder, state, name)
         assert [found["what"] for found in change.changes()] == ["certificate proxy", "/etc/proxy.yml"]
-        keys = ask(folder, name, "switch_io.prepare", {"artifacts": [], "keys": change.certificates.key_orders()})
+        keys = ask(folder, name, "switch_io.prepare", {"artifacts": [], "keys": change.certificates.key_requests()})
         order = {
             "files": [found.item for found in change.files],
             "certificates": change.certificates.signed(keys),
@@ -142,6 +142,6 @@ def test_a_missing_answer_is_named(installed: Path) -> None:
 
 
 def test_calls_are_read_from_the_program_that_ansible_sends() -> None:
-    payload = packed([partial(look, {"files": []})])
+    payload = packed([partial(gather, {"files": []})])
     program = f'import sys\nARGUMENTS = r"""{{"calls": "{payload}"}}"""\n'
-    assert calls_in(program.encode()) == [("facts_io.look", [{"files": []}])]
+    assert calls_in(program.encode()) == [("facts_io.gather", [{"files": []}])]

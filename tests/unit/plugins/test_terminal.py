@@ -12,13 +12,13 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.callback.summary import CallbackModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import AnsweringAction, Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 
 HOSTILE = "Debian\x1b]0;title\x07 \x9b31m\r\u202e, naïve"
 SHOWN = r"Debian\x1b]0;title\x07 \x9b31m\r\u202e, naïve"
 
 
-class Action(AnsweringAction):
+class Action(BaseAction):
     """Returns a preset result or raises a preset exception."""
 
     def __init__(self, answer: Any) -> None:

@@ -11,7 +11,11 @@ import pytest
 from ansible.module_utils.common.text.formatters import human_to_bytes
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import Wish, needed_bytes, space_fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import (
+    SnapshotOptions,
+    needed_bytes,
+    space_fault,
+)
 
 ROLE = Path(__file__).resolve().parents[3] / "roles" / "etcd"
 ALL = ["alpha", "beta", "gamma"]
@@ -54,9 +58,9 @@ def test_the_snapshot_before_an_upgrade_leaves_room_for_etcd() -> None:
     """They may share a disk, and a member exits when it cannot write its log."""
     tasks = DataLoader().load_from_file(str(ROLE / "tasks/move.yml"))
     (given,) = [task["plainkube.cluster.etcd_snapshot"] for task in tasks if "plainkube.cluster.etcd_snapshot" in task]
-    wish = Wish("/var/lib/etcd-snapshots", min_free=human_to_bytes(given.get("min_free", "0")))
+    wish = SnapshotOptions("/var/lib/etcd-snapshots", min_free=human_to_bytes(given.get("min_free", "0")))
     size = 3 * 1024**3
-    assert space_fault(wish, size, free=needed_bytes(Wish(wish.dest), size))
+    assert space_fault(wish, size, free=needed_bytes(SnapshotOptions(wish.dest), size))
     # Preflight requires 2 GiB.
     assert not space_fault(wish, 500 * 1024**2, free=2 * 1024**3)
 

@@ -78,7 +78,7 @@ class Machine:
 
     def look(self, **given: Any) -> dict[str, Any]:
         """Return the result of etcd_restore_info."""
-        answer = etcd_restore_info.look(self.options(etcd_restore_info, given))
+        answer = etcd_restore_info.gather(self.options(etcd_restore_info, given))
         del answer["identity"]
         return answer
 
@@ -198,7 +198,7 @@ def simulate_hosts(patch: pytest.MonkeyPatch) -> None:
             "run_command": on_host("etcdutl"),
             "prove": on_host("prove"),
             "read_manifest": lambda _path: {},
-            "look_at_host": lambda *_arguments: plan.Host(LIVE, 10**12, (3, 7), TOOL),
+            "inspect_host": lambda *_arguments: plan.Host(LIVE, 10**12, (3, 7), TOOL),
             "check_cluster": lambda _connection, journal, _deadline: Machine.here.world.check(journal.token),
             **dict.fromkeys(("sync_folder", "find_owner", "_hand_over", "read_copy"), lambda *_arguments: None),
         },

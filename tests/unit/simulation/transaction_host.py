@@ -14,11 +14,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io, switch_io, undo, units_run
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io, units_run
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import checks
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import cluster_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files_io, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import files_io, runs_io, undo, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Change, Clock, Moment, Unit
 from simulation.frame import PowerCut, Step
 

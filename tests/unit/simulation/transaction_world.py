@@ -12,17 +12,18 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io, switch_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     file_changes,
-    order_of,
+    query_of,
     unit_plans,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import _file, _units
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import runs_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import this_run
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
 from etcd_views import seen
 from simulation.frame import End, PowerCut, Step, World
 from simulation.transaction_host import NEW, OLD, SECOND, Call, Host
@@ -146,7 +147,7 @@ class Members(World):
 
     def enter(self, folder, number, host):
         # Of two runs with one number, the id decides. A real one depends on the name of the folder.
-        run = {**this_run.presented(str(folder), host.name, {"awx_job_id": number}), "id": f"{number % 3}-{number}"}
+        run = {**this_run.identity(str(folder), host.name, {"awx_job_id": number}), "id": f"{number % 3}-{number}"}
         with host.at_work():
             runs_io.enter(run)
         this_run.has_entered(str(folder), host.name)
@@ -181,7 +182,7 @@ class Members(World):
         paths = {"inputs": [host.conf, host.link], "converters": [host.link] * len(unit["converters"]), "trial": []}
         units = [{**unit, **paths, "state": "started", "enabled": None, "reload": False}]
         with host.at_work():
-            asked = asdict(order_of({"files": files, "units": units}))
+            asked = asdict(query_of({"files": files, "units": units}))
             facts = {"files": {host.conf: _file(asked["files"][0])}, "units": _units(asked["units"])}
         changes = [change.item for change in file_changes(files, facts)]
         links = {host.link: f"/opt/etcd/{wanted[1]}/etcd"} if host.files[1] != wanted[1] else {}

@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import look, rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import Cluster
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import evaluate, rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 
 CHECKOUT = Path(__file__).resolve().parents[3]
 SPEC = importlib.util.spec_from_loader("cluster", SourceFileLoader("cluster", str(CHECKOUT / "tools/cluster")))
@@ -116,7 +116,7 @@ def test_the_demo_has_none_of_the_faults_that_the_audit_finds() -> None:
     cluster = Cluster()
     for thing in demo():
         cluster.add(thing["kind"], thing)
-    audit = look(cluster.subjects(), rules_of(shipped_rules(), []), datetime(2026, 12, 1, tzinfo=timezone.utc))
+    audit = evaluate(cluster.subjects(), rules_of(shipped_rules(), []), datetime(2026, 12, 1, tzinfo=timezone.utc))
     found = {finding.rule for finding in audit.findings if finding.namespace == "demo"}
     # Quotas and limits are up to the administrator, and Services only have endpoints once pods run.
     assert found == {"namespace-without-quota", "namespace-without-limits", "service-without-endpoints"}

@@ -49,7 +49,7 @@ def test_a_file_that_was_replaced_is_not_taken_for_the_former_one(tmp_path: Path
     def wanted() -> str:
         params = {name: option.get("default") for name, option in etcd_restore_info.ARGUMENTS.items()}
         params.update(data_dir=str(data), snapshot=str(snapshot), endpoints=[], timeout=1)
-        hostvars = {"alpha": {"answers": etcd_restore_info.look(params)}}
+        hostvars = {"alpha": {"answers": etcd_restore_info.gather(params)}}
         given: dict[str, Any] = {name: option.get("default") for name, option in ARGUMENTS.items()}
         given.update(cluster="lab", answers="answers", results="results", memory={}, source="hosts")
         given.update(snapshot=str(snapshot), members=["alpha"], control_plane=[])

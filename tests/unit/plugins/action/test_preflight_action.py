@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.action import preflight
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.answering import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
 
 def test_faults_are_a_list_and_warnings_are_shown_with_them(monkeypatch: pytest.MonkeyPatch) -> None:

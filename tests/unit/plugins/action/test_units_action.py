@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.action import units
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 
 LOOK = "look"
 ACT = "act"

@@ -52,7 +52,7 @@ def test_rules_and_routes_are_read(programs: Path, monkeypatch: pytest.MonkeyPat
     running_proxy(monkeypatch)
     program(programs, "nft", f"/bin/cat {RECORDED}")
     program(programs, "ip", """echo '[{"dst":"10.244.0.0/24","gateway":"192.0.2.12","dev":"eth0","flags":[]}]'""")
-    facts = service_path_info.look({**OPTIONS, "view": VIEW, "unreadable": []})
+    facts = service_path_info.gather({**OPTIONS, "view": VIEW, "unreadable": []})
     assert facts.tables["ip"].there
     assert facts.routes["10.244.0.4"] == {"dst": "10.244.0.0/24", "gateway": "192.0.2.12", "dev": "eth0"}
     # The route to the node itself shows whether there is a router between the hosts.
@@ -62,7 +62,7 @@ def test_rules_and_routes_are_read(programs: Path, monkeypatch: pytest.MonkeyPat
 
 def test_a_host_without_nft_and_with_kube_proxy_down_says_so(programs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     running_proxy(monkeypatch, "failed")
-    facts = service_path_info.look(OPTIONS)
+    facts = service_path_info.gather(OPTIONS)
     assert facts.tables == {}
     assert facts.unreadable == [
         "the API: no answer",
@@ -75,13 +75,13 @@ def test_a_table_without_rules_and_a_missing_route_are_said(programs: Path, monk
     running_proxy(monkeypatch)
     program(programs, "nft", "echo '{\"nftables\": []}'")
     program(programs, "ip", "echo 'RTNETLINK answers: Network is unreachable' >&2; exit 2")
-    facts = service_path_info.look({**OPTIONS, "view": VIEW})
+    facts = service_path_info.gather({**OPTIONS, "view": VIEW})
     assert any("table ip kube-proxy has none" in line for line in facts.unreadable)
     assert "Network is unreachable" in facts.routes["10.244.0.4"]["fault"]
 
 
 def test_a_service_without_addresses_needs_no_rules(programs: Path) -> None:
-    facts = service_path_info.look({**OPTIONS, "view": {"cluster_ips": [], "endpoints": []}, "unreadable": []})
+    facts = service_path_info.gather({**OPTIONS, "view": {"cluster_ips": [], "endpoints": []}, "unreadable": []})
     assert (facts.tables, facts.unreadable) == ({}, [])
 
 
@@ -97,7 +97,7 @@ def test_a_host_is_read_as_far_as_it_can_be(programs: Path, monkeypatch: pytest.
 
     monkeypatch.setattr(units_io, "show", gone)
     program(programs, "ip", "echo '[]'")
-    facts = host_info.look(("-4", "-6"), {})
+    facts = host_info.gather(("-4", "-6"), {})
     assert facts.routes == []
     for words in (
         "units: There is no systemctl",

@@ -7,16 +7,16 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import leavings
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import reset_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.reset import Facts, FolderFact, UnitFact
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import Facts, FolderFact, UnitFact
 from ansible_collections.plainkube.cluster.plugins.modules import reset
 
 INSTALLED = Facts(
     units=[UnitFact("etcd.service", running=True)],
     header_files=["/etc/systemd/system/etcd.service"],
     folders={"/var/lib/etcd": FolderFact("/var/lib/etcd")},
-    leavings=leavings(),
+    leavings=cleanups(),
 )
 STUCK = Facts(
     units=[UnitFact("etcd.service", running=True)],
@@ -31,7 +31,7 @@ class Host:
         self.looks = list(looks)
         self.done: list[str] = []
 
-    def look(self, _leavings: Any) -> Facts:
+    def gather(self, _leavings: Any) -> Facts:
         return self.looks.pop(0) if len(self.looks) > 1 else self.looks[0]
 
     def do(self, kind: str, steps: list[Any]) -> list[str]:
@@ -40,12 +40,12 @@ class Host:
 
 
 def outcome(host: Host, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], **args: Any) -> Any:
-    monkeypatch.setattr(reset_io, "look", host.look)
+    monkeypatch.setattr(reset_io, "gather", host.gather)
     monkeypatch.setattr(reset_io, "_do", host.do)
     monkeypatch.setattr(reset_io, "_prune", lambda: None)
     monkeypatch.setattr(reset_io.units_io, "systemctl", lambda *_arguments, **_options: None)
     monkeypatch.setattr(reset_io, "run", lambda *_arguments, **_options: "")
-    with patch_module_args({"leavings": leavings(), **args}), pytest.raises(SystemExit):
+    with patch_module_args({"leavings": cleanups(), **args}), pytest.raises(SystemExit):
         reset.main()
     return json.loads(capsys.readouterr().out)
 
@@ -88,7 +88,7 @@ def test_what_does_not_go_is_said_with_the_reason(monkeypatch: Any, capsys: Any)
 
 def test_a_foreign_file_system_stops_everything_before_the_first_change(monkeypatch: Any, capsys: Any) -> None:
     host = Host(
-        Facts(units=INSTALLED.units, folders=INSTALLED.folders, mounts=["/var/lib/etcd/wal"], leavings=leavings()),
+        Facts(units=INSTALLED.units, folders=INSTALLED.folders, mounts=["/var/lib/etcd/wal"], leavings=cleanups()),
     )
     answer = outcome(host, monkeypatch, capsys)
     assert answer["failed"] and not answer["changed"]

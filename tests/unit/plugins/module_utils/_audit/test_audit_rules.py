@@ -13,11 +13,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits im
     RULE_KEYS,
     SEVERITIES,
     Rule,
-    look,
+    evaluate,
     rules_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
     FACTS,
     GROUPS,
     READ_ORDER,
@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subj
     kinds_meant,
     kinds_to_read,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 from audit_examples import NOW, ROOT, Example, examples, whole
 
 RULES = rules_of(shipped_rules(), [])
@@ -44,7 +44,7 @@ def found_in(rule: Rule, example: Example) -> list[str] | None:
             if thing["kind"] == kind and kind in read:
                 cluster.add(kind, json.loads(json.dumps(thing)))
     alone = {name: replace(entry, enabled=name == rule.id) for name, entry in RULES.items()}
-    audit = look(cluster.subjects(), alone, NOW)
+    audit = evaluate(cluster.subjects(), alone, NOW)
     first = example.objects[0]
     kind, name = MADE_UP.get(rule.id, (first["kind"], first["metadata"]["name"]))
     return next((item.parts for item in audit.findings if (item.kind, item.name) == (kind, name)), None)

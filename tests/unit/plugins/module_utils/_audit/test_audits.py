@@ -18,12 +18,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reports i
     failure_message,
     report_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.reductions import selects
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.subjects import (
-    Cluster,
-    Scope,
-    kinds_to_read,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, Scope, kinds_to_read
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 from audit_examples import NOW, ROOT, whole
 
 TODAY = NOW.date()
@@ -51,7 +47,7 @@ def cluster(*entries: dict[str, Any], scope: Scope | None = None) -> Cluster:
 
 
 def audit(*entries: dict[str, Any], changes: tuple[dict[str, Any], ...] = (), **options: Any) -> audits.Audit:
-    return audits.look(cluster(*entries).subjects(), rules(*changes), NOW, **options)
+    return audits.evaluate(cluster(*entries).subjects(), rules(*changes), NOW, **options)
 
 
 # --- Rules ------------------------------------------------------------------------------------------------------------

@@ -18,11 +18,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses import (
     by_namespace,
     circumstances,
-    look,
+    evaluate,
     report_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import report_template
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import report_template
 from ingress_examples import ANNOTATIONS, NOW, RULES, Object, found, ingress, looked_at, parts_of
 
 CREDENTIALS = f"{NGINX}cors-allow-credentials"
@@ -156,7 +156,7 @@ def test_each_namespace_has_a_page_of_its_own(tmp_path: Path) -> None:
     options = {"whitelist-source-range": "192.0.2.0/24"}
     running = Instance("Deployment", "web", "controller", "v1.11.2", config_map=("web", "options"), options=options)
     given = circumstances(found(*listed, instances=[running]), ANNOTATIONS, NOW)
-    audit, listed_rows = look(given, RULES)
+    audit, listed_rows = evaluate(given, RULES)
     pages = [
         (namespace, report_of(namespace, part, RULES, own, now=NOW, fail_on="never"))
         for namespace, part, own in by_namespace(audit, listed_rows, given)

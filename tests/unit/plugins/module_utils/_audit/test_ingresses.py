@@ -14,7 +14,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits im
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_corrections import changes_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
     CHECKS,
-    CLASS_ANNOTATION,
     DEFAULT_CLASS_ANNOTATION,
     NGINX,
     TRAEFIK,
@@ -24,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     ingress_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses_io import certificate_in
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 from audit_examples import ROOT
 from ingress_examples import ANNOTATIONS, NOW, RULES, Object, found, ingress, looked_at, parts_of, rules_found
 
@@ -502,7 +502,7 @@ def test_rows_verdicts_and_namespaces() -> None:
         instances=[Instance("DaemonSet", "ingress", "controller", "v1.11.2")],
     )
     given = ingresses.circumstances(cluster, ANNOTATIONS, NOW, in_front="nothing")
-    audit, rows = ingresses.look(given, RULES, ["te*"])
+    audit, rows = ingresses.evaluate(given, RULES, ["te*"])
     verdicts = {row["name"]: row["verdict"] for row in rows}
     # The Ingress in the other namespace is not audited, but has the same host and path as one that is.
     assert verdicts == {"change": "change", "check": "check", "ready": "change"}

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
-    Order,
+    Query,
     certificates_to_read_again,
     covers,
     file_changes,
-    order_of,
+    query_of,
     unit_plans,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, Found, digest_of
@@ -27,7 +27,7 @@ CLOCK = {"realtime": 1_000_000_000, "monotonic": 1_000_000_000}
 
 
 def test_an_order_names_places_and_nothing_else() -> None:
-    assert order_of(RECORD) == Order(
+    assert query_of(RECORD) == Query(
         artifacts=[{"name": "kubelet", "version": "1.37.3"}],
         certificates=[{"certificate": "/k.crt", "key": "/k.key"}],
         files=[{"path": "/etc/kubelet.yml", "state": "file"}, {"path": "/etc/old", "state": "absent"}],
@@ -36,7 +36,7 @@ def test_an_order_names_places_and_nothing_else() -> None:
 
 
 def test_two_orders_ask_for_each_thing_once() -> None:
-    order = order_of(RECORD)
+    order = query_of(RECORD)
     assert order.and_also(order) == order
 
 
@@ -48,7 +48,7 @@ def test_after_a_change_only_its_own_keys_and_missing_ones_are_read_again() -> N
         "/missing.crt": {"key": None, "new_key": None},
     }
     facts = {"certificates": found, "order": {"certificates": [{"certificate": path} for path in found]}}
-    again = certificates_to_read_again(facts, order_of(RECORD))
+    again = certificates_to_read_again(facts, query_of(RECORD))
     assert [item["certificate"] for item in again] == ["/k.crt", "/missing.crt"]
 
 
@@ -59,10 +59,10 @@ def test_facts_cover_an_order_or_another_look_is_needed() -> None:
         "files": {"/etc/kubelet.yml": {}, "/etc/old": {}},
         "units": {"kubelet.service": {"inputs": {"/etc/kubelet.yml": None}}},
     }
-    assert covers(facts, order_of(RECORD))
+    assert covers(facts, query_of(RECORD))
     more = {**RECORD, "units": [{"name": "kubelet", "inputs": ["/etc/kubelet.yml", "/usr/local/bin/kubelet"]}]}
-    assert not covers(facts, order_of(more))
-    assert not covers({**facts, "artifacts": {"kubelet 1.37.1": {}}}, order_of(RECORD))
+    assert not covers(facts, query_of(more))
+    assert not covers({**facts, "artifacts": {"kubelet 1.37.1": {}}}, query_of(RECORD))
 
 
 def file_facts(content: bytes, **changes: Any) -> dict[str, Any]:

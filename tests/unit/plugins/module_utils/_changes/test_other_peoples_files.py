@@ -9,9 +9,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes import component, facts_io, replaced_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import leavings
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, reset, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
 
 OURS = "# Managed by plainkube.cluster.\n"
 
@@ -19,7 +20,7 @@ OURS = "# Managed by plainkube.cluster.\n"
 def changes(tmp_path: Path, path: str, there: str, wanted: str = OURS) -> list[component.FileChange]:
     """Return the changes for a host that has this text at the path."""
     (tmp_path / "file").write_text(there)
-    [found] = facts_io.look(
+    [found] = facts_io.gather(
         {"artifacts": [], "certificates": [], "units": [], "files": [{"path": str(tmp_path / "file"), "state": "file"}]}
     )["files"].values()
     items = files.completed([{"path": path, "content": wanted + "new", "mode": "0644"}])
@@ -76,5 +77,5 @@ def test_a_reset_removes_certificates_in_etc_haproxy_only_after_an_earlier_relea
         "header_files": [f"/etc/systemd/system/{unit}"],
         "folders": {"/etc/haproxy/certificates": reset.FolderFact("/etc/haproxy/certificates")},
     }
-    targets = [step.target for step in reset.make_plan(reset.Facts(**found, leavings=leavings()))]
+    targets = [step.target for step in reset.make_plan(reset.Facts(**found, leavings=cleanups()))]
     assert ("/etc/haproxy/certificates" in targets) == is_removed

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes import 
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     covers,
     file_changes,
-    order_of,
+    query_of,
     unwanted_files,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io
@@ -19,7 +19,7 @@ OURS = "# Managed by plainkube.cluster, role container_runtime.\n"
 
 
 def look(record):
-    return facts_io.look(asdict(order_of(record)))
+    return facts_io.gather(asdict(query_of(record)))
 
 
 def test_only_our_own_unwanted_files_are_removed(tmp_path):
@@ -31,7 +31,7 @@ def test_only_our_own_unwanted_files_are_removed(tmp_path):
     (tmp_path / "empty").mkdir()
     (tmp_path / "link").symlink_to("kept")
     record = {"files": [{"path": f"{tmp_path}/kept/hosts.toml"}], "pruned": [{"path": str(tmp_path)}]}
-    assert not covers(look({**record, "pruned": []}), order_of(record))
+    assert not covers(look({**record, "pruned": []}), query_of(record))
     facts = look(record)
     changes = file_changes(unwanted_files(record, facts), facts)
     files_io.apply([change.item for change in changes], check_mode=False, with_diff=False)

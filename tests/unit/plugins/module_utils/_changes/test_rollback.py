@@ -10,10 +10,10 @@ from functools import partial
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import runs_io, switch_io, undo, units_run
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io, units_run
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import checks
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import runs_io, undo, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     Change,

@@ -25,7 +25,7 @@ def test_the_new_program_reads_the_new_files(tmp_path):
     links = {"/bin/web": str(program)}
     assert refusal(str(unit), ["good"], {"/etc/web": b"good"}, links) == ""
     assert refusal(str(unit), ["good"], {"/etc/web": b"bad"}, links) == "Error: --config=/etc/web lacks good"
-    assert refusal(str(unit), ["good"], {str(unit): b"ExecStart=/no/web\n"}, {}).startswith("/no/web cannot run")
+    assert refusal(str(unit), ["good"], {str(unit): b"ExecStart=/no/web\n"}, {}).startswith("/no/web is not installed")
 
 
 @pytest.mark.parametrize(

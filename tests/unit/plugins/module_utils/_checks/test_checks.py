@@ -324,7 +324,7 @@ def test_file(tmp_path: Path) -> None:
         ([sys.executable, "-c", "print('fine')"], "fine", True, "exit code 0: fine"),
         ([sys.executable, "-c", "print('bad')"], "fine", False, "exit code 0: bad"),
         ([sys.executable, "-c", "raise SystemExit('why')"], "", False, "exit code 1: why"),
-        (["/nonexistent/program"], "", False, "/nonexistent/program does not exist"),
+        (["/nonexistent/program"], "", False, "/nonexistent/program is not installed on this host"),
         ([sys.executable, "-c", "import time; time.sleep(9)"], "", False, "timed out after 0.3 s"),
     ],
 )

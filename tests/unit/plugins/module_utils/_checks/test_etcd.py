@@ -8,11 +8,12 @@ import time
 from dataclasses import replace
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd import (
     attempt_etcd_agreement,
-    attempt_etcd_figures,
     attempt_etcd_leads,
     attempt_etcd_members,
+    attempt_etcd_metrics,
     connection_of,
     judge_all,
     judge_restart,
@@ -20,9 +21,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import client as etcd_client
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import cluster_io as etcd_cluster_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash, View
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.figures import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (
     DISK_LIMITS,
     LEADER_CHANGES,
     QUOTA,
@@ -221,7 +222,7 @@ A_YEAR = 10**8
 )
 def test_a_disk_that_is_slow_now_is_a_warning(pages: dict[int, bytes], first: bytes, last: bytes, words: str) -> None:
     pages.update({0: first, 5: last})
-    result = attempt_etcd_figures({**FIGURES, "seconds": 5})
+    result = attempt_etcd_metrics({**FIGURES, "seconds": 5})
     # This check must never fail a run.
     assert (result.ok, result.expected) == (True, "http://c1 returns the member's metrics")
     assert result.seen.startswith("99th percentiles: ") and "1 leader change;" in result.seen
@@ -231,13 +232,13 @@ def test_a_disk_that_is_slow_now_is_a_warning(pages: dict[int, bytes], first: by
 
 def test_without_a_pause_the_figures_since_the_start_count(pages: dict[int, bytes]) -> None:
     pages[0] = metrics(100, 100)
-    assert len(attempt_etcd_figures(FIGURES).warnings) == 2
+    assert len(attempt_etcd_metrics(FIGURES).warnings) == 2
 
 
 def test_a_member_without_figures_fails_the_check(pages: dict[int, bytes]) -> None:
     expected = "http://c1 returns the member's metrics"
-    assert attempt_etcd_figures(FIGURES) == Result(False, "connection refused", expected)
+    assert attempt_etcd_metrics(FIGURES) == Result(False, "connection refused", expected)
     pages[0] = b""
-    assert attempt_etcd_figures(FIGURES) == Result(False, "/metrics answers 503", expected)
+    assert attempt_etcd_metrics(FIGURES) == Result(False, "/metrics answers 503", expected)
     pages[0] = b"404 page not found"
-    assert attempt_etcd_figures(FIGURES).seen.startswith("metrics missing: ")
+    assert attempt_etcd_metrics(FIGURES).seen.startswith("metrics missing: ")

@@ -11,7 +11,7 @@ import tomllib
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import registry_hosts_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import role_input_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
 
 def test_each_registry_gets_a_folder_and_its_mirrors_in_order() -> None:

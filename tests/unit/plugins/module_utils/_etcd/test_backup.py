@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import (
-    RUNS,
     Configuration,
     Place,
     Record,
@@ -34,7 +33,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup imp
     stored_id,
     without_secrets,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup_io import CONFIGURATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup_command import CONFIGURATION
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import BackupError
 
 ROOT = Path(__file__).resolve().parents[5]
@@ -252,7 +251,9 @@ def test_before_the_first_success_nothing_is_called_proven() -> None:
 
 
 def test_every_alert_asks_for_a_metric_that_is_written() -> None:
-    written = {metric.name for run in RUNS for metric in metrics_of(run, Record(snapshot=SNAPSHOT))}
+    written = {
+        metric.name for run in ("backup", "check", "rehearsal") for metric in metrics_of(run, Record(snapshot=SNAPSHOT))
+    }
     rules = ROOT / "roles/etcd_backup/templates/etc/plainkube/etcd-backup/prometheus-rules.yml.j2"
     asked = set(re.findall(r"plainkube_etcd_[a-z_]+", rules.read_text(encoding="utf-8")))
     assert asked

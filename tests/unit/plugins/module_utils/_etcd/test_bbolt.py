@@ -327,7 +327,6 @@ def test_what_stands_in_the_small_buckets(tmp_path: Path) -> None:
     assert (proof.consistent_index, proof.term, proof.lease_count, proof.auth_enabled) == (99, 5, 1, True)
     with open_database(path) as opened:
         assert [(lease.id, lease.ttl) for lease in opened.leases] == [(7, 60)]
-        assert opened.removed_members == ["000000000000000b"]
         assert list(opened.keys(b"/a")) == [KeyValue(b"/a", b"v", 2, 2, 1, 7)]
         assert list(opened.keys(b"/none")) == []
         assert "key" in opened.buckets()

@@ -11,12 +11,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.doc_fragments.etcd_connection import ModuleDocFragment
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import Finished
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
     Etcdctl,
-    EtcdError,
-    Finished,
     connection_from,
     endpoint_faults,
     last_words,
@@ -119,7 +119,7 @@ def test_a_program_and_all_that_it_started_are_killed_at_the_deadline(tmp_path: 
         f"child = subprocess.Popen(['sleep', '60'])\nopen({str(note)!r}, 'w').write(str(child.pid))\ntime.sleep(60)",
     )
     begin = time.monotonic()
-    with pytest.raises(EtcdError, match=r"was killed after 3 s without a result"):
+    with pytest.raises(EtcdError, match=r"timed out after 3 s"):
         run_command([path], 3)
     assert time.monotonic() - begin < 30
     child = int(note.read_text())

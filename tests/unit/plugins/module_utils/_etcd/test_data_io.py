@@ -74,8 +74,8 @@ def test_the_data_of_another_member_is_not_replaced(tmp_path: Path, monkeypatch:
     with pytest.raises(
         RestoreError, match="this host runs the etcd member gamma, which is another host in the inventory"
     ):
-        etcd_restore_info.look({**parameters, "others": ["alpha", "gamma"]})
-    assert not etcd_restore_info.look({**parameters, "others": ["alpha", "beta"]})["running"]
+        etcd_restore_info.gather({**parameters, "others": ["alpha", "gamma"]})
+    assert not etcd_restore_info.gather({**parameters, "others": ["alpha", "beta"]})["running"]
 
 
 def test_data_is_not_replaced_below_the_mount_point_of_its_disk(

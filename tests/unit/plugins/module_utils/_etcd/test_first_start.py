@@ -8,7 +8,7 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Member
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.first_start import (
     Evidence,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
     LAG_AT_MOST,
     Alarm,

@@ -16,7 +16,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum imp
     remove_refusal,
     replace_refusal,
     restart_refusal,
-    safe_to_stop,
     stop_refusal,
 )
 from etcd_views import changed, cluster, seen
@@ -32,8 +31,7 @@ def test_a_member_may_go_exactly_if_those_left_can_commit(total: int, down: int)
     assert view.margin == total - down - view.quorum
     for one in view.members:
         others = sum(other.healthy for other in view.members if other is not one)
-        assert safe_to_stop(view, one) is (others > total / 2)
-        assert safe_to_stop(view, one) is (stop_refusal(view, one) == "")
+        assert (stop_refusal(view, one) == "") is (others > total / 2)
         # A cluster of one or two always loses quorum during a restart, so all other members just have to be up.
         assert (restart_refusal(view, one) == "") is (others > total / 2 if total > 2 else others == total - 1)
         # After a removal, quorum is based on the remaining members.

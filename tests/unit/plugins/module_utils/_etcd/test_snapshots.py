@@ -13,8 +13,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import (
     LOG_BYTES,
     Existing,
+    SnapshotOptions,
     Source,
-    Wish,
     content_of,
     difference,
     file_name,
@@ -23,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots 
     manifest_of,
     name_faults,
     needed_bytes,
+    option_faults,
     proof_faults,
     recorded_faults,
     restore_faults,
@@ -30,12 +31,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots 
     space_fault,
     superfluous,
     taken_at,
-    wish_faults,
 )
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
 SOURCE = Source("https://a:2379", "one (a)", 0xA, "one", 0xC1, "3.6.14", 100, 1000)
-WISH = Wish("/backups")
+WISH = SnapshotOptions("/backups")
 PROOF = SnapshotProof(
     size=1032,
     digest="ab" * 32,
@@ -64,12 +64,14 @@ def manifest(**changes: Any) -> dict[str, Any]:
 
 
 def test_a_plain_wish_is_fine() -> None:
-    assert wish_faults(WISH) == []
+    assert option_faults(WISH) == []
 
 
 def test_all_faults_of_a_wish_at_once() -> None:
-    wish = Wish("relative", name="a/b", min_age=-1, min_free=-1, verify="maybe", cluster_id="xyz", deadline=0)
-    faults = "; ".join(wish_faults(wish))
+    wish = SnapshotOptions(
+        "relative", name="a/b", min_age=-1, min_free=-1, verify="maybe", cluster_id="xyz", deadline=0
+    )
+    faults = "; ".join(option_faults(wish))
     for option in ("dest", "name", "min_age", "min_free", "verify", "cluster_id", "deadline"):
         assert f"{option}: " in faults
 
@@ -133,7 +135,7 @@ def test_space() -> None:
 # --- Whether a snapshot is due ----------------------------------------------------------------------------------------
 
 
-def due(wish: Wish, *existing: Existing, now: datetime = NOW, source: Source = SOURCE) -> bool:
+def due(wish: SnapshotOptions, *existing: Existing, now: datetime = NOW, source: Source = SOURCE) -> bool:
     return good_enough(wish, source, existing, now) is None
 
 

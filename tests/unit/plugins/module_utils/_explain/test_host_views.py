@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import plain_text
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.openings import expected_on
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import expected_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import host_views, proxy_rules
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_views import (
     Chain,
@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_vi
     FilterTable,
     explain,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import host_text
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import host_text
 
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 PROXY = proxy_rules.Table(RECORDED)

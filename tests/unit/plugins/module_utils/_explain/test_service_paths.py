@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import pla
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import service_paths
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Table
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.service_paths import Facts, Host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import service_text
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import service_text
 
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 NODES = {"node1": "192.0.2.11", "node2": "192.0.2.12"}

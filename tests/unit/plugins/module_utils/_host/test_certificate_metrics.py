@@ -9,7 +9,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import FILE, main
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
 NOW = datetime(2026, 12, 1, tzinfo=timezone.utc)
 

@@ -180,13 +180,13 @@ ITEM: dict[str, Any] = {
 )
 def test_a_wrong_item_is_refused_by_name(change: dict[str, Any], message: str) -> None:
     with pytest.raises(c.CertificateError, match="a") as caught:
-        c.leaves([{**ITEM, **change}])
+        c.parse_leaves([{**ITEM, **change}])
     assert message in str(caught.value)
 
 
 def test_faults_of_all_items_come_together() -> None:
     with pytest.raises(c.CertificateError) as caught:
-        c.leaves([{**ITEM, "mode": "x"}, {**ITEM, "days": -1}])
+        c.parse_leaves([{**ITEM, "mode": "x"}, {**ITEM, "days": -1}])
     for part in (
         "mode 'x' is not",
         "days is -1",
@@ -200,12 +200,12 @@ def test_faults_of_all_items_come_together() -> None:
     "name", ["localhost", "n1.example.test", "*.example.test", "kubernetes.default.svc", "xn--a_b-1"]
 )
 def test_usual_dns_names_are_taken(name: str) -> None:
-    assert c.leaves([{**ITEM, "dns_names": [name]}])[0].dns_names == (name,)
+    assert c.parse_leaves([{**ITEM, "dns_names": [name]}])[0].dns_names == (name,)
 
 
 def test_names_mean_the_same_in_any_order_and_spelling() -> None:
     one, other = (
-        c.leaves([{**ITEM, **names}])[0]
+        c.parse_leaves([{**ITEM, **names}])[0]
         for names in (
             {"dns_names": ["B", "a"], "ip_addresses": ["2001:db8:0::1", "192.0.2.1"], "organizations": ["y", "x"]},
             {"dns_names": ["a", "b", "b"], "ip_addresses": ["192.0.2.1", "2001:DB8::1"], "organizations": ["x", "y"]},
@@ -219,4 +219,4 @@ def test_names_mean_the_same_in_any_order_and_spelling() -> None:
     [({}, timedelta(days=365)), ({"days": 3}, timedelta(days=3)), ({"minutes": 3}, timedelta(minutes=3))],
 )
 def test_lifetime_is_in_days_or_minutes(change: dict[str, Any], lifetime: timedelta) -> None:
-    assert c.leaves([{**ITEM, **change}])[0].lifetime == lifetime
+    assert c.parse_leaves([{**ITEM, **change}])[0].lifetime == lifetime

@@ -43,7 +43,7 @@ def test_all_spellings_of_a_setting_are_read() -> None:
 
 def test_our_file_counts_as_changed_until_the_kernel_has_its_values(host: Path) -> None:
     def reasons() -> list[str]:
-        found = files_io.look(files.Wanted(sysctls.OUR_FILE, files.FILE))
+        found = files_io.inspect(files.Wanted(sysctls.OUR_FILE, files.FILE))
         same = files.Wanted(
             sysctls.OUR_FILE, files.FILE, found.mode, uid=found.uid, gid=found.gid, content=found.content
         )

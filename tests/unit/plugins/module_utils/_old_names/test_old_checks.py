@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicate
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import checks
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.checks import attempt_etcd_first_start
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
-from ansible_collections.plainkube.cluster.plugins.plugin_utils import old_names
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
 
 
 @pytest.mark.parametrize(

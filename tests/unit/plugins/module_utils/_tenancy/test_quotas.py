@@ -35,7 +35,7 @@ NAMESPACES = ("n1", "n2", "n3", "n4")
 def as_live(thing: dict[str, Any], manager: str = FIELD_MANAGER, **status: Any) -> Live:
     """Return an object as the server would have it after it was applied by a manager."""
     fields: dict[str, Any] = {}
-    for path in quotas.leaves(thing):
+    for path in quotas.flattened(thing):
         place = fields
         for part in path:
             place = place.setdefault(f"f:{part}", {})
@@ -125,7 +125,7 @@ def writes(
 ) -> Iterable[quota_order.Write]:
     """Apply the plan, stop after `stop` writes, then plan again and finish. Yield each write after applying it."""
     for limit in (stop, 10**6):
-        planned = quota_order.order(quotas.build(document, found, state))
+        planned = quota_order.write_order(quotas.build(document, found, state))
         every = (each for chains in planned for each in interleaved(chains, chance))
         for each in itertools.islice(every, limit):
             write(state, [each])
@@ -272,7 +272,7 @@ def test_room_is_made_in_one_namespace_before_another_one_grows(before: Any, aft
 def test_a_limit_that_passes_to_another_quota_applies_in_the_first_round() -> None:
     before = {"quotas": {"q": {"hard": {"secrets": 1}}, "r": {"hard": {"pods": 5}}}}
     plan = plan_between(before, {"quotas": {"q": {"hard": {"secrets": 1, "pods": 1}}}})
-    [[first]], _second = quota_order.order(plan)
+    [[first]], _second = quota_order.write_order(plan)
     assert first.thing and first.thing["spec"]["hard"] == {"secrets": "1", "pods": "1"}
 
 
@@ -284,7 +284,11 @@ def test_a_plan_carried_out_leaves_nothing_to_do(
     document, found = made_of(raw_document(after))
     plan = quotas.build(document, found, state)
     completed = [
-        id(each.item) for chains in quota_order.order(plan) for chain in chains for each in chain if each.completes
+        id(each.item)
+        for chains in quota_order.write_order(plan)
+        for chain in chains
+        for each in chain
+        if each.completes
     ]
     assert sorted(completed) == sorted(id(item) for item in plan.items)
     again = quotas.build(*made_of(raw_document(before)), cluster_of(before))
@@ -301,7 +305,7 @@ def plan_between(before: dict[str, Any], after: dict[str, Any]) -> Plan:
 
 
 def kinds_in_order(plan: Plan) -> list[str]:
-    return [each.item.kind for chains in quota_order.order(plan) for chain in chains for each in chain]
+    return [each.item.kind for chains in quota_order.write_order(plan) for chain in chains for each in chain]
 
 
 LOOSE = {
@@ -329,7 +333,7 @@ def test_a_quota_that_shrinks_and_grows_goes_through_the_smaller_of_both() -> No
         {"quotas": {"q": {"hard": {"pods": 9, "requests.cpu": 1}}}},
         {"quotas": {"q": {"hard": {"pods": 3, "requests.cpu": 5, "limits.cpu": 7}}}},
     )
-    (down,), (up,) = quota_order.order(plan)
+    (down,), (up,) = quota_order.write_order(plan)
     assert [each.thing["spec"]["hard"] for each in down if each.thing] == [{"pods": "3", "requests.cpu": "1"}]
     assert not down[0].completes
     assert up[0].thing and up[0].thing["spec"]["hard"] == {"pods": "3", "requests.cpu": "5", "limits.cpu": "7"}
@@ -350,7 +354,7 @@ def test_what_follows_a_quota_for_all_pods_is_there_before_others_grow() -> None
         {"quotas": {"q": {"hard": {"pods": 9}}}},
         {"quotas": {"q": {"hard": {"pods": 3}, **other}, "r": {"hard": {"pods": 2}, **terminating}}},
     )
-    down, up = quota_order.order(plan)
+    down, up = quota_order.write_order(plan)
     assert names_in(down) == ["r", "q.takes-over.notterminating"]
     assert names_in(up) == ["r", "-q", "q", "-q.takes-over.notterminating"]
 
@@ -358,9 +362,9 @@ def test_what_follows_a_quota_for_all_pods_is_there_before_others_grow() -> None
 def test_a_quota_goes_after_others_have_shrunk_when_it_held_one_down_that_stays() -> None:
     both = {"quotas": {"q": {"hard": {"pods": 9}}, "r": {"hard": {"pods": 2}}}}
     plan = plan_between(both, {"quotas": {"q": {"hard": {"pods": 9}}}})
-    down, up = quota_order.order(plan)
+    down, up = quota_order.write_order(plan)
     assert (names_in(down), names_in(up)) == ([], ["-r"])
-    down, up = quota_order.order(plan_between(both, {}))
+    down, up = quota_order.write_order(plan_between(both, {}))
     assert (sorted(names_in(down)), names_in(up)) == (["-q", "-r"], [])
 
 

@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documen
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas import Item, Plan, Reader
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas_io import Look, Writer, load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import TENANT_LABEL
-from ansible_collections.plainkube.cluster.plugins.plugin_utils.audit_data import document
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document
 
 SCHEMA = document("tenants.schema.json")
 

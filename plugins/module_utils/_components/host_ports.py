@@ -1,0 +1,303 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The ports that each host needs, derived from the components' records and the cluster's settings.
+
+The contract, preflight, explain_host and the firewall page use the same list. Runs only on the controller.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS, PLACES, kinds_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes, records
+
+# Conditions under which a port is needed, as the firewall page words them. "" means always.
+CONDITIONS: dict[str, str] = {
+    "": "",
+    "bridge": "with network `bridge`",
+    "host_gw": "with flannel's `host-gw`",
+    "vxlan": "with flannel's `vxlan`",
+    "wireguard": "with flannel's `wireguard`",
+    "wireguard_ipv6": "with flannel's `wireguard` and dual-stack",
+    "dual_stack": "with dual-stack",
+    "bgp_tunnel": "with `plainkube_bgp_tunnel`",
+    "kube_router": "with network `kube_router`",
+    "node_dns": "with `plainkube_node_dns`",
+    "policies": "with network `kube_router` or `plainkube_network_policy`",
+    "ingress": "for each instance in `plainkube_ingress_instances`",
+    "edge": "for each service in `plainkube_edge_services`",
+    "edge_address": "with `plainkube_edge_address`",
+}
+
+
+@dataclass(frozen=True)
+class Port:
+    """An entry under "ports" in a component's record: a port that a program listens on, or traffic that must pass.
+
+    hosts: where the component runs. sources: who connects, as keys of PLACES; by default the host itself. port: a
+    number, a range, a {name} that is filled in here, or empty for protocols without ports. program: the base name of
+    the listening program, by default the component's name, empty for the kernel. only: a key of CONDITIONS. address:
+    the address that the program binds, or a {name}; by default loopback for local ports and else the host's address.
+    """
+
+    hosts: str
+    sources: tuple[str, ...]
+    protocol: str
+    port: str
+    program: str
+    purpose: str
+    only: str = ""
+    address: str = ""
+
+
+EVERY_ADDRESS = "0.0.0.0"
+
+# The settings of a cluster that determine its ports, with their defaults. api_port must be given too.
+CLUSTER: dict[str, Any] = {
+    "topology": {},
+    "ssh_port": 22,
+    "pod_cidrs": [],
+    "network": "bridge",
+    "backend": "",
+    "bgp_tunnel": "none",
+    "policies": False,
+    "node_dns": False,
+    "node_dns_address": "",
+    "ingress": "",
+    "ingress_instances": [],
+    "edge_services": [],
+    "edge_address": "",
+}
+TUNNELS = ("vxlan", "wireguard")
+INGRESS_PORTS = {"{ingress_http}": "http_port", "{ingress_https}": "https_port", "{ingress_ping}": "ping_port"}
+LOOPBACK = "127.0.0.1"
+
+Cluster = Mapping[str, Any]
+
+
+def all_ports() -> list[Port]:
+    """Return the ports of all components' records."""
+    return [
+        Port(
+            record["hosts"],
+            tuple(entry.get("from", ["itself"])),
+            entry.get("protocol", "tcp"),
+            str(entry.get("port", "")),
+            entry.get("program", name),
+            entry["purpose"],
+            entry.get("only", ""),
+            entry.get("address", ""),
+        )
+        for name, record in records().items()
+        for entry in record.get("ports", ())
+    ]
+
+
+def expected_on(cluster: Cluster, host: str) -> dict[str, Any]:
+    """Return what to expect on a host: its ports, and the purpose of everything that a component may have.
+
+    The result has ports (the rows of ports_of), units (name -> purpose), idle (the units that need not run), and for
+    each kind of purposes() the names or patterns with their component and purpose.
+    """
+    held, kinds = conditions(cluster), ["hosts", *kinds_of(complete(cluster)["topology"], host)]
+
+    def nearness(entry: tuple[str, Mapping[str, Any]]) -> tuple[bool, bool]:
+        """Sort the components that run on this host last: their purpose counts if several have the same thing."""
+        _name, record = entry
+        return record["hosts"] in kinds, any(port.get("only", "") in held for port in record.get("ports", [{}]))
+
+    known: dict[str, Any] = {"ports": ports_of(cluster, host), "units": {}, "idle": []}
+    for name, record in sorted(records().items(), key=nearness):
+        # Without units that the distribution starts.
+        units = [unit for unit in record.get("units", ()) if unit.get("enabled", True)]
+        known["units"].update({unit["name"]: record["purpose"] for unit in units})
+        known["idle"] += [unit["name"] for unit in units if unit.get("state") == "stopped"]
+        for kind, things in purposes(record).items():
+            known.setdefault(kind, {}).update({thing: [name, purpose] for thing, purpose in things.items()})
+    return known
+
+
+def complete(cluster: Cluster) -> dict[str, Any]:
+    """Return the settings that determine a cluster's ports, with defaults."""
+    return {**CLUSTER, **cluster}
+
+
+def conditions(cluster: Cluster) -> set[str]:
+    """Return the keys of CONDITIONS that apply to a cluster."""
+    meant = complete(cluster)
+    network, backend = meant["network"], meant["backend"]
+    dual_stack = len(meant["pod_cidrs"]) > 1
+    held = {
+        "": True,
+        "bridge": network == "bridge",
+        "host_gw": network == "flannel" and backend not in TUNNELS,
+        "kube_router": network == "kube_router",
+        "vxlan": network == "flannel" and backend == "vxlan",
+        "wireguard": network == "flannel" and backend == "wireguard",
+        "wireguard_ipv6": network == "flannel" and backend == "wireguard" and dual_stack,
+        "dual_stack": dual_stack,
+        "bgp_tunnel": network == "kube_router" and meant["bgp_tunnel"] != "none",
+        "policies": network == "kube_router" or (network != "none" and bool(meant["policies"])),
+        "node_dns": bool(meant["node_dns"]),
+        "ingress": bool(meant["ingress_instances"]),
+        "edge": bool(meant["edge_services"]),
+        "edge_address": bool(meant["edge_address"]),
+    }
+    return {name for name, holds in held.items() if holds}
+
+
+def ports_of(cluster: Cluster, host: str) -> list[dict[str, Any]]:
+    """Return a host's ports, those for local use included, with one row for each.
+
+    A row has from (descriptions of the clients), addresses (of the clients in the inventory, and the pod
+    networks), protocol, port, program, listens_at (its address), what_for (its purpose) and local (only the host itself
+    connects).
+    """
+    cluster = complete(cluster)
+    return [_row(cluster, defined, host, *port) for defined, port in _needed(cluster, host)]
+
+
+def listeners(cluster: Cluster, host: str) -> list[dict[str, Any]]:
+    """Return the TCP ports that must be free on a host, each with its address and the process that will listen there.
+
+    The SSH port is left out: it is already in use.
+    """
+    cluster = complete(cluster)
+    return [
+        {"port": int(port), "address": address, "process": defined.program or cluster["ingress"]}
+        for defined, (port, address, _note) in _needed(cluster, host)
+        if defined.protocol == "tcp" and port.isdecimal() and defined.program != "sshd"
+    ]
+
+
+def taken_ports(places: Iterable[str] = GROUPS) -> dict[int, str]:
+    """Return the fixed TCP ports on hosts of these kinds, with the program that uses each."""
+    return {
+        int(defined.port): defined.program
+        for defined in all_ports()
+        if defined.protocol == "tcp" and defined.port.isdecimal() and defined.hosts in places
+    }
+
+
+def node_ports() -> range:
+    """Return the ports that Kubernetes gives to Services of the type NodePort."""
+    first, last = map(int, str(ports()["kube-proxy"]["node_ports"]).split("-"))
+    return range(first, last + 1)
+
+
+def _needed(cluster: Cluster, host: str) -> Iterator[tuple[Port, tuple[str, str, str]]]:
+    """Yield the ports that are needed on a host, each with its definition. cluster: as complete() returns it."""
+    held, kinds = conditions(cluster), ["hosts", *kinds_of(cluster["topology"], host)]
+    addresses = (
+        item["address"] for group in GROUPS for item in cluster["topology"].get(group, ()) if item["name"] == host
+    )
+    own = next(addresses, "")
+    for defined in all_ports():
+        if defined.only in held and defined.hosts in kinds:
+            yield from ((defined, port) for port in _ports(cluster, defined, host, own))
+
+
+def _ports(cluster: Cluster, defined: Port, host: str, own: str) -> Iterator[tuple[str, str, str]]:
+    """Yield the actual ports of a definition on a host, each with its address and a note for its purpose.
+
+    own: the host's address.
+    """
+    by_default = LOOPBACK if defined.sources == ("itself",) else own
+    address = {"": by_default, "{node_dns}": cluster["node_dns_address"]}.get(defined.address, defined.address)
+    plain = {"{ssh}": cluster["ssh_port"], "{api}": cluster["api_port"]}
+    if defined.port in INGRESS_PORTS:
+        for instance in cluster["ingress_instances"]:
+            if host in instance["host_names"]:
+                yield str(instance[INGRESS_PORTS[defined.port]]), address, f"instance {instance['name']}"
+    elif defined.port == "{edge}":
+        for service in cluster["edge_services"]:
+            yield str(service["port"]), service.get("address", EVERY_ADDRESS), str(service["name"])
+    elif defined.port == "{pods}":
+        yield from ((str(network), address, "") for network in cluster["pod_cidrs"])
+    else:
+        yield str(plain.get(defined.port, defined.port)), address, ""
+
+
+def _row(cluster: Cluster, defined: Port, host: str, port: str, address: str, note: str) -> dict[str, Any]:
+    topology = cluster["topology"]
+    sources = set(defined.sources)
+    hosts = [
+        item
+        for group in GROUPS
+        for item in topology.get(group, ())
+        if (group in sources or "hosts" in sources) and item["name"] != host
+    ]
+    return {
+        "from": [PLACES[source] for source in defined.sources if topology.get(source) != []],
+        "addresses": sorted({item["address"] for item in hosts})
+        + (list(cluster["pod_cidrs"]) if "pods" in sources else []),
+        "protocol": defined.protocol,
+        "port": port,
+        "program": defined.program,
+        "listens_at": address,
+        "what_for": defined.purpose + (f" ({note})" if note else ""),
+        "local": defined.sources == ("itself",),
+    }
+
+
+def words(row: Mapping[str, Any]) -> str:
+    """Return a row as a line of text."""
+    place = " ".join(part for part in (row["protocol"], row["port"]) if part)
+    return f"{place} from {', '.join(row['from'])}: {row['what_for']}"
+
+
+def firewall(cluster: Cluster) -> dict[str, list[str]]:
+    """Return the traffic that each host's firewall must allow, as lines of text by host name."""
+    cluster = complete(cluster)
+    hosts = {item["name"] for group in GROUPS for item in cluster["topology"].get(group, ())}
+    return {host: [words(row) for row in ports_of(cluster, host) if not row["local"]] for host in sorted(hosts)}
+
+
+# --- The firewall page ------------------------------------------------------------------------------------------------
+
+PORT_WORDS = {
+    "{ssh}": "22, or `ansible_port`",
+    "{api}": "`plainkube_api_port` ({api_port})",
+    "{pods}": "addresses of `plainkube_pod_cidr`, and of `plainkube_pod_cidr_ipv6`",
+    "{ingress_http}": "`http_port` ({http_port})",
+    "{ingress_https}": "`https_port` ({https_port})",
+    "{ingress_ping}": "`ping_port` ({ping_port})",
+    "{edge}": "`port`",
+}
+
+
+def page_tables(defaults: Mapping[str, int]) -> list[str]:
+    """Return the tables of the firewall page, in Markdown. defaults: the port numbers that PORT_WORDS refers to."""
+    lines: list[str] = []
+    for place in ("hosts", *GROUPS):
+        open_rows = [item for item in all_ports() if item.hosts == place and item.sources != ("itself",)]
+        if open_rows:
+            lines += ["", f"## To {PLACES[place]}", "", *_page_table(open_rows, defaults)]
+    lines += [
+        "",
+        "## Local ports",
+        "",
+        "Do not open these ports. They listen on addresses that only the host itself can reach.",
+        "",
+        *_page_table([item for item in all_ports() if item.sources == ("itself",)], defaults),
+    ]
+    return lines
+
+
+def _page_table(rows: Sequence[Port], defaults: Mapping[str, int]) -> list[str]:
+    rows = sorted(rows, key=lambda row: ([*PLACES].index(row.hosts), row.port.zfill(5), row.protocol))
+    local = rows[0].sources == ("itself",)
+    head = "| On" if local else "| From"
+    lines = [f"{head} | Protocol | Port | Listens | Purpose | Condition |", "|---|---|---|---|---|---|"]
+    for row in rows:
+        first = PLACES[row.hosts] if local else ", ".join(PLACES[source] for source in row.sources)
+        port = PORT_WORDS.get(row.port, row.port).format_map(defaults)
+        port = port or ("random" if row.program == "containerd" else "-")
+        listens = f"`{row.program}`" if row.program else "the kernel"
+        lines.append(
+            f"| {first} | {row.protocol} | {port} | {listens} | {row.purpose} | {CONDITIONS[row.only] or 'always'} |"
+        )
+    return lines

@@ -1,0 +1,315 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reading the facts that decide whether a cluster can be installed on a host."""
+
+from __future__ import annotations
+
+import glob
+import os
+import re
+import shutil
+import socket
+import tempfile
+import threading
+import time
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import condition_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    firewall,
+    identity,
+    packages_io,
+    routes_io,
+    sysctls,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers, listeners
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.system_io import (
+    control_groups,
+    kernel_module_states,
+    system_facts,
+)
+
+RESOLVE_SECONDS = 5.0
+# The typical size of a write to etcd's write-ahead log.
+FSYNC_BYTES = 2300
+FSYNC_WRITES = 200
+FSYNC_SECONDS = 3.0
+# Ansible's names of the distribution families.
+
+
+def nearest_existing(path: str) -> Path:
+    """Return the path, or its nearest existing parent folder, which is on the same file system."""
+    here = Path(path)
+    while not here.exists():
+        here = here.parent
+    return here
+
+
+def folder_facts(minimum_disk_mib: dict[str, int]) -> list[dict[str, Any]]:
+    facts = []
+    for path, minimum in sorted(minimum_disk_mib.items()):
+        here = nearest_existing(path)
+        space = os.statvfs(here)
+        facts.append(
+            {
+                "path": path,
+                "minimum_mib": int(minimum),
+                "filled": here == Path(path) and any(here.iterdir()),
+                "device": here.stat().st_dev,
+                "free_mib": space.f_bavail * space.f_frsize // 2**20,
+                "inodes": space.f_files,
+                "free_inodes": space.f_favail,
+            }
+        )
+    return facts
+
+
+def unusable_mounts(host: dict[str, Any]) -> list[dict[str, str]]:
+    """Return the folders that are read-only, or noexec although they get programs. Data folders may be noexec."""
+    node = host["control_plane"] or host["worker"]
+    programs = ["/usr/local/lib/plainkube", *([ROOT] if node or host["etcd"] else [])]
+    written = ["/etc", "/var/lib/plainkube", *programs]
+    written += ["/usr/local/bin"] if node or host["etcd"] else []
+    written += [host["etcd_data_dir"]] if host["etcd"] else []
+    written += ["/opt/cni/bin", "/var/lib/containerd", "/var/lib/kubelet", "/var/log"] if node else []
+    found = []
+    for option, flag, paths in (("ro", os.ST_RDONLY, written), ("noexec", os.ST_NOEXEC, programs)):
+        for path in paths:
+            here = nearest_existing(path).resolve()
+            if os.statvfs(here).f_flag & flag:
+                found.append({"path": path, "option": option, "mount": mount_of(here)})
+    return found
+
+
+def mount_of(path: Path) -> str:
+    """Return the mount point of a resolved path. Unlike os.path.ismount, this also finds bind mounts."""
+    points = {line.split()[1].replace("\\040", " ") for line in text_of("/proc/self/mounts").splitlines()}
+    return next((str(folder) for folder in (path, *path.parents) if str(folder) in points), "/")
+
+
+def with_owner(listener: dict[str, Any]) -> dict[str, Any]:
+    """Return a listener with its service, and whether that is one of the cluster's."""
+    unit = host_facts.service_of(text_of(f"/proc/{listener['pid']}/cgroup"))
+    files = [f"/etc/systemd/system/{unit}", host_facts.CONFIGURED_UNITS.get(unit, "")]
+    return {**listener, "unit": unit, "ours": any(is_ours(Path(path)) for path in files)}
+
+
+def package_of(path: str) -> str:
+    """Return the package that has installed a file, or an empty string."""
+    # dpkg knows files below /usr/lib by the name that their package uses, which can be /lib.
+    for command in (
+        ["dpkg-query", "--search", path, path.removeprefix("/usr")],
+        ["rpm", "--query", "--queryformat=%{NAME}: ", "--file", path],
+    ):
+        named = re.search(r"(?m)^([\w.+-]+)(:\w+)?: ", commands.printed_by(command))
+        if named:
+            return named[1]
+    return ""
+
+
+def package_facts(programs: Iterable[str]) -> dict[str, Any]:
+    search_path = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])
+    manager = next((name for name in ("apt-get", "dnf") if shutil.which(name, path=search_path)), "")
+    missing = [program for program in programs if not shutil.which(program, path=search_path)]
+    sources: dict[str, Any] = {"names": {}, "local": False}
+    if missing:
+        apt, dnf = "/etc/apt/sources.list /etc/apt/sources.list.d/*", "/etc/yum.repos.d/*.repo"
+        names, local = host_facts.source_locations(texts_of(apt if manager == "apt-get" else dnf))
+        # With a proxy, only the proxy's name has to resolve.
+        proxies, _local = host_facts.source_locations(
+            texts_of("/etc/apt/apt.conf /etc/apt/apt.conf.d/* /etc/dnf/dnf.conf")
+        )
+        sources = {"names": resolved(proxies if proxies and names else names), "local": local}
+    return {"package_manager": manager, "missing_programs": missing, "package_sources": sources}
+
+
+def texts_of(patterns: str) -> list[str]:
+    return [text_of(path) for pattern in patterns.split() for path in sorted(glob.glob(pattern))]  # noqa: PTH207 - absolute
+
+
+def resolved(names: Iterable[str]) -> dict[str, bool]:
+    """Return for each name whether it resolves in time. All are resolved in parallel."""
+    answers = dict.fromkeys(names, False)
+
+    def ask(name: str) -> None:
+        try:
+            answers[name] = bool(socket.getaddrinfo(name, None))
+        except OSError:
+            answers[name] = False
+
+    threads = [threading.Thread(target=ask, args=(name,), daemon=True) for name in answers]
+    deadline = time.monotonic() + RESOLVE_SECONDS
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(max(0.0, deadline - time.monotonic()))
+    return dict(answers)
+
+
+def fsync_p99_milliseconds(path: str) -> float | None:
+    """Return the duration of a synchronous write in a folder, or None if it is not writable."""
+    durations: list[float] = []
+    block = os.urandom(FSYNC_BYTES)
+    try:
+        with tempfile.TemporaryFile(dir=nearest_existing(path)) as stream:
+            end = time.monotonic() + FSYNC_SECONDS
+            while len(durations) < FSYNC_WRITES and time.monotonic() < end:
+                os.write(stream.fileno(), block)
+                start = time.monotonic()
+                os.fdatasync(stream.fileno())
+                durations.append(time.monotonic() - start)
+    except OSError:
+        return None
+    return round(host_facts.percentile_99(durations) * 1000, 2)
+
+
+def remnants(own_units: Iterable[str]) -> list[dict[str, str]]:
+    """Return the paths that other installers have left, with their names."""
+    found = []
+    for pattern, installer in host_facts.REMNANTS:
+        found += [{"path": path, "of": installer} for path in glob.glob(pattern) if not is_ours(Path(path))]  # noqa: PTH207
+    for unit in own_units:
+        # /lib is often a link to /usr/lib: report the file only once.
+        places = {
+            str(Path(folder, unit).resolve()) for folder in host_facts.UNIT_FOLDERS if Path(folder, unit).exists()
+        }
+        strangers = [path for path in sorted(places) if not is_ours(Path(path))]
+        found += [{"path": path, "of": "another installer", "package": package_of(path)} for path in strangers]
+    return found
+
+
+def foreign_networks() -> list[str]:
+    """Return the names of pod network configurations that are not ours."""
+    return sorted(
+        path.name for path in Path(host_facts.NETWORK_FOLDER).glob("*.conf*") if path.name != host_facts.OWN_NETWORK
+    )
+
+
+def present_network(foreign: list[str]) -> dict[str, str]:
+    units = {unit: our_text(f"/etc/systemd/system/{unit}") for unit, _word in networks.UNITS.values()}
+    return host_facts.present_network(
+        {unit: text for unit, text in units.items() if text},
+        our_text(host_facts.FLANNEL_CONFIGURATION),
+        our_text("/etc/kubernetes/kube-proxy.yml"),
+        our_text("/etc/systemd/system/kube-controller-manager.service"),
+        foreign,
+    )
+
+
+def version_behind(link: str) -> str:
+    """Return the version to which the link of an installed artifact points, or an empty string."""
+    path = Path(link)
+    return path.readlink().parent.name if path.is_symlink() else ""
+
+
+def installed_version(*programs: str) -> str:
+    """Return the version of the first installed program, "unknown" if it is not ours, or an empty string."""
+    links = (Path("/usr/local/bin", program) for program in programs)
+    return next((version_behind(str(link)) or "unknown" for link in links if os.path.lexists(link)), "")
+
+
+def client_authorities() -> str:
+    """Return the file with the client CAs of the running API server, or an empty string."""
+    for path in sorted(Path("/proc").glob("[0-9]*/cmdline")):
+        program, *arguments = text_of(str(path)).split("\0")
+        if program == "/usr/local/bin/kube-apiserver":
+            given = (word.partition("=") for word in arguments)
+            return next((value for flag, _equals, value in given if flag == "--client-ca-file"), "")
+    return ""
+
+
+def cluster_nodes(folder: str = "/etc/kubernetes") -> dict[str, bool]:
+    """Return the nodes that this host's API server knows, and whether each is a control-plane host."""
+    server = re.search(r"server: (https://\S+)", text_of(f"{folder}/admin.conf"))
+    if not server:
+        return {}
+    tls = Tls(f"{folder}/pki/ca.crt", f"{folder}/pki/admin.crt", f"{folder}/pki/admin.key")
+    try:
+        # Any recent list will do, so the server need not ask etcd.
+        return host_facts.nodes_of(ask(f"{server[1]}/api/v1/nodes?resourceVersion=0", 5, tls)[1])
+    except (OSError, ValueError):
+        return {}
+
+
+def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
+    """Return the facts of this host. order: the task's arguments, own_units and etcd_ports."""
+    began = time.time()
+    host = order["host"]
+    data = etcd_data(host["etcd_data_dir"] if host["etcd"] else "")
+    asked = host["resolv_conf"]
+    resolver = host_facts.resolver_file(asked, text_of(asked), text_of(host_facts.RESOLVED_FILE))
+    foreign = foreign_networks()
+    network = present_network(foreign)
+    link = host_links.link_of(host["address"])
+    measure = host["etcd"] and not check_mode and not (data["database"] or data["version_2"] or data["proxy"])
+    facts = {
+        **system_facts(),
+        **control_groups(),
+        **package_facts(host["programs"]),
+        "kernel_modules": kernel_module_states(host["kernel_modules"]),
+        "folders": folder_facts(host["minimum_disk_mib"]),
+        "listeners": [with_owner(found) for found in listeners({port["port"] for port in host["ports"]})],
+        "mounts": unusable_mounts(host),
+        "sysctls": {"overridden": sysctls.contradictions(host["sysctls"]), "locked": sysctls.locked(host["sysctls"])},
+        "foreign_files": [path for path in host_facts.SHARED_PATHS if text_of(path) and not is_ours(Path(path))],
+        "routing": routes_io.routing(host, has_pods="pod_cidr" in network),
+        "resolver_file": resolver,
+        "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
+        "node_dns_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
+        "kubernetes_version": version_behind("/usr/local/bin/kubelet"),
+        "versions": {
+            # API servers are upgraded first. After an interrupted upgrade, the kubelets are older.
+            "kubernetes": installed_version("kube-apiserver", "kubelet"),
+            "etcd": installed_version("etcd"),
+            "containerd": installed_version("containerd"),
+        },
+        "etcd_data": data,
+        "etcd_peers": etcd_peers(order["etcd_ports"]["peer"]) if host["etcd"] else [],
+        "cluster_nodes": cluster_nodes() if host["control_plane"] else {},
+        "stopped_by_restore": host["control_plane"] and stopped_by_restore(host["etcd_data_dir"]),
+        "remnants": remnants(order["own_units"]),
+        # If the kubelet is ours, the user has added them on purpose.
+        "foreign_networks": [] if is_ours(Path("/etc/systemd/system/kubelet.service")) else foreign,
+        "network": network,
+        "firewall_flushed_by": firewall.flushed_by(firewall.shown_unit(), text_of),
+        "identity": identity.identity(text_of),
+        "link": {"name": link[0], "mtu": link[1]} if link else {},
+        "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
+    }
+    known = _for_later_roles(facts, order)
+    # The action plugin compares them with the catalogue.
+    artifacts = installed_io.inspect(ROOT, order["artifacts"])
+    return {"facts": facts, "inspected": known, "artifacts": artifacts, "began": began, "ended": time.time()}
+
+
+def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, Any]:
+    """Return what later roles need, so that they do not have to gather facts."""
+    host = order["host"]
+    family = packages_io.FAMILIES.get(facts["family"], facts["family"])
+    return {
+        "hostname": facts["hostname"],
+        "os_family": family,
+        "memtotal_mb": facts["memory_mib"],
+        "etcd_installed_version": version_behind("/usr/local/bin/etcd"),
+        "etcd_has_data": facts["etcd_data"]["log"],
+        "etcd_peer_url": facts["etcd_data"]["peer_url"],
+        "etcd_certificate_expired": facts["etcd_data"]["log"] and condition_io.has_expired_certificate(),
+        "etcd_is_full": facts["etcd_data"]["log"] and condition_io.is_full(order["etcd_ports"]["metrics"]),
+        "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
+        "resolver_file": facts["resolver_file"],
+        "name_servers": facts["name_servers"],
+        "client_authorities": client_authorities() if host["control_plane"] else "",
+        "installed_packages": packages_io.installed(facts["family"], packages_io.names_for(family, order["packages"])),
+        "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
+    }

@@ -1,0 +1,286 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Applies a set of objects, and deletes those that are no longer part of the set."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, TypeVar
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
+    RESOURCES,
+    Api,
+    ApiError,
+    NotTried,
+    Object,
+    Resource,
+    Unreachable,
+    path_of,
+    title,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.former_objects import FORMER, Query
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.handover import Handover, Undone
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
+
+Given = TypeVar("Given")
+Gained = TypeVar("Gained")
+
+# The API serves a new kind a few seconds after its definition.
+ESTABLISHED_SECONDS = 60
+POLL_SECONDS = 1.0
+
+
+@dataclass
+class Outcome:
+    """What changed, or would change: each object before and after."""
+
+    created: list[Object] = field(default_factory=list)
+    updated: list[tuple[Object, Object]] = field(default_factory=list)
+    removed: list[Object] = field(default_factory=list)
+    unchanged: int = 0
+
+    @property
+    def changed(self) -> bool:
+        """Whether any object changed."""
+        return bool(self.created or self.updated or self.removed)
+
+    @property
+    def diff(self) -> list[dict[str, str]]:
+        """Return one entry for each object that changed."""
+        return [
+            *(objects.difference(None, thing) for thing in self.created),
+            *(objects.difference(before, after) for before, after in self.updated),
+            *(objects.difference(thing, None) for thing in self.removed),
+        ]
+
+
+class ObjectSet:
+    """The objects of one set in a cluster. name: empty if nothing should be labelled or removed."""
+
+    def __init__(self, api: Api, name: str, check: bool = False) -> None:
+        self._api = api
+        self._name = name
+        self._check = check
+        self._resources = {(resource.api_version, kind): resource for kind, resource in RESOURCES.items()}
+        self._live: dict[Key, Object] = {}
+        self.outcome = Outcome()
+
+    def converge(self, wanted: Sequence[Object], deadline: int = 0, replaces: str = "") -> Outcome:
+        """Apply the wanted objects, remove others of the set, and wait deadline seconds for pods.
+
+        replaces: the name of a set whose DaemonSets use the same host ports. Its pods are replaced node by node, and
+        then its objects are removed. Raises PlainkubeError.
+        """
+        self._resources |= objects.resources_of(wanted)
+        kept = {key(thing) for thing in wanted}
+        live = self._marked(self._name)
+        former = [thing for thing in ([] if live else self._former(self._name)) if key(thing) not in kept]
+        replaced = self._marked(replaces) or self._former(replaces)
+        self._live = {key(thing): thing for thing in live}
+        if wanted:
+            self._check_names(kept, replaces, replaced)
+            self._check_classes([*(thing for thing in live if key(thing) not in kept), *former, *replaced])
+        # Do this first: as soon as one object has the label, the next run no longer searches for old ones.
+        self._remove(former)
+        applied: list[Object] = []
+        for phase in objects.in_phases(wanted):
+            now = self._apply(phase)
+            self._wait_for_definitions(now)
+            applied += now
+        if not self._check:
+            replaced = self._hand_over(replaced, applied)
+        self._remove([*(thing for thing in live if key(thing) not in kept), *replaced])
+        if not wanted and not self._check:
+            self._remove_leftovers()
+        if deadline and not self._check:
+            self._wait_for_pods(applied, deadline)
+        return self.outcome
+
+    def _marked(self, name: str) -> list[Object]:
+        """Return the objects of a set. Without a name, nothing is searched."""
+        query: dict[str, Any] = {"labelSelector": f"{objects.PART_OF}={name}"}
+        found = self._find([(kind, query) for kind in objects.REMOVABLE if name])
+        return [thing for thing in found if objects.is_part_of(thing, name)]
+
+    def _former(self, name: str) -> list[Object]:
+        return [thing for thing in self._find(FORMER.get(name, ())) if objects.was_ours(thing)]
+
+    def _check_names(self, wanted: Collection[Key], name: str, replaced: Iterable[Object]) -> None:
+        """Raise PlainkubeError if an object of the replaced set has the name of a wanted one."""
+        if taken := [title(thing) for thing in replaced if key(thing) in wanted]:
+            raise PlainkubeError(
+                f"{', '.join(taken)}: {name} uses these names until all its pods have been replaced. Choose others."
+            )
+
+    def _check_classes(self, removed: Sequence[Object]) -> None:
+        """Raise PlainkubeError if Ingresses would be left without an IngressClass."""
+        classes = [thing["metadata"]["name"] for thing in removed if thing["kind"] == "IngressClass"]
+        if not classes:
+            return
+        own = {key(thing) for thing in removed}
+        others = [thing for thing in self._find([("Ingress", {})]) if key(thing) not in own]
+        if unserved := objects.unserved(others, classes):
+            raise PlainkubeError(
+                f"These Ingresses would no longer be served, because the IngressClass {' and '.join(classes)} would be "
+                f"removed: {', '.join(unserved)}. Give them a class that remains, or delete them."
+            )
+
+    def _hand_over(self, replaced: list[Object], applied: Iterable[Object]) -> list[Object]:
+        """Replace the pods of the other set. Returns what remains of it."""
+        new = [thing for thing in applied if thing["kind"] == "DaemonSet"]
+        if not replaced or not new:
+            return replaced
+        old = [thing for thing in replaced if thing["kind"] == "DaemonSet"]
+        try:
+            Handover(self._api, new[0]["metadata"]["namespace"]).replace(old, new)
+        except Undone:
+            # Otherwise, its IngressClass could remain the default one, which nobody serves.
+            self._remove(self._marked(self._name))
+            raise
+        self.outcome.removed += old
+        return [thing for thing in replaced if thing["kind"] != "DaemonSet"]
+
+    def _find(self, queries: Iterable[Query]) -> list[Object]:
+        """Return the objects that the queries find. Kinds that this API server lacks are skipped."""
+
+        def find(query: Query) -> list[Object]:
+            kind, parameters = query
+            resource = RESOURCES[kind]
+            try:
+                found = list(self._api.list(resource.path(), **parameters))
+            except ApiError as error:
+                if error.status == 404:
+                    return []
+                raise
+            return [{"apiVersion": resource.api_version, "kind": kind, **thing} for thing in found]
+
+        return [thing for answer in self._together(find, queries) for thing in answer]
+
+    def _remove_leftovers(self) -> None:
+        """Delete the pods that an interrupted replacement has left without a DaemonSet."""
+        accounts = [thing for thing in self.outcome.removed if thing["kind"] == "ServiceAccount"]
+        for namespace in {thing["metadata"]["namespace"] for thing in accounts}:
+            Handover(self._api, namespace).remove_leftovers()
+
+    def _apply(self, things: Sequence[Object]) -> list[Object]:
+        """Apply objects in parallel and return the results."""
+        applied = []
+        for thing, (before, after) in zip(things, self._together(self._apply_one, things)):
+            if before is None:
+                self.outcome.created.append(after)
+            elif before is after:
+                self.outcome.unchanged += 1
+            else:
+                self.outcome.updated.append((before, after))
+            applied.append({**after, "kind": thing["kind"]})
+        return applied
+
+    def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
+        """Return the object before and after; the same one twice if nothing changed."""
+        resource = self._resource(thing)
+        if resource is None:
+            return None, thing
+        metadata = thing["metadata"]
+        if resource.namespaced and not metadata.get("namespace"):
+            thing = {**thing, "metadata": {**metadata, "namespace": "default"}}
+        path = resource.path(thing["metadata"].get("namespace", ""), metadata["name"])
+        before = self._live.get(key(thing)) or self._api.get(path)
+        if before and objects.only_has_to_exist(thing):
+            return before, before
+        if before is None and thing["kind"] == "Node":
+            # The kubelet registers the Node, which may be impossible now: the host is down, or not part of this run.
+            return thing, thing
+        try:
+            after, word = self._api.apply(
+                thing, objects.FIELD_MANAGER, force=True, dry_run=self._check, live=before or {}, path=path
+            )
+        except ApiError as error:
+            if self._check and error.status == 404:
+                # In check mode, its namespace or kind may not exist yet.
+                return None, thing
+            raise
+        return (before, before) if before and word == "unchanged" else (before, after)
+
+    def _resource(self, thing: Object) -> Resource | None:
+        """Return the resource of a kind, None in check mode if the API does not know it yet."""
+        api_version, kind = thing["apiVersion"], thing["kind"]
+        if (api_version, kind) not in self._resources:
+            root = f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
+            for entry in (self._api.get(root) or {}).get("resources", ()):
+                if "/" not in entry["name"]:
+                    found = Resource(api_version, entry["name"], entry["namespaced"])
+                    self._resources[api_version, entry["kind"]] = found
+        resource = self._resources.get((api_version, kind))
+        if resource is None and not self._check:
+            raise PlainkubeError(
+                f"{title(thing)}: the API does not know the kind {kind} of {api_version}. "
+                "Install its CustomResourceDefinition first."
+            )
+        return resource
+
+    def _remove(self, things: Iterable[Object]) -> None:
+        for phase in reversed(objects.in_phases(things)):
+
+            def remove(thing: Object) -> bool:
+                return self._api.delete(objects.identity(thing), dry_run=self._check)
+
+            gone = self._together(remove, phase)
+            self.outcome.removed += [thing for thing, was_there in zip(phase, gone) if was_there]
+
+    def _wait_for_definitions(self, applied: Iterable[Object]) -> None:
+        """Wait until the API serves the kinds that were just defined."""
+        if not self._check:
+            definitions = [thing for thing in applied if thing["kind"] == "CustomResourceDefinition"]
+            self._wait(definitions, objects.missing_service, ESTABLISHED_SECONDS)
+
+    def _wait_for_pods(self, applied: Iterable[Object], deadline: int) -> None:
+        workloads = [thing for thing in applied if thing["kind"] in ("DaemonSet", "Deployment", "StatefulSet")]
+        waiting = [thing for thing in workloads if objects.missing_pods(thing)]
+        lost = {key(thing): self._lost_pods(thing) for thing in waiting if thing["kind"] == "DaemonSet"}
+        self._wait(waiting, lambda thing: objects.missing_pods(thing, lost.get(key(thing), 0)), deadline)
+
+    def _lost_pods(self, daemonset: Object) -> int:
+        """Return how many of a DaemonSet's pods need no waiting, because their nodes are down."""
+        labels = daemonset["spec"]["selector"].get("matchLabels", {})
+        selector = ",".join(f"{name}={value}" for name, value in labels.items())
+        pods = self._api.list(RESOURCES["Pod"].path(daemonset["metadata"]["namespace"]), labelSelector=selector)
+        lost = objects.lost_nodes(self._api.list(RESOURCES["Node"].path()))
+        return sum(pod["spec"].get("nodeName") in lost for pod in pods)
+
+    def _wait(self, things: Iterable[Object], missing: Callable[[Object], str], seconds: int) -> None:
+        """Read objects repeatedly until nothing is missing. Raises PlainkubeError after the given time."""
+        things = [thing for thing in things if missing(thing)]
+        for _last in attempts(seconds, POLL_SECONDS):
+            fresh = [{**(self._api.get(path_of(thing)) or thing), "kind": thing["kind"]} for thing in things]
+            if not (things := [thing for thing in fresh if missing(thing)]):
+                return
+        lines = [f"{title(thing)}: {missing(thing)} after {seconds} s" for thing in things]
+        raise PlainkubeError(f"{'; '.join(lines)}. To see why, run: {objects.describe_command(things[0])}")
+
+    def _together(self, work: Callable[[Given], Gained], on: Iterable[Given]) -> list[Gained]:
+        """Run work on all items in parallel. Raises PlainkubeError with all errors."""
+        items = list(on)
+        answers = self._api.at_the_same_time(work, items)
+        errors = [(item, answer) for item, answer in zip(items, answers) if isinstance(answer, ApiError)]
+        if errors:
+            # If the server does not answer, report that once and not for each object.
+            lines = [_words(item, error) for item, error in errors if not isinstance(error, NotTried)]
+            raise PlainkubeError("\n".join(dict.fromkeys(lines)))
+        return [answer for answer in answers if not isinstance(answer, ApiError)]
+
+
+def _words(item: object, error: ApiError) -> str:
+    """Return which object the API refused, why, and what to do."""
+    if isinstance(error, Unreachable):
+        return (
+            f"The API server does not answer the controller: {error.reason}. Check that the API servers are running, "
+            "then run this again."
+        )
+    name = title(item) if isinstance(item, dict) else error.request.words
+    if "failed calling webhook" in error.reason:
+        return f"{name}: {error.reason.rstrip('.')}. Repair or remove this admission webhook, then run this again."
+    return f"{name}: {error.reason.rstrip('.')}. {objects.remedy(error.status, error.reason)}".rstrip()

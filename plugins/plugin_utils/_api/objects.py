@@ -1,0 +1,272 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A set of API objects that belong together: reading, labelling, sorting, comparing and showing them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any, ClassVar
+
+import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, Resource, content, title
+
+# The label with the name of the set.
+PART_OF = "plainkube.io/part-of"
+# The same field manager for all sets since version 0.1.0, so that the next apply removes fields that are no longer
+# wanted.
+FIELD_MANAGER = "plainkube"
+
+# Users keep their own objects in these, so they are neither labelled nor deleted.
+SHARED = frozenset({"Namespace", "Node", "CustomResourceDefinition"})
+# The kinds that are searched for objects that are no longer wanted.
+REMOVABLE = (
+    "ServiceAccount",
+    "ConfigMap",
+    "Secret",
+    "Service",
+    "Role",
+    "RoleBinding",
+    "ClusterRole",
+    "ClusterRoleBinding",
+    "Deployment",
+    "DaemonSet",
+    "PodDisruptionBudget",
+    "Lease",
+    "Ingress",
+    "IngressClass",
+    "GatewayClass",
+    "Gateway",
+    "ValidatingAdmissionPolicy",
+    "ValidatingAdmissionPolicyBinding",
+    "MutatingAdmissionPolicy",
+    "MutatingAdmissionPolicyBinding",
+)
+
+# Objects that others depend on come first. Removal uses the reverse order.
+FIRST = frozenset({"Namespace", "CustomResourceDefinition"})
+LAST = frozenset({"Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"})
+LAST_ENDINGS = ("Binding", "WebhookConfiguration")
+
+# Metadata that the server adds and that only clutters a diff.
+UNREAD = ("uid", "creationTimestamp", "selfLink")
+LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+
+Key = tuple[str, str, str, str]
+
+
+def key(thing: Mapping[str, Any]) -> Key:
+    """Return what identifies an object, whatever version of its API group it uses."""
+    metadata, group = thing["metadata"], thing["apiVersion"].rpartition("/")[0]
+    return group, thing["kind"], metadata.get("namespace") or "", metadata["name"]
+
+
+def identity(thing: Mapping[str, Any]) -> Object:
+    """Return what is needed to delete this object and no other, even if it has changed."""
+    metadata = {name: thing["metadata"].get(name, "") for name in ("uid", "namespace", "name")}
+    return {"apiVersion": thing["apiVersion"], "kind": thing["kind"], "metadata": metadata}
+
+
+class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
+    """Loads dates and a lone = as text, as Kubernetes does."""
+
+    yaml_implicit_resolvers: ClassVar = {
+        first: [(tag, pattern) for tag, pattern in resolvers if tag.rpartition(":")[2] not in ("timestamp", "value")]
+        for first, resolvers in yaml.SafeLoader.yaml_implicit_resolvers.items()
+    }
+
+
+def read(text: str, source: str) -> list[Any]:
+    """Return the documents in a YAML text. Raises PlainkubeError."""
+    try:
+        return [thing for thing in yaml.load_all(text, Loader=_Loader) if thing]
+    except yaml.YAMLError as error:
+        raise PlainkubeError(f"{source} is not valid YAML: {' '.join(str(error).split())}") from error
+
+
+def wanted(things: Iterable[Any], name: str) -> list[Object]:
+    """Return the objects, with lists expanded, and labelled as part of the set if it has a name.
+
+    Raises PlainkubeError with everything that is wrong with them.
+    """
+    flat: list[Object] = []
+    faults: list[str] = []
+    for thing in things:
+        is_list = isinstance(thing, dict) and str(thing.get("kind")).endswith("List") and "items" in thing
+        flat += thing["items"] if is_list else [thing]
+    seen: set[Key] = set()
+    for number, thing in enumerate(flat, start=1):
+        if not _is_object(thing):
+            faults.append(f"Object {number} needs apiVersion, kind and metadata.name")
+        elif key(thing) in seen:
+            faults.append(f"{title(thing)} is defined twice: remove one")
+        else:
+            seen.add(key(thing))
+    if faults:
+        raise PlainkubeError("; ".join(faults))
+    return [_marked(thing, name) if name and thing["kind"] not in SHARED else thing for thing in flat]
+
+
+def _is_object(thing: Any) -> bool:
+    metadata = thing.get("metadata") if isinstance(thing, dict) else None
+    return isinstance(metadata, dict) and all((thing.get("apiVersion"), thing.get("kind"), metadata.get("name")))
+
+
+def _marked(thing: Object, name: str) -> Object:
+    metadata = thing["metadata"]
+    return {**thing, "metadata": {**metadata, "labels": {**(metadata.get("labels") or {}), PART_OF: name}}}
+
+
+def only_has_to_exist(thing: Mapping[str, Any]) -> bool:
+    """Return whether an object consists of its name only."""
+    return {*thing} == {"apiVersion", "kind", "metadata"} and {*thing["metadata"]} <= {"name", "namespace"}
+
+
+def in_phases(things: Iterable[Object]) -> list[list[Object]]:
+    """Return objects in the order in which they must be applied; those in one phase are applied in parallel."""
+    phases: list[list[Object]] = [[], [], []]
+    for thing in things:
+        kind = thing["kind"]
+        is_last = kind in LAST or kind.endswith(LAST_ENDINGS)
+        phases[0 if kind in FIRST else 2 if is_last else 1].append(thing)
+    return phases
+
+
+def resources_of(things: Iterable[Mapping[str, Any]]) -> dict[tuple[str, str], Resource]:
+    """Return the resources of the kinds that these CustomResourceDefinitions define, by apiVersion and kind."""
+    found = {}
+    for thing in things:
+        if thing["kind"] != "CustomResourceDefinition":
+            continue
+        spec = thing["spec"]
+        for version in spec["versions"]:
+            api_version = f"{spec['group']}/{version['name']}"
+            resource = Resource(api_version, spec["names"]["plural"], spec["scope"] == "Namespaced")
+            found[api_version, spec["names"]["kind"]] = resource
+    return found
+
+
+def is_part_of(thing: Mapping[str, Any], name: str) -> bool:
+    """Return whether we labelled an object as part of the set. A copy by somebody else has the label, but not from
+    us."""
+    if (thing["metadata"].get("labels") or {}).get(PART_OF) != name:
+        return False
+    return any(
+        f"f:{PART_OF}" in entry.get("fieldsV1", {}).get("f:metadata", {}).get("f:labels", {})
+        for entry in _applied(thing)
+    )
+
+
+def was_ours(thing: Mapping[str, Any]) -> bool:
+    """Return whether a version of this collection that had no labels yet applied the object."""
+    return PART_OF not in (thing["metadata"].get("labels") or {}) and bool(_applied(thing))
+
+
+def _applied(thing: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    entries = thing["metadata"].get("managedFields") or ()
+    return [entry for entry in entries if (entry.get("manager"), entry.get("operation")) == (FIELD_MANAGER, "Apply")]
+
+
+def missing_service(definition: Mapping[str, Any]) -> str:
+    """Return a reason while the API does not serve the kind of a CustomResourceDefinition yet, empty once it does."""
+    conditions = definition.get("status", {}).get("conditions") or ()
+    is_established = any((item["type"], item["status"]) == ("Established", "True") for item in conditions)
+    return "" if is_established else "the API does not serve this kind"
+
+
+def lost_nodes(nodes: Iterable[Mapping[str, Any]]) -> set[str]:
+    """Return the names of nodes that no longer report to the API server."""
+    return {
+        node["metadata"]["name"]
+        for node in nodes
+        for condition in node.get("status", {}).get("conditions") or ()
+        if (condition["type"], condition["status"]) == ("Ready", "Unknown")
+    }
+
+
+def missing_pods(thing: Mapping[str, Any], lost: int = 0) -> str:
+    """Return which pods of a workload are not up to date and ready yet, empty if all are.
+
+    lost: the number of pods that cannot become ready, because their nodes are down.
+    """
+    spec, status = thing.get("spec", {}), thing.get("status", {})
+    if thing["kind"] == "DaemonSet":
+        desired, updated = status.get("desiredNumberScheduled"), status.get("updatedNumberScheduled", 0)
+        ready = status.get("numberReady", 0)
+    else:
+        desired, updated = spec.get("replicas", 1), status.get("updatedReplicas", 0)
+        ready = status.get("readyReplicas", 0)
+    if desired is None or status.get("observedGeneration", 0) < thing["metadata"].get("generation", 0):
+        return "kube-controller-manager has not processed the change yet"
+    if min(updated, ready + lost) >= desired:
+        return ""
+    return f"{updated} of {desired} pods are up to date, {ready} are ready"
+
+
+def unserved(ingresses: Iterable[Mapping[str, Any]], ended: Collection[str]) -> list[str]:
+    """Return the names of Ingresses that have no other class than those that end.
+
+    During a change, an Ingress can have two: Traefik goes by ingressClassName, F5's NGINX by the annotation.
+    """
+    found = []
+    for thing in ingresses:
+        metadata = thing["metadata"]
+        classes = {thing["spec"].get("ingressClassName"), (metadata.get("annotations") or {}).get(CLASS_ANNOTATION)}
+        if (classes := classes - {None}) and classes <= set(ended):
+            found.append(f"{metadata['namespace']}/{metadata['name']}")
+    return sorted(found)
+
+
+def describe_command(thing: Mapping[str, Any]) -> str:
+    """Return the command that shows why an object is not ready."""
+    metadata = thing["metadata"]
+    where = f" -n {metadata['namespace']}" if metadata.get("namespace") else ""
+    return f"kubectl{where} describe {thing['kind'].lower()} {metadata['name']}"
+
+
+def difference(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, str]:
+    """Return the diff of one object, without the contents of Secrets, and only one line for a definition of a kind."""
+    thing = after or before or {}
+    name = title(thing)
+    if thing["kind"] == "CustomResourceDefinition":
+        # Their schemas have thousands of lines.
+        return {"prepared": f"{name}: {'updated' if before and after else 'created' if after else 'removed'}\n"}
+    return {
+        "before_header": name,
+        "after_header": name,
+        "before": _text(before, None),
+        "after": _text(after, before),
+    }
+
+
+def _text(thing: Mapping[str, Any] | None, before: Mapping[str, Any] | None) -> str:
+    if not thing:
+        return ""
+    shown = content(thing)
+    metadata = {name: value for name, value in shown["metadata"].items() if name not in UNREAD}
+    notes = {name: value for name, value in (metadata.pop("annotations", None) or {}).items() if name != LAST_APPLIED}
+    shown["metadata"] = {**metadata, **({"annotations": notes} if notes else {})}
+    if thing["kind"] == "Secret":
+        for part in ("data", "stringData"):
+            if part in shown:
+                shown[part] = _hidden(shown[part] or {}, (before or {}).get(part) or {})
+    return yaml.safe_dump(shown, sort_keys=True, allow_unicode=True, width=120)
+
+
+def _hidden(values: Mapping[str, str], before: Mapping[str, str]) -> dict[str, str]:
+    return {
+        name: "(secret, changed)" if name in before and before[name] != value else "(secret)"
+        for name, value in values.items()
+    }
+
+
+def remedy(status: int, reason: str) -> str:
+    """Return what to do about an error from the API, empty if its message says it."""
+    if status == 404:
+        return "Create its namespace, or install the CustomResourceDefinition of its kind, first."
+    if status in (400, 422):
+        if "immutable" in reason:
+            return "Delete the object with kubectl and run this again."
+        return "Fix the value in the variable or template that it comes from."
+    return ""

@@ -1,0 +1,100 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The sources of a host's artifacts, and copying files from the controller."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import load, with_checksums
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import (
+    NoChecksumError,
+    no_checksum,
+    supply,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+
+display = Display()
+CHECKSUMS_AT_ONCE = 8
+
+
+def settings(action: ActionBase, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return source, folder, proxy, checksums and catalogue, from the arguments or the contract's variables."""
+
+    def variable(name: str) -> Any:
+        value = task_vars.get(name)
+        return None if value is None else action._templar.template(value)
+
+    proxy = str(variable("plainkube_http_proxy") or "")
+    return {
+        "source": str(arguments.get("source") or variable("plainkube_artifact_source") or "upstream"),
+        "folder": str(arguments.get("folder") or variable("plainkube_artifact_folder") or ""),
+        "proxy": Proxy(proxy, tuple((variable("cluster_facts") or {}).get("no_proxy", ()))) if proxy else NONE,
+        "checksums": arguments.get("checksums") or variable("plainkube_artifact_checksums"),
+        "catalogue": load(arguments["catalogue"]) if arguments.get("catalogue") else shipped_catalogue(),
+    }
+
+
+def catalogue_for(where_from: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the catalogue with the user's checksums. where_from: the result of settings()."""
+    return with_checksums(where_from["catalogue"], where_from["checksums"])
+
+
+def catalogue_of(action: ActionBase, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the shipped catalogue with the user's checksums, for a task that may not need the other settings."""
+    return with_checksums(shipped_catalogue(), action._templar.template(task_vars.get("plainkube_artifact_checksums")))
+
+
+def supplies(where_from: Mapping[str, Any], plans: list[Any], artifacts: list[Any]) -> list[dict[str, Any]]:
+    """Return the source of each item that has to be installed, and an empty mapping for the others.
+
+    where_from: the result of settings().
+    """
+
+    def where(index: int) -> dict[str, Any] | PlainkubeError:
+        if not plans[index]["install"]:
+            return {}
+        try:
+            return supply(artifacts[index], where_from["source"], where_from["folder"], where_from["proxy"])
+        except PlainkubeError as error:
+            return error
+
+    with ThreadPoolExecutor(CHECKSUMS_AT_ONCE) as pool:
+        found = list(pool.map(where, range(len(artifacts))))
+    unproven = [fault.artifact for fault in found if isinstance(fault, NoChecksumError)]
+    others = [
+        str(fault) for fault in found if isinstance(fault, PlainkubeError) and not isinstance(fault, NoChecksumError)
+    ]
+    refuse([*others, no_checksum(unproven) if unproven else None])
+    return [supplied for supplied in found if isinstance(supplied, dict)]
+
+
+def requests(
+    action: ActionBase, items: list[Any], found: list[dict[str, Any]], artifacts: list[Any]
+) -> list[dict[str, Any]]:
+    """Return what the host needs to install the items, after copying files to it that come from the controller."""
+    whole = []
+    for item, artifact, supplied in zip(items, artifacts, found):
+        if "local" in supplied:
+            supplied["pushed"] = _push(action, artifact.title, supplied["local"], artifact.mirror_path)
+        whole.append({**item, "members_in": artifact.members_in, **supplied})
+    return whole
+
+
+def _push(action: ActionBase, title: str, local: str, name: str) -> str:
+    """Copy a file to the host's temporary folder. The module removes it after the installation."""
+    shell = action._connection._shell
+    if not shell.tmpdir:
+        action._make_tmp_path()
+    remote: str = shell.join_path(shell.tmpdir, name.replace("/", "-"))
+    display.vv(f"artifacts: sending {title}")
+    action._transfer_file(local, remote)
+    action._fixup_perms2((shell.tmpdir, remote))
+    return remote

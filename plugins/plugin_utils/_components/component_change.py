@@ -1,0 +1,129 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Comparing a component's record with the state of a host."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
+    ROOT,
+    ArtifactsError,
+    compare,
+    diff_of,
+    is_change,
+    refuse,
+    title,
+    wanted_links,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import file_changes, unit_plans
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan, make_diff, wanted_units
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
+
+
+class ComponentChange:
+    """The differences, and what they require."""
+
+    def __init__(
+        self, record: Mapping[str, list[Any]], leaves: list[Leaf], facts: Mapping[str, Any], about: Mapping[str, Any]
+    ) -> None:
+        """Compare a record with facts. record: described artifacts, completed files, validated units.
+
+        about: component, host, state_dir, check_mode. Raises PlainkubeError with all obstacles.
+        """
+        self.items: list[dict[str, Any]] = record["artifacts"]
+        self.units: list[dict[str, Any]] = record["units"]
+        self.unfinished = about["component"] in facts["unfinished"]
+        self.architecture = ARCHITECTURES.get(facts["machine"], "")
+        if self.items and not self.architecture:
+            raise ArtifactsError(
+                f"the host's architecture is {facts['machine']}, but there are artifacts only for x86_64 and aarch64"
+            )
+        self.artifacts = [
+            compare(ROOT, item, facts["artifacts"][title(item)], self.architecture) for item in self.items
+        ]
+        refuse([fault for plan in self.artifacts for fault in plan["faults"]])
+        answers = [facts["certificates"][leaf.certificate] for leaf in leaves]
+        self.certificates = LeafCertificates(leaves, answers, about["state_dir"], about["host"], about["check_mode"])
+        self.files = file_changes(record["files"], facts)
+        self.replaced = [item for item in record["replaces"] if facts["replaces"][item["path"]]]
+        self.plans: list[Plan] = unit_plans(wanted_units(self.units), facts, self._changed_paths())
+
+    def _changed_paths(self) -> list[str]:
+        """Return the paths that will change."""
+        links = [
+            path
+            for item, plan in zip(self.items, self.artifacts, strict=True)
+            for path in (wanted_links(ROOT, item) if plan["install"] else plan["links"])
+        ]
+        certificates = [
+            path for leaf in self.certificates.key_requests() for path in (leaf["certificate"], leaf["key"])
+        ]
+        return [*links, *certificates, *(change.item["path"] for change in self.files)]
+
+    @property
+    def changed(self) -> bool:
+        """Whether anything has to be changed on the host."""
+        return bool(self.changes()) or any(plan.changed for plan in self.plans)
+
+    @property
+    def pending(self) -> bool:
+        """Whether a unit is still starting, or an interrupted change would be rolled back at the next boot."""
+        return self.unfinished or any(plan.waits for plan in self.plans)
+
+    @property
+    def interrupts(self) -> dict[str, list[str]]:
+        """The units whose running process will be interrupted, with the reasons."""
+        replaced = {item["unit"]: ["a unit of our own replaces it"] for item in self.replaced}
+        return {plan.wanted.name: list(plan.reasons) for plan in self.plans if plan.disturbs} | replaced
+
+    @property
+    def links(self) -> dict[str, str]:
+        """The links that have to change, with their new targets."""
+        return {path: target for plan in self.artifacts for path, target in plan["links"].items()}
+
+    def changes(self) -> list[dict[str, Any]]:
+        """Return the differences with their reasons."""
+        artifacts = [
+            {"what": title(item), "reasons": [f"{plan['before']} -> {plan['after']}"]}
+            for item, plan in zip(self.items, self.artifacts, strict=True)
+            if is_change(plan)
+        ]
+        certificates = [
+            {"what": f"certificate {row['name']}", "reasons": row["reasons"]}
+            for row in self.certificates.report()
+            if row["changed"]
+        ]
+        return [
+            *artifacts,
+            *certificates,
+            *({"what": change.item["path"], "reasons": list(change.reasons)} for change in self.files),
+            *({"what": item["path"], "reasons": [f"removed, and {item['unit']} stopped"]} for item in self.replaced),
+        ]
+
+    def readable_paths(self) -> list[str]:
+        """Return the files whose present content may appear in a diff."""
+        return [
+            change.item["path"]
+            for change in self.files
+            if change.found.kind == files.FILE and change.wanted.state == files.FILE and not change.wanted.secret
+        ]
+
+    def diffs(self, texts: Mapping[str, str]) -> list[dict[str, str]]:
+        """Return all diffs for Ansible. texts: the present contents of readable_paths()."""
+        found = [diff_of(self.items, self.artifacts)] if any(map(is_change, self.artifacts)) else []
+        found += self.certificates.diffs()
+        for change in self.files:
+            text = texts.get(change.item["path"], "").encode("utf-8", "surrogateescape")
+            found.append(files.diff(change.wanted, replace(change.found, content=text)))
+        for item in self.replaced:
+            before = "".join(f"{name}\n" for name in (item["unit"], item["path"], *item.get("also", ())))
+            found.append(
+                {"before_header": "of an earlier release", "after_header": "gone", "before": before, "after": ""}
+            )
+        return [*found, make_diff(self.plans)] if any(plan.changed for plan in self.plans) else found

@@ -1,0 +1,44 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Loading once what the workers of a run need.
+
+Ansible starts a worker for each task and host, as a copy of its main process. With 83 hosts these are thousands, and
+each would read the components' records and import the collection's plugins again.
+"""
+
+from __future__ import annotations
+
+import contextlib
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.json import Direction, get_module_encoder
+from ansible.plugins.loader import lookup_loader
+from ansible.template import Templar, trust_as_template
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import PACKAGE, sources_of
+
+COLLECTION = "plainkube.cluster"
+# Those that every host uses, as templates name them: Ansible stores what it finds by that name.
+OWN_LOOKUPS = ("_rendered", "components", "ports", "state_file")
+LOOKUPS = ("env", "ansible.builtin.file", *(f"{COLLECTION}.{name}" for name in OWN_LOOKUPS))
+# To find one filter or test, Ansible imports all of its collection. It looks for those of Jinja in ansible.builtin.
+WITH_PLUGINS = f"({{}} | {COLLECTION}.without_empty | length) is number and '' is {COLLECTION}.ip_address"
+# With what they import, these are the files of module_utils that every host is sent.
+CALLED = ("_host.runs_io", "_changes.switch_io", "_changes.facts_io", "_checks.health_io", "_preflight.preflight_io")
+
+
+def preload() -> None:
+    """Load records, the catalogue, code for hosts, JSON encoders and plugins."""
+    records()
+    of_all_roles()
+    shipped_catalogue()
+    sources_of(f"{PACKAGE}.{name}" for name in CALLED)
+    for direction in Direction:
+        get_module_encoder("legacy", direction)
+    # Tools that only read this collection's documentation import it without Ansible's search for collections.
+    with contextlib.suppress(AnsibleError, KeyError):
+        Templar(variables={}).evaluate_expression(trust_as_template(WITH_PLUGINS))
+        for name in LOOKUPS:
+            lookup_loader.get(name, class_only=True)

@@ -1,0 +1,156 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reading the components' records in roles/<role>/component.yml."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import LISTS, Query, query_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+FILE = "component.yml"
+
+
+class RecordError(PlainkubeError):
+    """A component has no record, or its record cannot be read."""
+
+
+class Role(NamedTuple):
+    """A role that has components, unrendered."""
+
+    folder: Path
+    records: dict[str, Any]
+    defaults: dict[str, Any]
+    derived: dict[str, Any]
+
+    def renderer(self, task: Renderer) -> Renderer:
+        """Return a renderer with the variables that the role's own tasks would have."""
+        return task.of_role(self.defaults, self.derived)
+
+
+def named(role_path: str, names: list[str], renderer: Renderer) -> dict[str, list[Any]]:
+    """Return the lists in the named records of a role as one record, rendered with the role's variables."""
+    records = _load(Path(role_path, FILE).resolve())
+    unknown = [name for name in names if name not in records]
+    if unknown:
+        raise RecordError(f"unknown component {', '.join(unknown)}: add it to {Path(role_path, FILE)}")
+    return {key: [item for name in names for item in renderer.template(records[name].get(key, []))] for key in LISTS}
+
+
+def of_host(task: Renderer, *keys: str) -> Iterator[tuple[dict[str, Any], Renderer]]:
+    """Yield the records of a host's components that have one of these keys, each with a renderer for its role."""
+    kinds = task.variable("cluster_kinds", [])
+    for _role, record, known in _with(keys, task):
+        if record["hosts"] in kinds and known.template(record.get("when", True)):
+            yield record, known
+
+
+def packages(task: Renderer, component: str | None) -> list[dict[str, list[str]]]:
+    """Return the packages of one component, or of each on a host, by family of distributions."""
+    if component:
+        role = _role_of(component)
+        return [role.renderer(task).template(role.records[component].get("packages", {}))]
+    return [known.template(record["packages"]) for record, known in of_host(task, "packages")]
+
+
+def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str]:
+    """Return the names for one family of distributions. lists: as packages() returns them."""
+    families = sorted({listed for by_family in lists for listed in by_family})
+    if families and family not in families:
+        raise RecordError(f"the distribution family {family} is not supported: use {' or '.join(families)}")
+    return names_for(family, lists)
+
+
+def rights(task: Renderer) -> list[str]:
+    """Return the paths of the templates with RBAC and admission rules, for all components of the cluster."""
+    return [
+        str(role.folder / "templates" / template)
+        for role, record, known in _with(["rights"], task)
+        if known.template(record.get("when", True))
+        for template in record["rights"]
+    ]
+
+
+def objects(component: str) -> list[str]:
+    """Return the paths of the templates with a component's API objects."""
+    role = _role_of(component)
+    return [str(role.folder / "templates" / template) for template in role.records[component].get("objects", ())]
+
+
+def checks(task: Renderer) -> dict[str, tuple[dict[str, Any], Renderer]]:
+    """Return the health checks of all records by name, each with a renderer that has its role's variables."""
+    return {
+        name: (definition, known)
+        for _role, record, known in _with(["checks"], task)
+        for name, definition in record["checks"].items()
+    }
+
+
+def _role_of(component: str) -> Role:
+    """Return the role that has a component's record."""
+    for role in of_all_roles():
+        if component in role.records:
+            return role
+    raise RecordError(f"unknown component {component}: add it to the {FILE} of its role")
+
+
+def _with(keys: Sequence[str], task: Renderer) -> Iterator[tuple[Role, Any, Renderer]]:
+    """Yield the records that have one of these keys, each between its role and a renderer for that role."""
+    for role in of_all_roles():
+        if found := [record for record in role.records.values() if any(key in record for key in keys)]:
+            known = role.renderer(task)
+            yield from ((role, record, known) for record in found)
+
+
+def whole_query(task: Renderer) -> Query:
+    """Return what to look at for all components of a host.
+
+    Records that need variables of their own task are skipped: that task reads the host itself.
+    """
+    order = Query()
+    for record, known in of_host(task, *LISTS):
+        with contextlib.suppress(AnsibleError, KeyError, TypeError):
+            order = order.and_also(query_of({key: _places(record.get(key, []), known) for key in LISTS}))
+    return order
+
+
+def _places(items: Any, renderer: Renderer) -> list[dict[str, Any]]:
+    """Return only the keys of items that are needed to look at the host, rendered."""
+    kept = ("name", "version", "certificate", "key", "path", "template", "state", "inputs")
+    if isinstance(items, str):
+        items = renderer.template(items)
+    rendered: list[dict[str, Any]] = renderer.template(
+        [{key: item[key] for key in kept if key in item} for item in items]
+    )
+    return rendered
+
+
+@functools.cache
+def of_all_roles() -> list[Role]:
+    """Return the roles that have components."""
+
+    def variables(path: Path, part: str) -> dict[str, Any]:
+        file = path.with_name(part) / "main.yml"
+        return _load(file) if file.exists() else {}
+
+    paths = sorted(ROLES.glob(f"*/{FILE}"))
+    return [Role(path.parent, _load(path), variables(path, "defaults"), variables(path, "vars")) for path in paths]
+
+
+@functools.cache
+def _load(path: Path) -> dict[str, Any]:
+    """Return the content of a file, which all callers share and must not change."""
+    found = DataLoader().load_from_file(str(path), unsafe=True, trusted_as_template=True)
+    if not isinstance(found, dict):
+        raise RecordError(f"{path}: is not a mapping of component names to records")
+    return found

@@ -1,0 +1,423 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Creating the files that only the controller may have: CAs, shared secrets and the admin kubeconfig.
+
+CAs and shared secrets are created once and never replaced, because the whole cluster depends on them. Files are written
+atomically, and in an order that lets the next run distinguish an interrupted creation from a lost file.
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import secrets
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
+    INTERRUPTED,
+    CertificateError,
+    Leaf,
+    Present,
+    differences,
+    moment,
+    validity,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import kubeconfig
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+    CLUSTER_NAME,
+    ENCRYPTION_KEY,
+    FORMAT,
+    RESTORE,
+    SERVICE_ACCOUNT_KEY,
+    SERVICE_ACCOUNT_PUBLIC_KEY,
+    StateFolder,
+    authority_certificate,
+    authority_key,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import yaml_text
+from cryptography.hazmat.primitives.asymmetric import rsa
+
+MISSING = "missing"
+OPEN_TO_OTHERS = "accessible to other users"
+TAKEN_BACK = "recovered from the hosts"
+SIGNS_AUTHORITIES = "can sign other CAs"
+# Suffix of a signed certificate until its key is in place.
+PENDING_SUFFIX = ".plainkube-pending"
+ENCRYPTION_KEY_BYTES = 32
+# Every OpenID Connect relying party must support RS256, so tokens also work outside the cluster. RSA with 3072 bits is
+# as strong as P-256.
+SERVICE_ACCOUNT_KEY_BITS = 3072
+# No certificate has a longer lifetime. A CA with more time left than this shortens none.
+WARN_BEFORE = timedelta(days=365)
+# Used instead of a host name to stagger lifetimes.
+CONTROLLER = "controller"
+RESTORE_SECRET = (
+    "it is never replaced automatically, since the running cluster depends on it. "
+    "Restore it from a backup of the state folder"
+)
+
+
+@dataclass(frozen=True)
+class AuthoritySpec:
+    """A desired CA."""
+
+    name: str
+    common_name: str
+    lifetime: timedelta
+
+
+@dataclass(frozen=True)
+class AdminSpec:
+    """The desired admin kubeconfig. authority: the name of the CA that signs it; servers: as in Kubeconfig."""
+
+    path: str
+    server: str
+    user: str
+    organizations: tuple[str, ...]
+    lifetime: timedelta
+    authority: str
+    servers: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The result for one file. reasons is empty if nothing had to change."""
+
+    name: str
+    reasons: tuple[str, ...] = ()
+    not_after: str | None = None
+    fingerprint: str | None = None
+
+
+class StateMaker:
+    """Creates and updates the files of a state folder. In check mode it only reports what it would do."""
+
+    def __init__(self, folder: StateFolder, now: datetime, check_mode: bool) -> None:
+        self.folder = folder
+        self.now = now
+        self.check_mode = check_mode
+        self.outcomes: list[Outcome] = []
+        self.warnings: list[str] = []
+        self.authorities: dict[str, x509.Authority] = {}
+
+    def make_folder(self) -> None:
+        """Create the folder itself, accessible only to its owner."""
+        path = self.folder.path
+        reasons: list[str] = []
+        if not path.exists():
+            reasons.append(MISSING)
+            if not self.check_mode:
+                path.mkdir(mode=0o700, parents=True)
+        elif not path.is_dir():
+            raise CertificateError(f"state_dir {path} is not a folder: choose another path or move it away")
+        if path.exists() and self.folder.mode() & 0o077:
+            reasons.append(OPEN_TO_OTHERS)
+            if not self.check_mode:
+                path.chmod(0o700)
+        self.outcomes.append(Outcome(str(path), tuple(reasons)))
+        if path.exists() and in_git_work_tree(path):
+            self.warnings.append(
+                f"the state folder {path} is inside a Git work tree that does not ignore it, so its private keys "
+                "could be committed. Set plainkube_state_dir to a folder outside, or add it to .gitignore."
+            )
+
+    def make_parts(self) -> None:
+        """Create the subfolders."""
+        for part in ("pki", "secrets"):
+            if not self.check_mode:
+                self.folder.file(part).mkdir(mode=0o700, exist_ok=True)
+
+    def record_format(self) -> None:
+        """Record the version of the folder's format, so that a release that is too old for it refuses the folder."""
+        found, version = self.folder.version(), str(STATE_FOLDER.version)
+        if found != version:
+            self.write(FORMAT, f"{version}\n".encode(), 0o644)
+            self.outcomes.append(Outcome(FORMAT, (f"was {found}" if found else MISSING,)))
+
+    def take_back(self, comparison: Comparison) -> bool:
+        """Recover missing certificates from the hosts. In check mode, return whether something is still missing.
+
+        Raises CertificateError if secrets are missing that the hosts have and that were not recovered before.
+        """
+        if comparison.secrets and not self.check_mode:
+            raise CertificateError(
+                "\n".join(
+                    f"{self.folder.file(name)} is missing, but {', '.join(hosts)} have it: run this without --limit"
+                    for name, hosts in comparison.secrets.items()
+                )
+            )
+        for name, text in comparison.certificates.items():
+            self.write(name, text.encode(), 0o644)
+            self.outcomes.append(Outcome(name, (TAKEN_BACK,)))
+        return self.check_mode and bool(comparison.secrets or comparison.certificates)
+
+    def name_cluster(self, cluster: str) -> None:
+        """Record the name of the cluster. Raises CertificateError if the folder belongs to another cluster."""
+        reasons: tuple[str, ...] = ()
+        if self.folder.exists(CLUSTER_NAME):
+            found = self.folder.read(CLUSTER_NAME).decode("utf-8", "replace").strip()
+            if found != cluster:
+                raise CertificateError(
+                    f"state_dir {self.folder.path} belongs to cluster '{found}', not to '{cluster}': "
+                    "each cluster needs its own state folder"
+                )
+        else:
+            reasons = (MISSING,)
+            self.write(CLUSTER_NAME, f"{cluster}\n".encode())
+        self.outcomes.append(Outcome(CLUSTER_NAME, reasons))
+
+    def make_authorities(self, specs: Sequence[AuthoritySpec]) -> None:
+        """Create missing CAs, and check the existing ones."""
+        for spec in specs:
+            self._authority(spec)
+
+    def _authority(self, spec: AuthoritySpec) -> None:
+        certificate_name, key_name = authority_certificate(spec.name), authority_key(spec.name)
+        pending = certificate_name + PENDING_SUFFIX
+        reasons: list[str] = []
+        if not self.folder.exists(certificate_name) and self.folder.exists(key_name):
+            # The key is renamed before the certificate. If the certificate is still pending, a run was killed in
+            # between. Otherwise it was lost.
+            if not self.folder.exists(pending):
+                raise CertificateError(
+                    f"{self.folder.file(certificate_name)} is missing, but {self.folder.file(key_name)} exists: "
+                    f"{RESTORE}"
+                )
+            reasons.append(INTERRUPTED)
+            if self.check_mode:
+                self.outcomes.append(Outcome(certificate_name, tuple(reasons)))
+                return
+            self.rename(pending, certificate_name)
+
+        if self.folder.exists(certificate_name):
+            authority = self.folder.authority(spec.name)
+            self._check_authority(spec, authority)
+            if x509.path_length(authority.certificate) != 0:
+                # Earlier releases signed another CA with it, whose key was on hosts.
+                reasons.append(SIGNS_AUTHORITIES)
+                authority = x509.without_intermediates(authority)
+                self.write(certificate_name, x509.certificate_pem([authority.certificate]).encode(), 0o644)
+            if self.close(key_name):
+                reasons.append(OPEN_TO_OTHERS)
+        else:
+            reasons.append(MISSING)
+            if self.check_mode:
+                self.outcomes.append(Outcome(certificate_name, tuple(reasons), moment(self.now + spec.lifetime)))
+                return
+            authority = x509.make_authority(spec.name, spec.common_name, spec.lifetime, 0, None, self.now)
+            self.write_authority(authority)
+        self.authorities[spec.name] = authority
+        self.outcomes.append(
+            Outcome(
+                certificate_name, tuple(reasons), moment(authority.not_after), x509.fingerprint(authority.certificate)
+            )
+        )
+
+    def write_authority(self, authority: x509.Authority) -> None:
+        """Write both files of a CA. The certificate is renamed last, so that the next run can complete this."""
+        certificate_name = authority_certificate(authority.name)
+        pending = certificate_name + PENDING_SUFFIX
+        self.write(pending, x509.certificate_pem([authority.certificate]).encode(), 0o644)
+        self.write(authority_key(authority.name), x509.key_pem(authority.key))
+        self.rename(pending, certificate_name)
+
+    def _check_authority(self, spec: AuthoritySpec, authority: x509.Authority) -> None:
+        """Raise CertificateError if an existing CA is not the desired one. Warn if it expires soon."""
+        path = self.folder.file(authority_certificate(spec.name))
+        if authority.common_name != spec.common_name:
+            raise CertificateError(
+                f"{path} is the CA '{authority.common_name}', not '{spec.common_name}': "
+                f"change common_name back, or choose another state_dir; {RESTORE}"
+            )
+        if not x509.is_issued_by(authority.certificate, authority.certificate):
+            raise CertificateError(f"{path} is not a self-signed CA: {RESTORE}")
+        left = authority.not_after - self.now
+        lifetime = authority.not_after - authority.certificate.not_valid_before_utc
+        if left <= timedelta(0):
+            self.warnings.append(
+                f"CA {spec.name} expired on {moment(authority.not_after)}: its certificates are no longer accepted."
+            )
+        elif left < min(WARN_BEFORE, lifetime / 3):
+            self.warnings.append(
+                f"CA {spec.name} expires in {left.days} days, on {moment(authority.not_after)}, and its certificates "
+                "with it. Plan its replacement."
+            )
+
+    def make_service_account_key(self) -> None:
+        """Create the key that signs service-account tokens, and the file with its public key."""
+        reasons: tuple[str, ...] = ()
+        if self.folder.exists(SERVICE_ACCOUNT_KEY):
+            try:
+                key = x509.load_key(self.folder.read(SERVICE_ACCOUNT_KEY), str(self.folder.file(SERVICE_ACCOUNT_KEY)))
+            except CertificateError as error:
+                raise CertificateError(f"{error}: {RESTORE_SECRET}") from error
+            if self.close(SERVICE_ACCOUNT_KEY):
+                reasons = (OPEN_TO_OTHERS,)
+        elif self.folder.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
+            raise CertificateError(
+                f"{self.folder.file(SERVICE_ACCOUNT_KEY)} is missing, but its public key exists: {RESTORE_SECRET}"
+            )
+        else:
+            reasons = (MISSING,)
+            if self.check_mode:
+                self.outcomes.extend(
+                    Outcome(name, reasons) for name in (SERVICE_ACCOUNT_KEY, SERVICE_ACCOUNT_PUBLIC_KEY)
+                )
+                return
+            key = rsa.generate_private_key(public_exponent=65537, key_size=SERVICE_ACCOUNT_KEY_BITS)
+            self.write(SERVICE_ACCOUNT_KEY, x509.key_pem(key))
+        self.outcomes.append(Outcome(SERVICE_ACCOUNT_KEY, reasons))
+        public = x509.public_pem(key)
+        if not self.folder.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
+            self.write(SERVICE_ACCOUNT_PUBLIC_KEY, public, 0o644)
+            self.outcomes.append(Outcome(SERVICE_ACCOUNT_PUBLIC_KEY, (MISSING,)))
+        elif self.folder.read(SERVICE_ACCOUNT_PUBLIC_KEY) != public:
+            raise CertificateError(
+                f"{self.folder.file(SERVICE_ACCOUNT_PUBLIC_KEY)} is not the public key of "
+                f"{self.folder.file(SERVICE_ACCOUNT_KEY)}: {RESTORE_SECRET}"
+            )
+
+    def make_encryption_key(self) -> None:
+        """Create the key that encrypts Secrets. It is never overwritten: without it the data is lost."""
+        reasons: tuple[str, ...] = ()
+        if self.folder.exists(ENCRYPTION_KEY):
+            try:
+                size = len(base64.b64decode(self.folder.read(ENCRYPTION_KEY).strip(), validate=True))
+            except binascii.Error:
+                size = 0
+            if size != ENCRYPTION_KEY_BYTES:
+                raise CertificateError(
+                    f"{self.folder.file(ENCRYPTION_KEY)} is not a key of {ENCRYPTION_KEY_BYTES} bytes in base64: "
+                    f"{RESTORE_SECRET}"
+                )
+            if self.close(ENCRYPTION_KEY):
+                reasons = (OPEN_TO_OTHERS,)
+        else:
+            reasons = (MISSING,)
+            # Without a line break at the end, since the value is used inside quotes.
+            self.write(ENCRYPTION_KEY, base64.b64encode(secrets.token_bytes(ENCRYPTION_KEY_BYTES)))
+        self.outcomes.append(Outcome(ENCRYPTION_KEY, reasons))
+
+    def make_admin_kubeconfig(self, cluster: str, spec: AdminSpec) -> None:
+        """Create or renew the admin kubeconfig."""
+        path = Path(spec.path).expanduser()
+        leaf = Leaf(
+            name=path.name,
+            certificate=str(path),
+            key=str(path),
+            authority=spec.authority,
+            common_name=spec.user,
+            usages=("client",),
+            lifetime=spec.lifetime,
+            organizations=tuple(sorted(set(spec.organizations))),
+        )
+        if spec.authority not in self.authorities:
+            # This happens only in check mode: the CA does not exist yet.
+            self.outcomes.append(Outcome(str(path), (MISSING,), moment(self.now + spec.lifetime)))
+            return
+        authority = self.authorities[spec.authority]
+        authority_pem = x509.certificate_pem([authority.certificate]).encode()
+        reasons: list[str] = []
+        not_after = None
+        if not path.exists():
+            reasons.append(MISSING)
+        else:
+            present = read_kubeconfig(path)
+            if present is None:
+                reasons.append("damaged")
+            else:
+                there = credentials(present, authority)
+                reasons.extend(differences(leaf, there, self.now).issue)
+                not_after = moment(there.issued.not_after) if there.issued else None
+                if (present.server, present.servers) != (spec.server, spec.servers):
+                    reasons.append("server differs")
+                if present.authority != authority_pem:
+                    reasons.append("trusted CA differs")
+                if (present.cluster, present.user) != (cluster, spec.user):
+                    reasons.append("name of context or user differs")
+            if path.stat().st_mode & 0o077:
+                reasons.append(OPEN_TO_OTHERS)
+        if reasons:
+            not_after = moment(validity(leaf, CONTROLLER, self.now, authority.not_after)[1])
+            if not self.check_mode:
+                key = x509.new_key()
+                certificate = x509.issue_leaf(leaf, key.public_key(), authority, CONTROLLER, self.now)
+                content = kubeconfig.render(
+                    kubeconfig.Kubeconfig(
+                        cluster=cluster,
+                        server=spec.server,
+                        user=spec.user,
+                        authority=authority_pem,
+                        certificate=x509.certificate_pem([certificate, *authority.chain]).encode(),
+                        key=x509.key_pem(key),
+                        servers=spec.servers,
+                    )
+                )
+                path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                write_atomically(str(path), yaml_text.document(content).encode(), 0o600)
+        self.outcomes.append(Outcome(str(path), tuple(reasons), not_after))
+
+    def write(self, name: str, content: bytes, mode: int = 0o600) -> None:
+        """Write a file in the folder, except in check mode."""
+        if not self.check_mode:
+            write_atomically(str(self.folder.file(name)), content, mode)
+
+    def rename(self, old: str, new: str) -> None:
+        """Rename a file in the folder, and sync the change to disk."""
+        self.folder.file(old).rename(self.folder.file(new))
+        sync_folder(str(self.folder.file(new).parent))
+
+    def close(self, name: str) -> bool:
+        """Restrict a secret file to its owner. Return whether that was necessary."""
+        is_open = bool(self.folder.mode(name) & 0o077)
+        if is_open and not self.check_mode:
+            self.folder.file(name).chmod(0o600)
+        return is_open
+
+
+def credentials(present: kubeconfig.Kubeconfig, authority: x509.Authority) -> Present:
+    """Return the certificate and key of a kubeconfig in the form that differences() compares."""
+    certificates = x509.load_certificates(present.certificate)
+    try:
+        key = x509.public_digest(x509.load_key(present.key, "the key in the kubeconfig").public_key())
+    except CertificateError:
+        key = None
+    return Present(
+        issued=x509.read_issued(certificates[0]) if certificates else None,
+        by_authority=bool(certificates)
+        and x509.is_issued_by(certificates[0], authority.certificate)
+        and certificates[1:] == authority.chain,
+        key=key,
+    )
+
+
+def read_kubeconfig(path: Path) -> kubeconfig.Kubeconfig | None:
+    """Return the content of a kubeconfig that we created, or None for any other file."""
+    try:
+        return kubeconfig.parse(yaml.safe_load(path.read_text(encoding="utf-8")))
+    except (yaml.YAMLError, UnicodeDecodeError):
+        return None
+
+
+def in_git_work_tree(path: Path) -> bool:
+    """Return whether the folder's files could be committed to a Git repository."""
+    try:
+        # 0: ignored. 1: not ignored. 128: not a work tree.
+        return commands.run(["git", "-C", str(path), "check-ignore", "--quiet", str(path / "pki")], 60).rc == 1
+    except commands.CannotRun:
+        return False
+
+
+def specs_from(authorities: Sequence[Mapping[str, Any]]) -> list[AuthoritySpec]:
+    """Return the CAs in the arguments of a task."""
+    return [AuthoritySpec(item["name"], item["common_name"], timedelta(days=item["days"])) for item in authorities]

@@ -1,0 +1,344 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Comparing the controller's state folder with the cluster that the hosts belong to. Changes nothing.
+
+An existing cluster must never get new CAs or secrets by accident: files that the folder has lost are recovered from a
+host, or the run stops. New ones are created only if every host was checked and none belongs to a cluster.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timezone
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import HOST_FILES
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import (
+    AUTHORITIES,
+    ENCRYPTION,
+    FORMAT,
+    digest,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import (
+    SIGNER,
+    HostSigners,
+    Report,
+    compare_signers,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+    CLUSTER_NAME,
+    ENCRYPTION_KEY,
+    SERVICE_ACCOUNT_KEY,
+    SERVICE_ACCOUNT_PUBLIC_KEY,
+    StateFolder,
+    authority_certificate,
+    authority_key,
+)
+from cryptography.x509 import Certificate
+
+SHOWN_DIGITS = 16
+USES = {SERVICE_ACCOUNT_KEY: "the tokens of all pods", ENCRYPTION_KEY: "all Secrets"}
+WHERE = (
+    "Restore it from a backup of the folder, or copy it from the controller and user that ran site.yml before "
+    "(its path is plainkube_state_dir). If the hosts have a sealed copy, set plainkube_state_passphrase."
+)
+GONE = (
+    "Without it, the cluster keeps running until its certificates expire. To start over without the cluster's data, "
+    "run playbooks/reset.yml first."
+)
+
+
+@dataclass(frozen=True)
+class Host:
+    """The identity of the cluster that a host belongs to.
+
+    encrypts_otherwise: its API server has another key name, provider or resource than this collection configures.
+    trusted_clients: its list of the CAs that API servers trust. format: the version of our files on it.
+    """
+
+    name: str
+    authorities: Mapping[str, Certificate] = field(default_factory=dict)
+    kubelet: Certificate | None = None
+    signer: Certificate | None = None
+    service_account: str = ""
+    encryption_keys: Sequence[str] = ()
+    encrypts_otherwise: bool = False
+    trusted_clients: str = ""
+    format: str | None = None
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """The result of a comparison.
+
+    certificates: the text of files that are missing in the folder. secrets: other missing files, with the hosts that
+    have them.
+    """
+
+    faults: tuple[str, ...] = ()
+    certificates: Mapping[str, str] = field(default_factory=dict)
+    secrets: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    signers: HostSigners = field(default_factory=HostSigners)
+
+
+def read_host(name: str, identity: Mapping[str, Any]) -> Host:
+    """Return the identity that a host has reported (module_utils/_host/identity.py), without unreadable parts."""
+    authorities = {
+        authority: certificates[0]
+        for authority, pem in (identity.get("authorities") or {}).items()
+        if (certificates := x509.load_certificates(pem.encode()))
+    }
+    service_account = ""
+    if identity.get("service_account"):
+        try:
+            key = x509.load_public_key(identity["service_account"].encode(), f"the service-account key of {name}")
+            service_account = x509.public_digest(key)
+        except CertificateError:
+            pass
+    kubelet, signer = (x509.load_certificates((identity.get(key) or "").encode()) for key in ("kubelet", "signer"))
+    return Host(
+        name,
+        authorities,
+        kubelet[0] if kubelet else None,
+        signer[0] if signer else None,
+        service_account,
+        tuple(identity.get("encryption_keys") or ()),
+        bool(identity.get("encrypts_otherwise")),
+        identity.get("trusted_clients") or "",
+        identity.get("format"),
+    )
+
+
+def format_faults(hosts: Iterable[Host]) -> list[str]:
+    """Return which hosts have files that this release cannot read."""
+    return [f"{fault}." for host in hosts if (fault := HOST_FILES.fault(host.format, f"{FORMAT} on {host.name}"))]
+
+
+def is_control_plane(variables: Mapping[str, Any]) -> bool:
+    """Return whether the inventory makes a host a part of the control plane, whatever it calls that group."""
+    return variables.get(GROUP_VARIABLES["control_plane"], "control_plane") in variables.get("group_names", ())
+
+
+def hosts_from(
+    names: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], facts: str
+) -> tuple[list[Host], list[str]]:
+    """Return the hosts that were checked, and the names of the others. facts: the variable with the result of each.
+
+    Only control-plane hosts have the shared secrets. On other hosts, an intruder may have placed them.
+    """
+    asked, unknown = [], []
+    for name in names:
+        said = (hostvars[name].get(facts) or {}).get("facts") or {}
+        if "identity" in said:
+            host = read_host(name, said["identity"])
+            if not is_control_plane(hostvars[name]):
+                host = replace(host, signer=None, service_account="", encryption_keys=(), encrypts_otherwise=False)
+            asked.append(host)
+        else:
+            unknown.append(name)
+    return asked, unknown
+
+
+def cluster_of(certificate: Certificate, authority: str) -> str:
+    """Return the cluster in the name of a CA's certificate, or the whole name if the CA is not one of ours."""
+    return x509.common_name(certificate.subject).removesuffix(f" {authority}")
+
+
+def shown(certificate: Certificate) -> str:
+    """Return the first digits of the SHA-256 of a CA's public key, which stays the same if the CA is renewed."""
+    return x509.public_digest(certificate.public_key())[:SHOWN_DIGITS]
+
+
+def listed(names: Iterable[str]) -> str:
+    return ", ".join(sorted(names))
+
+
+class _Comparer:
+    """Collects what differs between a folder and the hosts that belong to its cluster."""
+
+    def __init__(self, folder: StateFolder, cluster: str, hosts: Sequence[Host], unknown: Sequence[str]) -> None:
+        self.folder, self.cluster, self.unknown = folder, cluster, unknown
+        self.faults = format_faults(hosts)
+        self.lost: list[str] = []
+        self.certificates: dict[str, str] = {}
+        self.secrets: dict[str, tuple[str, ...]] = {}
+        self.own = {name: self._own_certificate(name) for name in AUTHORITIES}
+        self.members = [host for host in hosts if host.authorities and not self._is_foreign(host)]
+
+    def _own_certificate(self, authority: str) -> Certificate | None:
+        name = authority_certificate(authority)
+        certificates = x509.load_certificates(self.folder.read(name)) if self.folder.exists(name) else []
+        return certificates[0] if certificates else None
+
+    def _is_foreign(self, host: Host) -> bool:
+        """Return whether a host belongs to a cluster with another name, and add that as a fault."""
+        for authority, certificate in host.authorities.items():
+            other = cluster_of(certificate, authority)
+            own = self.own[authority]
+            if other != self.cluster and (own is None or shown(certificate) != shown(own)):
+                self.faults.append(
+                    f"{host.name} belongs to the cluster '{other}', not to '{self.cluster}'. Remove it from this "
+                    "inventory, or reset it with the inventory of its own cluster first."
+                )
+                return True
+        return False
+
+    def compare(self) -> Comparison:
+        """Compare all files, except those that are derived from others."""
+        self._name()
+        for authority in AUTHORITIES:
+            self._authority(authority)
+        if not self.folder.exists(authority_certificate(SIGNER)) and not self.folder.exists(authority_key(SIGNER)):
+            self.lost += [authority_certificate(SIGNER), authority_key(SIGNER)]
+        self._secret(SERVICE_ACCOUNT_KEY, self._service_account(), lambda host: [host.service_account])
+        self._secret(ENCRYPTION_KEY, self._encryption_key(), lambda host: host.encryption_keys)
+        self._encryption()
+        if self.lost and self.members:
+            self._note_lost()
+        elif self.lost and self.unknown:
+            self.faults.append(
+                f"The state folder {self.folder.path} lacks {', '.join(self.lost)}. These files are created only for a "
+                f"new cluster, but {listed(self.unknown)} may already belong to one: run this without --limit when all "
+                "hosts answer."
+            )
+        if self.faults:
+            # In the folder of another cluster, an unknown signer is only a consequence.
+            return Comparison(tuple(self.faults), self.certificates, self.secrets)
+        reports = [Report(host.name, host.signer, host.kubelet, host.trusted_clients) for host in self.members]
+        signers = compare_signers(self.folder, reports, not self.unknown, datetime.now(timezone.utc))
+        return Comparison(signers.faults, self.certificates, self.secrets, signers)
+
+    def _name(self) -> None:
+        if self.folder.exists(CLUSTER_NAME):
+            return
+        others = {cluster_of(certificate, name) for name, certificate in self.own.items() if certificate}
+        self.faults += [
+            f"The state folder {self.folder.path} belongs to the cluster '{other}', not to '{self.cluster}'. Each "
+            "cluster needs its own state folder."
+            for other in sorted(others - {self.cluster})
+        ]
+
+    def _authority(self, authority: str) -> None:
+        own, key = self.own[authority], authority_key(authority)
+        theirs: dict[str, list[str]] = {}
+        certificates: dict[str, Certificate] = {}
+        for host in self.members:
+            if authority in host.authorities:
+                certificate = host.authorities[authority]
+                certificates[shown(certificate)] = certificate
+                theirs.setdefault(shown(certificate), []).append(host.name)
+        if own is None and len(certificates) == 1 and self._is_key_of(key, *certificates.values()):
+            self.certificates[authority_certificate(authority)] = x509.certificate_pem([*certificates.values()])
+            return
+        if own is None:
+            self.lost.append(authority_certificate(authority))
+        if not self.folder.exists(key):
+            self.lost.append(key)
+        for digits, names in theirs.items():
+            if own is not None and digits != shown(own):
+                self.faults.append(
+                    f"{listed(names)}: the CA '{x509.common_name(certificates[digits].subject)}' has another key there "
+                    f"(SHA-256 {digits}) than in {self.folder.path} ({shown(own)}). The folder was probably lost and "
+                    f"created again, or another controller has the right one. {WHERE} {GONE}"
+                )
+
+    def _is_key_of(self, name: str, certificate: Certificate) -> bool:
+        if not self.folder.exists(name):
+            return False
+        try:
+            return x509.is_key_of(x509.load_key(self.folder.read(name), name), certificate)
+        except CertificateError:
+            return False
+
+    def _service_account(self) -> str | None:
+        try:
+            if self.folder.exists(SERVICE_ACCOUNT_KEY):
+                key = x509.load_key(self.folder.read(SERVICE_ACCOUNT_KEY), SERVICE_ACCOUNT_KEY)
+                return x509.public_digest(key.public_key())
+            if self.folder.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
+                public = x509.load_public_key(self.folder.read(SERVICE_ACCOUNT_PUBLIC_KEY), SERVICE_ACCOUNT_PUBLIC_KEY)
+                return x509.public_digest(public)
+        except CertificateError:
+            # StateMaker reports damaged files.
+            pass
+        return None
+
+    def _encryption_key(self) -> str | None:
+        if not self.folder.exists(ENCRYPTION_KEY):
+            return None
+        return digest(self.folder.read(ENCRYPTION_KEY).decode("utf-8", "replace"))
+
+    def _secret(self, name: str, own: str | None, of: Callable[[Host], Sequence[str]]) -> None:
+        """Compare a secret by its digest. own: that of the folder; of: returns a host's, the one in use first."""
+        holders = {host.name: [held for held in of(host) if held] for host in self.members}
+        holders = {host: held for host, held in holders.items() if held}
+        strangers = [host for host, held in holders.items() if own is not None and own not in held]
+        several = [host for host, held in holders.items() if len(set(held)) > 1]
+        if several:
+            self.faults.append(
+                f"{listed(several)}: the API server uses several keys for {USES[name]}. This run would keep only one, "
+                "and what is encrypted with another would be lost. docs/operations.md shows how to finish the change."
+            )
+        elif strangers:
+            self.faults.append(
+                f"{listed(strangers)}: the API server uses another key than {self.folder.file(name)}. Replacing it "
+                f"would make {USES[name]} unusable. Move this file away: the next run recovers the right one from the "
+                "hosts."
+            )
+        elif not self.folder.exists(name):
+            if len({held[0] for held in holders.values()}) > 1:
+                self.faults.append(
+                    f"{self.folder.file(name)} is missing, and {listed(holders)} have different versions. {WHERE}"
+                )
+            elif holders:
+                self.secrets[name] = tuple(sorted(holders))
+            else:
+                self.lost.append(name)
+
+    def _encryption(self) -> None:
+        """Refuse to replace a configuration without which the API servers could not decrypt what is in etcd."""
+        # Several keys are a fault of their own.
+        changed = [host.name for host in self.members if host.encrypts_otherwise and len(set(host.encryption_keys)) < 2]
+        if changed:
+            self.faults.append(
+                f"{listed(changed)}: {ENCRYPTION} has another key name than key1, another provider or other resources. "
+                "This run would replace it, and what is encrypted that way would be lost, even with the same key. "
+                "docs/operations.md shows how to finish the change."
+            )
+
+    def _note_lost(self) -> None:
+        names = listed(host.name for host in self.members)
+        if not any(self.own.values()):
+            what = f"the state folder {self.folder.path} is missing or empty"
+        else:
+            what = f"the state folder {self.folder.path} lacks {', '.join(self.lost)}"
+        silent = f" {listed(self.unknown)} may have some of it: run this without --limit." if self.unknown else ""
+        self.faults.append(f"The cluster '{self.cluster}' runs on {names}, but {what}.{silent} {WHERE} {GONE}")
+
+
+def compare(folder: StateFolder, cluster: str, hosts: Sequence[Host], unknown: Sequence[str]) -> Comparison:
+    """Return the differences between the folder and the cluster that the hosts belong to.
+
+    unknown: hosts of the inventory that were not checked.
+    """
+    return _Comparer(folder, cluster, hosts, unknown).compare()
+
+
+def compare_soundly(folder: StateFolder, cluster: str, hosts: Sequence[Host], unknown: Sequence[str]) -> Comparison:
+    """Return the result of compare(). Raises CertificateError with all faults at once."""
+    found = compare(folder, cluster, hosts, unknown)
+    if found.faults:
+        raise CertificateError("Nothing was changed.\n" + "\n".join(f"- {fault}" for fault in found.faults))
+    return found
+
+
+def stranger_faults(folder: StateFolder, cluster: str, hosts: Sequence[Host]) -> list[str]:
+    """Return which hosts belong to another cluster than the state folder. What the folder lacks is not a fault here."""
+    comparer = _Comparer(folder, cluster, hosts, ())
+    for authority in AUTHORITIES:
+        comparer._authority(authority)
+    return comparer.faults

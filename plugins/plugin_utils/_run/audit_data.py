@@ -1,0 +1,40 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reading the collection's data files on the controller. Modules cannot read them on hosts."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+DATA = Path(__file__).resolve().parents[2] / "data"
+
+
+def shipped_rules() -> list[dict[str, Any]]:
+    """Return the rules of the workload audit."""
+    paths = sorted((DATA / "audit-rules").glob("*.yml"))
+    return [rule for path in paths for rule in document(f"audit-rules/{path.name}")["rules"]]
+
+
+def ingress_rules() -> list[dict[str, Any]]:
+    """Return the rules of the Ingress audit."""
+    rules: list[dict[str, Any]] = document("ingress-rules.yml")["rules"]
+    return rules
+
+
+def ingress_annotations() -> dict[str, Any]:
+    """Return how Traefik treats the annotations of Ingresses."""
+    return document("ingress-annotations.yml")
+
+
+def report_template() -> str:
+    """Return the Jinja2 template of the HTML report."""
+    return (DATA / "audit-report.html.j2").read_text(encoding="utf-8")
+
+
+def document(name: str) -> dict[str, Any]:
+    """Return the content of a data file."""
+    content: dict[str, Any] = yaml.safe_load((DATA / name).read_text(encoding="utf-8"))
+    return content

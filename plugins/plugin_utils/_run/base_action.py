@@ -1,0 +1,70 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The base class of this collection's action plugins."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from collections.abc import Iterable
+from functools import partial
+from typing import Any
+
+from ansible.errors import AnsibleAction, AnsibleActionFail
+from ansible.plugins.action import ActionBase
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError, packed, sources_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned, end_with_playbook
+
+
+class Faults(AnsibleAction):
+    """Fails the task and prints all faults, each on its own line.
+
+    AWX prints results as JSON, where a text with several lines becomes a single one. So the result has them as a list.
+    """
+
+    def __init__(self, summary: str, faults: Iterable[object]) -> None:
+        listed = [printable(str(fault)) for fault in faults]
+        result = {"msg": summary, "faults": listed, "_ansible_verbose_always": True}  # print each item on its own line
+        super().__init__("\n".join([summary, *(f"- {fault}" for fault in listed)]), result=result)
+
+
+class BaseAction(ActionBase):
+    """Returns answer() as the result of the task. A PlainkubeError fails the task with its message."""
+
+    @abstractmethod
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Return the result of the task. Raises PlainkubeError."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        end_with_playbook()
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        self._discovered: dict[str, Any] = {}
+        try:
+            result.update(self.answer(task_vars or {}))
+        except PlainkubeError as error:
+            raise AnsibleActionFail(str(error)) from error
+        if self._discovered:
+            result["ansible_facts"] = {**self._discovered, **result.get("ansible_facts", {})}
+        # Ansible shows the message of a failed task as it is.
+        if result.get("failed") and "msg" in result:
+            result["msg"] = printable(str(result["msg"]))
+        return result
+
+    def on_host(self, module: str, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Run a module of this collection on the host and return its result, even if it failed."""
+        end_if_orphaned()
+        answer: dict[str, Any] = self._execute_module(
+            module_name=f"plainkube.cluster.{module}", module_args=arguments, task_vars=task_vars
+        )
+        return answer
+
+    def call(self, task_vars: dict[str, Any], *calls: partial[Any]) -> list[Any]:
+        """Call functions of module_utils on the host in one round trip, and return their answers. Raises HostError."""
+        sources = sources_of(call.func.__module__ for call in calls)
+        result = self.on_host("_call", {"calls": packed(calls), "sources": sources}, task_vars)
+        # Where Ansible has found Python. Otherwise it would search again for each task.
+        self._discovered |= result.get("ansible_facts", {})
+        if "answers" not in result:
+            raise HostError(result)
+        answers: list[Any] = result["answers"]
+        return answers

@@ -1,0 +1,40 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The base class of action plugins that send the collection's data files to their modules."""
+
+from __future__ import annotations
+
+import shlex
+from abc import abstractmethod
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiModuleAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
+
+
+class ShippedDataAction(ApiModuleAction):
+    """Sends shipped data to a module as arguments. A task can override them."""
+
+    @abstractmethod
+    def shipped(self) -> dict[str, Any]:
+        """Return the data as arguments of the module."""
+
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        shipped = self.shipped()
+        arguments = old_names.with_old_predicates(self._task.args)
+        if self._connection.transport == "local":
+            arguments = old_names.with_old_paths(arguments, self._loader.get_basedir())
+        answer = self.run_module({**shipped, **arguments}, task_vars)
+        # Remove the data from the output, where it would hide the task's own arguments.
+        for name in shipped:
+            answer.get("invocation", {}).get("module_args", {}).pop(name, None)
+        return answer
+
+    def _low_level_execute_command(self, *arguments: Any, **options: Any) -> dict[str, Any]:
+        """Run a command. On the controller, relative paths begin where ansible-playbook was started."""
+        if self._connection.transport == "local":
+            # Ansible would change to the folder of the playbook, which may be that of an installed collection.
+            options = {"chdir": shlex.quote(str(Path.cwd())), **options}
+        answer: dict[str, Any] = super()._low_level_execute_command(*arguments, **options)
+        return answer

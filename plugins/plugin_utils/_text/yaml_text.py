@@ -1,0 +1,40 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Writing text into YAML so that both Go and Python read it as text."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+import yaml
+
+TEXT = "tag:yaml.org,2002:str"
+# What has no meaning for YAML's syntax, in a block or in brackets.
+PLAIN = re.compile(r"[A-Za-z0-9_/]([A-Za-z0-9_./@:-]*[A-Za-z0-9_./@-])?")
+# Booleans and numbers of Go's YAML, of which PyYAML knows only some. Go ignores all underscores in a number.
+OTHER_IN_GO = re.compile(
+    r"[yn]|[-+]?(0x[0-9a-f]+|0o[0-7]+|0b[-+]?[01]+|(\.[0-9]+|[0-9]+(\.[0-9]*)?)(e[-+]?[0-9]+)?)", re.IGNORECASE
+)
+
+
+def scalar(text: str) -> str:
+    """Return the text, in quotes only if it needs them: a file that changes restarts the service that reads it."""
+    in_python = yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False))  # type: ignore[no-untyped-call]
+    is_plain = PLAIN.fullmatch(text) and in_python == TEXT and not _is_other_in_go(text)
+    return text if is_plain else json.dumps(text)
+
+
+def document(data: Any) -> str:
+    """Return plain data as YAML, with the keys in their order."""
+    return yaml.dump(data, Dumper=_Dumper, sort_keys=False)
+
+
+def _is_other_in_go(text: str) -> bool:
+    return bool(OTHER_IN_GO.fullmatch(text.replace("_", "")))
+
+
+class _Dumper(yaml.SafeDumper):
+    def represent_scalar(self, tag: str, value: Any, style: str | None = None) -> yaml.ScalarNode:
+        return super().represent_scalar(tag, value, "'" if tag == TEXT and _is_other_in_go(value) else style)
