@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from dataclasses import asdict
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 from ansible import constants as C
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
@@ -26,6 +26,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     unwanted_files,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, gather
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import (
+    ChangeSet,
+    Facts,
+    Places,
+    Preparation,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_io import retire
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
@@ -37,7 +43,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
+    ComponentChange,
+    Subject,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
@@ -80,14 +89,10 @@ class ActionModule(BaseAction):
         record = self._record()
         wanted = parse_leaves(record["certificates"])
         own = query_of(record)
-        facts = self._facts(own)
+        places, facts = self._facts(own)
         record["files"] += unwanted_files(record, facts)
-        about = {
-            "component": self._component,
-            "host": self._host,
-            "check_mode": self._task.check_mode,
-            "state_dir": argument_or_variable(None, "plainkube_state_dir", "state_dir", self._templar, self._task_vars),
-        }
+        state_dir = argument_or_variable(None, "plainkube_state_dir", "state_dir", self._templar, self._task_vars)
+        about = Subject(self._component, self._host, state_dir, self._task.check_mode)
         change = ComponentChange(record, wanted, facts, about)
         answer = {"changed": change.changed, "changes": change.changes()}
         if self._task.diff and change.changed:
@@ -100,7 +105,7 @@ class ActionModule(BaseAction):
         if to_defer and self._on_host(partial(all_pass, self._definitions(to_defer))) == [True]:
             return {"changed": False, "deferred": True, "changes": [], "units": []}
         facts_cache.forget(self._host)
-        return {**answer, "deferred": False, "units": self._change(change, own, facts)}
+        return {**answer, "deferred": False, "units": self._change(change, own, places, facts)}
 
     def _record(self) -> dict[str, list[Any]]:
         """Return the rendered and validated record, with its artifacts as described in the catalogue."""
@@ -118,44 +123,40 @@ class ActionModule(BaseAction):
         record["artifacts"] = [describe(self._catalogue, *pair) for pair in pairs]
         return record
 
-    def _facts(self, order: Query) -> dict[str, Any]:
-        """Return the state of everything in the order, from the cache or from the host, which caches all components."""
-        facts = facts_cache.recall(self._host)
-        if facts is None or not covers(facts, order):
-            # Hosts of the same kinds nearly always need the same. A host that needs more is looked at again.
-            kinds = self._renderer.variable("cluster_kinds", [])
-            others = facts_cache.made_once(f"order {kinds}", self._others) if facts is None else self._others()
-            whole = asdict(order.and_also(Query(**others)))
-            whole["artifacts"] = [
-                describe(self._catalogue, item["name"], item["version"])
-                for item in whole["artifacts"]
-                if not fault_of(self._catalogue, item["name"], item["version"])
-            ]
-            facts = self._kept(whole, *self._on_host(partial(gather, whole)))
-        return facts
-
-    def _kept(self, order: dict[str, Any], found: dict[str, Any]) -> dict[str, Any]:
-        """Cache what was found on the host, with the order, and return it."""
-        facts = {**found, "order": order}
-        facts_cache.keep(self._host, facts)
-        return facts
+    def _facts(self, query: Query) -> tuple[Places, Facts]:
+        """Return what was read for all components of this host, and its state: from the cache, or from the host."""
+        cached = facts_cache.recall(self._host)
+        if cached and covers(cached["facts"], query):
+            return cached["places"], cached["facts"]
+        # Hosts of the same kinds nearly always need the same. A host that needs more is read again.
+        kinds = self._renderer.variable("cluster_kinds", [])
+        others = self._others() if cached else facts_cache.made_once(f"query {kinds}", self._others)
+        places = cast(Places, asdict(query.and_also(Query(**others))))
+        places["artifacts"] = [
+            describe(self._catalogue, item["name"], item["version"])
+            for item in places["artifacts"]
+            if not fault_of(self._catalogue, item["name"], item["version"])
+        ]
+        [facts] = self._on_host(partial(gather, places))
+        facts_cache.keep(self._host, {"places": places, "facts": facts})
+        return places, facts
 
     def _others(self) -> dict[str, Any]:
-        """Return what to look at for all components of this host."""
+        """Return what to read for all components of this host."""
         return asdict(records.whole_query(self._renderer))
 
     def _definitions(self, names: list[str]) -> dict[str, Any]:
         return named_definitions(None, names, self._templar, self._renderer.variables)
 
-    def _change(self, change: ComponentChange, own: Query, facts: dict[str, Any]) -> list[dict[str, Any]]:
-        """Prepare the change, apply it when it is this host's turn, and look again. Return what the units needed."""
+    def _change(self, change: ComponentChange, own: Query, places: Places, facts: Facts) -> list[dict[str, Any]]:
+        """Prepare the change, apply it in this host's turn, and read the host again. Return what its units needed."""
         first, public_keys = self._preparation(change), []
         # Certificates are signed on the controller. Installing new versions would make the turn longer.
         if first and (first["keys"] or change.interrupts):
             [public_keys] = self._on_host(partial(prepare, first))
             first = None
         names = [name for unit in wanted_units(change.units) for name in unit.checks]
-        order = {
+        request: ChangeSet = {
             "component": self._component,
             "run": this_run.identity(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)["id"],
             "files": [item.item for item in change.files],
@@ -169,18 +170,19 @@ class ActionModule(BaseAction):
             "wait": self._arguments["wait"],
         }
         steps: list[partial[Any]] = [partial(prepare, first)] if first else []
-        again = {**facts["order"], "certificates": certificates_to_read_again(facts, own)}
+        again: Places = {**places, "certificates": certificates_to_read_again(facts, places, own)}
         # An unfinished change may have to be rolled back, which is a restart too.
         with self._turn() if change.interrupts or change.unfinished else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
-            steps += [partial(switch, order), partial(retire, change.replaced)]
+            steps += [partial(switch, request), partial(retire, change.replaced)]
             steps += [partial(create_missing_keys, again["certificates"]), partial(gather, again)]
             *_prepared, units, _retired, _created, found = self._on_host(*steps)
-        self._kept(facts["order"], {**found, "certificates": {**facts["certificates"], **found["certificates"]}})
+        found["certificates"] = {**facts["certificates"], **found["certificates"]}
+        facts_cache.keep(self._host, {"places": places, "facts": found})
         # The host only knows change times of files. The reasons that this run has planned are clearer.
         return [{**unit, "reasons": change.interrupts.get(unit["name"], unit["reasons"])} for unit in units]
 
-    def _preparation(self, change: ComponentChange) -> dict[str, Any] | None:
+    def _preparation(self, change: ComponentChange) -> Preparation | None:
         """Return the new versions and keys that the host needs next to those in use, or None."""
         artifacts = [
             resolve(self._catalogue, item["name"], item["version"], change.architecture) for item in change.items
@@ -189,8 +191,8 @@ class ActionModule(BaseAction):
             artifact_supply.settings(self, {}, self._task_vars), change.artifacts, artifacts
         )
         wanted = [
-            order
-            for order, plan in zip(
+            request
+            for request, plan in zip(
                 artifact_supply.requests(self, change.items, found, artifacts), change.artifacts, strict=True
             )
             if plan["install"] or plan["clean"]

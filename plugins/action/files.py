@@ -13,6 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import render
 
@@ -24,7 +25,7 @@ class ActionModule(BaseAction):
         checked = ArgumentSpecValidator(ARGUMENTS).validate(self._task.args)
         if checked.error_messages:
             raise FilesError("; ".join(checked.error_messages))
-        items = completed(self._task.args["items"])
+        items = completed(expanded(self._task.args["items"]))
         render(self, items, Renderer(self._templar, task_vars))
         if not items:
             return {"changed": False, "files": []}

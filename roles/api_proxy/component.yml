@@ -13,10 +13,7 @@ api-proxy:
     - name: plainkube-api-proxy.service
       reload: true
       ready: [api-proxy]
-      inputs:
-        - /etc/plainkube/api-proxy.cfg
-        - /etc/kubernetes/pki/ca.crt
-        - /usr/sbin/haproxy
+      also_reads: [/usr/sbin/haproxy]
   replaces:
     - {path: /etc/haproxy/haproxy.cfg, unit: haproxy.service}
   checks:

@@ -21,12 +21,8 @@ containerd:
     - name: containerd.service
       trial: [config, dump]
       ready: [container-runtime]
-      inputs:
-        - /etc/systemd/system/containerd.service
-        - /etc/containerd/config.toml
-        - /etc/containerd/container.json
-        - /etc/containerd/proxy.env
-        - /usr/local/bin/containerd
+      # It reads the settings of a registry for each pull.
+      ignores: [/etc/containerd/certs.d/*, /etc/crictl.yaml]
   checks:
     container-runtime:
       type: command

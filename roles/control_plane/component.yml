@@ -67,28 +67,13 @@ kube-apiserver:
     - {template: etc/kubernetes/event-rate-limit.yml.j2, mode: "0644"}
     - {template: etc/kubernetes/pod-security.yml.j2, mode: "0644"}
     - {template: etc/systemd/system/kube-apiserver.service.j2, mode: "0600"}
-  # The inputs are files that a process reads only when it starts. This includes keys, which systemd copies to the unit at that moment.
   units:
     - name: kube-apiserver.service
       trial: [--version]
       ready: [kube-apiserver]
       before_restart: [kube-apiserver-others]
-      inputs:
-        - /etc/systemd/system/kube-apiserver.service
-        - /usr/local/bin/kube-apiserver
-        - /etc/kubernetes/encryption.yml
-        - /etc/kubernetes/audit-policy.yml
-        - /etc/kubernetes/authentication.yml
-        - /etc/kubernetes/admission.yml
-        - /etc/kubernetes/event-rate-limit.yml
-        - /etc/kubernetes/pod-security.yml
-        - /etc/kubernetes/pki/apiserver.crt
-        - /etc/kubernetes/pki/apiserver-etcd-client.crt
-        - /etc/kubernetes/pki/apiserver-kubelet-client.crt
-        - /etc/kubernetes/pki/front-proxy-client.crt
-        - /etc/kubernetes/pki/etcd-ca.crt
-        - /etc/kubernetes/pki/service-account.key
-        - /etc/kubernetes/pki/service-account.pub
+      # It reloads these CAs by itself. Keys and certificates are copies that systemd makes at the start.
+      ignores: [/etc/kubernetes/pki/ca.crt, /etc/kubernetes/pki/client-ca.crt, /etc/kubernetes/pki/front-proxy-ca.crt]
   checks:
     kube-apiserver:
       type: http
@@ -144,14 +129,7 @@ kube-controller-manager:
     - name: kube-controller-manager.service
       trial: [--version]
       ready: [kube-controller-manager]
-      inputs:
-        - /etc/systemd/system/kube-controller-manager.service
-        - /usr/local/bin/kube-controller-manager
-        - /etc/kubernetes/controller-manager.conf
-        - /etc/kubernetes/pki/controller-manager.crt
-        - /etc/kubernetes/pki/ca.crt
-        - /etc/kubernetes/pki/signer.crt
-        - /etc/kubernetes/pki/service-account.key
+      also_reads: [/etc/kubernetes/pki/ca.crt, /etc/kubernetes/pki/service-account.key]
   checks:
     kube-controller-manager:
       type: http
@@ -189,13 +167,7 @@ kube-scheduler:
     - name: kube-scheduler.service
       trial: [--version]
       ready: [kube-scheduler]
-      inputs:
-        - /etc/systemd/system/kube-scheduler.service
-        - /usr/local/bin/kube-scheduler
-        - /etc/kubernetes/scheduler.yml
-        - /etc/kubernetes/scheduler.conf
-        - /etc/kubernetes/pki/scheduler.crt
-        - /etc/kubernetes/pki/ca.crt
+      also_reads: [/etc/kubernetes/pki/ca.crt]
   checks:
     kube-scheduler:
       type: http

@@ -23,11 +23,7 @@ edge:
     - name: plainkube-edge.service
       reload: true
       ready: [edge-proxy]
-      inputs:
-        - /etc/plainkube/edge/haproxy.cfg
-        - /etc/plainkube/edge/certificates
-        - /etc/plainkube/edge/ca.crt
-        - /usr/sbin/haproxy
+      also_reads: [/etc/plainkube/edge/certificates, /usr/sbin/haproxy]
   replaces:
     - {path: /etc/systemd/system/haproxy.service, unit: haproxy.service, also: [/etc/haproxy/haproxy.cfg, /etc/haproxy/certificates]}
   checks:
@@ -52,21 +48,14 @@ edge-backends:
       usages: [client]
       days: "{{ edge_certificate_days }}"
   files:
-    - path: /usr/local/lib/plainkube/api_watch.py
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../cluster/files/api_watch.py', rstrip=false) }}"
-      mode: "0644"
-    - {path: /usr/local/lib/plainkube/edge-backends, content: "{{ lookup('ansible.builtin.file', 'edge_backends.py', rstrip=false) }}", mode: "0755"}
+    - {path: /usr/local/lib/plainkube/edge-backends, entry_point: roles/edge/files/edge_backends.py}
     - {template: etc/plainkube/edge/backends.json.j2, mode: "0644"}
     - {template: etc/systemd/system/edge-backends.service.j2, mode: "0600"}
   units:
     - name: edge-backends.service
       ready: [edge-backends]
       # It reads its certificate again for each request.
-      inputs:
-        - /etc/systemd/system/edge-backends.service
-        - /usr/local/lib/plainkube/edge-backends
-        - /usr/local/lib/plainkube/api_watch.py
-        - /etc/plainkube/edge/backends.json
+      ignores: [/etc/plainkube/edge/edge-backends.crt]
   checks:
     edge-api:
       type: http_any
@@ -100,7 +89,7 @@ keepalived:
     - {template: etc/plainkube/edge/keepalived.conf.j2, mode: "0600", secret: true, validate: /usr/sbin/keepalived --config-test --use-file=%s}
     - {template: etc/systemd/system/plainkube-edge-address.service.j2, mode: "0600"}
   units:
-    - {name: plainkube-edge-address.service, inputs: [/etc/plainkube/edge/keepalived.conf], reload: true, ready: [edge-address]}
+    - {name: plainkube-edge-address.service, reload: true, ready: [edge-address]}
   replaces:
     - {path: /etc/keepalived/keepalived.conf, unit: keepalived.service}
   checks:

@@ -35,16 +35,13 @@ rollback:
   hosts: hosts
   verify: [changes-finished]
   files:
-    - path: "{{ __host_library }}/{{ __host_module_utils }}/_host/undo.py"
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_host/undo.py', rstrip=false) }}"
-      mode: "0644"
-    - {template: usr/local/lib/plainkube/undo.j2, mode: "0755"}
+    - {path: /usr/local/lib/plainkube/undo, entry_point: plugins/module_utils/_host/undo.py}
     - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
     # It is part of this component because every host has it. The number is HOST_FILES of module_utils/_base/formats.py.
     - {path: /var/lib/plainkube/format, content: "# Managed by plainkube.cluster. The format of its files on this host.\n2\n", mode: "0644"}
   units:
     # Only runs at boot, and only if there is a change to roll back.
-    - {name: plainkube-undo.service, state: stopped, enabled: true}
+    - {name: plainkube-undo.service, state: stopped, enabled: true, inputs: []}
   checks:
     changes-finished: {type: changes_finished}
   cleanup:
@@ -56,15 +53,7 @@ certificate-metrics:
   purpose: metrics about when certificates expire
   hosts: hosts
   files:
-    # The component rollback uses the first two as well.
-    - {path: "{{ __host_library }}/__init__.py", content: "# Managed by plainkube.cluster.\n", mode: "0644"}
-    - path: "{{ __host_library }}/{{ __host_module_utils }}/_base/files_io.py"
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_base/files_io.py', rstrip=false) }}"
-      mode: "0644"
-    - path: "{{ __host_library }}/{{ __host_module_utils }}/_host/certificate_metrics.py"
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_host/certificate_metrics.py', rstrip=false) }}"
-      mode: "0644"
-    - {template: usr/local/lib/plainkube/certificate-metrics.j2, mode: "0755"}
+    - {path: /usr/local/lib/plainkube/certificate-metrics, entry_point: plugins/module_utils/_host/certificate_metrics.py}
     - {template: etc/systemd/system/certificate-metrics.service.j2, mode: "0600"}
     - {template: etc/systemd/system/certificate-metrics.timer.j2, mode: "0600"}
   units:

@@ -4,14 +4,11 @@ packet-rules:
   hosts: nodes
   verify: [packet-rules]
   files:
-    - {path: /usr/local/lib/plainkube/packet-rules, content: "{{ lookup('ansible.builtin.file', 'packet_rules.py') ~ '\n' }}", mode: "0755"}
+    - {path: /usr/local/lib/plainkube/packet-rules, entry_point: roles/kube_proxy/files/packet_rules.py}
     - {template: etc/systemd/system/packet-rules.service.j2, mode: "0600"}
   units:
     - name: packet-rules.service
       ready: [packet-rules]
-      inputs:
-        - /etc/systemd/system/packet-rules.service
-        - /usr/local/lib/plainkube/packet-rules
   checks:
     packet-rules:
       type: command
@@ -27,14 +24,11 @@ pod-routes:
   hosts: nodes
   verify: [pod-routes]
   files:
-    - {path: /usr/local/lib/plainkube/pod-routes, content: "{{ lookup('ansible.builtin.file', 'pod_routes.py') ~ '\n' }}", mode: "0755"}
+    - {path: /usr/local/lib/plainkube/pod-routes, entry_point: roles/kube_proxy/files/pod_routes.py}
     - {template: etc/systemd/system/pod-routes.service.j2, mode: "0600"}
   units:
     - name: pod-routes.service
       ready: [pod-routes]
-      inputs:
-        - /etc/systemd/system/pod-routes.service
-        - /usr/local/lib/plainkube/pod-routes
   checks:
     pod-routes:
       type: unit
@@ -69,13 +63,9 @@ kube-proxy:
     - name: kube-proxy.service
       trial: [--version]
       ready: [kube-proxy]
-      # kube-proxy reloads a renewed client certificate by itself.
-      inputs:
-        - /etc/systemd/system/kube-proxy.service
-        - /usr/local/bin/kube-proxy
-        - /etc/kubernetes/kube-proxy.yml
-        - /etc/kubernetes/kube-proxy.conf
-        - /etc/kubernetes/pki/ca.crt
+      also_reads: [/etc/kubernetes/pki/ca.crt]
+      # It reloads a renewed client certificate by itself.
+      ignores: [/etc/kubernetes/pki/kube-proxy.crt]
   checks:
     kube-proxy:
       type: http

@@ -34,7 +34,12 @@ kube-router:
       mode: "0600"
       secret: true
   units:
-    - {name: kube-router.service, trial: [--version], inputs: "{{ __kube_router_inputs }}", ready: "{{ __kube_router_ready }}"}
+    - name: kube-router.service
+      trial: [--version]
+      ready: "{{ __kube_router_ready }}"
+      also_reads: "{{ ['/etc/kubernetes/pki/ca.crt'] + kube_router_start_files }}"
+      # It reloads a renewed client certificate by itself.
+      ignores: [/etc/kubernetes/pki/kube-router.crt]
   checks:
     kube-router:
       type: http

@@ -18,24 +18,13 @@ node-routes:
       days: "{{ network_certificate_days }}"
   files:
     - {path: /etc/cni/net.d, state: directory, mode: "0755"}
-    - {path: /usr/local/lib/plainkube/cni_configuration.py, content: "{{ lookup('ansible.builtin.file', 'cni_configuration.py') ~ '\n' }}", mode: "0755"}
     - {template: etc/plainkube/pods.nft.j2, mode: "0644"}
-    - path: /usr/local/lib/plainkube/api_watch.py
-      content: "{{ lookup('ansible.builtin.file', role_path ~ '/../cluster/files/api_watch.py') ~ '\n' }}"
-      mode: "0644"
-    - {path: /usr/local/lib/plainkube/node-routes, content: "{{ lookup('ansible.builtin.file', 'node_routes.py') ~ '\n' }}", mode: "0755"}
+    - {path: /usr/local/lib/plainkube/node-routes, entry_point: roles/network/files/node_routes.py}
     - {template: etc/systemd/system/node-routes.service.j2, mode: "0600"}
   units:
     - name: node-routes.service
       ready: [node-routes]
-      inputs:
-        - /etc/systemd/system/node-routes.service
-        - /usr/local/lib/plainkube/node-routes
-        - /usr/local/lib/plainkube/api_watch.py
-        - /usr/local/lib/plainkube/cni_configuration.py
-        - /etc/plainkube/pods.nft
-        - /etc/kubernetes/pki/node-routes.crt
-        - /etc/kubernetes/pki/ca.crt
+      also_reads: [/etc/kubernetes/pki/ca.crt]
   checks:
     node-routes:
       type: unit
@@ -73,7 +62,7 @@ flannel:
       days: "{{ network_certificate_days }}"
   files:
     - {path: /etc/cni/net.d, state: directory, mode: "0755"}
-    - {path: /usr/local/lib/plainkube/cni_configuration.py, content: "{{ lookup('ansible.builtin.file', 'cni_configuration.py') ~ '\n' }}", mode: "0755"}
+    - {path: /usr/local/lib/plainkube/cni_configuration.py, entry_point: roles/network/files/cni_configuration.py}
     - {template: etc/plainkube/pods.nft.j2, mode: "0644"}
     - {template: etc/kubernetes/flannel.conf.j2, mode: "0600"}
     - {template: etc/plainkube/flannel.json.j2, mode: "0644"}
@@ -82,15 +71,9 @@ flannel:
     - name: flanneld.service
       trial: [--version]
       ready: [flanneld]
-      # flanneld reloads a renewed client certificate by itself.
-      inputs:
-        - /etc/systemd/system/flanneld.service
-        - /usr/local/bin/flanneld
-        - /usr/local/lib/plainkube/cni_configuration.py
-        - /etc/plainkube/flannel.json
-        - /etc/plainkube/pods.nft
-        - /etc/kubernetes/flannel.conf
-        - /etc/kubernetes/pki/ca.crt
+      also_reads: [/etc/kubernetes/pki/ca.crt]
+      # It reloads a renewed client certificate by itself.
+      ignores: [/etc/kubernetes/pki/flannel.crt]
   checks:
     flanneld:
       type: unit

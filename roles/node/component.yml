@@ -53,14 +53,9 @@ kubelet:
       ready: [kubelet]
       # A new node only becomes Ready with the pod network, which is installed later.
       stays_ready: [node, node-reports]
-      # The kubelet reloads renewed serving certificates by itself.
-      inputs:
-        - /etc/systemd/system/kubelet.service
-        - /usr/local/bin/kubelet
-        - /var/lib/kubelet/config.yaml
-        - /etc/kubernetes/pki/ca.crt
-        # Only at its start does the kubelet make systemd-logind read a longer delay.
-        - "{{ '/etc/systemd/logind.conf.d/zz-plainkube.conf' if __node_sets_shutdown_delay else '/var/lib/kubelet/config.yaml' }}"
+      also_reads: [/etc/kubernetes/pki/ca.crt]
+      # It reads these again when it needs them. Only at its start does it make systemd-logind read a longer delay.
+      ignores: [/etc/kubernetes/*]
   checks:
     kubelet:
       type: http

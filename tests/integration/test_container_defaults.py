@@ -17,13 +17,14 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     kubernetes_versions,
 )
 from api_servers import artifacts, extract
+from role_templates import plain_jinja
 
 TEMPLATE = Path(__file__).resolve().parents[2] / "roles/container_runtime/templates/etc/containerd/container.json.j2"
 
 
 def ours(raw_packets: bool) -> dict[str, Any]:
     """Return the spec that the role renders."""
-    environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
+    environment = plain_jinja(undefined=jinja2.StrictUndefined)
     environment.filters["to_json"] = json.dumps
     text = environment.from_string(TEMPLATE.read_text(encoding="utf-8"))
     found: dict[str, Any] = json.loads(text.render(container_runtime_raw_packets=raw_packets))

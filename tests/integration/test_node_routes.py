@@ -16,6 +16,7 @@ import jinja2
 import pytest
 from edge_parts import Identities, Process, wait_until
 from network_namespaces import MARK, ip, namespaces
+from role_templates import plain_jinja
 from stub_api import StubApi
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
@@ -63,7 +64,7 @@ def program(folder: Path) -> list[str]:
         "cluster_facts": {"pod_cidrs": ["10.244.0.0/16"], "api_endpoint": f"https://127.0.0.1:{PORT}"},
     }
     template = (ROLES / "network/templates/etc/systemd/system/node-routes.service.j2").read_text(encoding="utf-8")
-    environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
+    environment = plain_jinja(undefined=jinja2.StrictUndefined)
     unit = environment.from_string(template).render(variables).replace("\\\n", "")
     found = re.search(r"^ExecStart=\S+ (.*)$", unit, re.MULTILINE)
     assert found

@@ -15,6 +15,7 @@ from pathlib import Path
 import jinja2
 import pytest
 from network_namespaces import MARK, inside, ip, namespaces
+from role_templates import plain_jinja
 
 TEMPLATE = Path(__file__).resolve().parents[2] / "roles/network/templates/etc/plainkube/pods.nft.j2"
 HOST, PODS, NODE = f"{MARK}-host", (f"{MARK}-a", f"{MARK}-b"), f"{MARK}-node"
@@ -53,7 +54,7 @@ def rules(dual_stack: bool, policies: bool = True, node_protocol: str = "") -> s
         "__network_bridge": "cni0",
         "__network_node_protocol": node_protocol,
     }
-    environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
+    environment = plain_jinja(undefined=jinja2.StrictUndefined)
     return environment.from_string(TEMPLATE.read_text(encoding="utf-8")).render(variables)
 
 

@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import re
 import subprocess
+from ast import literal_eval
 from pathlib import Path
+
+from ansible_collections.plainkube.cluster.plugins.filter._sandbox import sandbox
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 # systemd-analyze security: 0 is locked down, 10 is unprotected. Update the score here if you loosen a sandbox.
@@ -42,6 +45,9 @@ def test_no_sandbox_is_looser_than_it_was(tmp_path: Path) -> None:
     for template in sorted(ROLES.glob("*/templates/etc/systemd/system/*.service.j2")):
         # Template variables are only names and numbers; no sandbox setting depends on them.
         text = re.sub(r"{%.*?%}\n?", "", template.read_text(encoding="utf-8"))
+        text = re.sub(
+            r"{{ (\{[^}]*\}) \| plainkube.cluster._sandbox }}", lambda call: sandbox(literal_eval(call[1])), text
+        )
         paths.append(tmp_path / template.stem)
         paths[-1].write_text(re.sub(r"{{.*?}}", "1", text), encoding="utf-8")
     command = ["systemd-analyze", "security", "--offline=true", "--no-pager", *map(str, paths)]

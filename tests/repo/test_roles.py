@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -15,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.host
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults, successors
+from jsonschema import Draft202012Validator
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = role_names()
@@ -208,14 +210,27 @@ def records() -> dict[str, dict[str, Any]]:
     return {name: record for entries in found for name, record in entries.items()}
 
 
-def test_a_component_says_what_it_is_for_and_where_it_runs() -> None:
-    keys = {"purpose", "hosts", "when", "checks", "verify", "ports", "cleanup", "explained", "pruned", "replaces"}
-    keys |= {"artifacts", "images", "archives", "packages", "programs", "users", "certificates", "files", "units"}
-    keys |= {"rights", "objects"}
-    for name, record in records().items():
-        assert record["purpose"], name
-        assert record["hosts"] in ("hosts", "first_control_plane", *GROUPS), name
-        assert set(record) <= keys, name
+def schema_faults(entries: dict[str, Any]) -> list[str]:
+    schema = json.loads((ROOT / "plugins/data/component.schema.json").read_text(encoding="utf-8"))
+    return [f"{error.json_path}: {error.message}" for error in Draft202012Validator(schema).iter_errors(entries)]
+
+
+def test_records_follow_their_schema() -> None:
+    assert schema_faults(records()) == []
+    assert {record["hosts"] for record in records().values()} <= {"hosts", "first_control_plane", *GROUPS}
+
+
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        {"unit": []},
+        {"units": [{"name": "a.service", "input": []}]},
+        {"units": [{"name": "a.service", "inputs": [], "ignores": ["/etc/a"]}]},
+        {"files": [{"path": "/etc/a", "mode": 420}]},
+    ],
+)
+def test_the_schema_finds_mistakes(mistake: dict[str, Any]) -> None:
+    assert schema_faults({"a": {"purpose": "a", "hosts": "nodes", **mistake}})
 
 
 def test_what_a_component_is_verified_by_exists() -> None:

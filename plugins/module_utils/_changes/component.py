@@ -9,8 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places, UnitFacts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     OWN_FILES,
@@ -26,11 +28,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 
 # The parts of a record that describe the state of a host.
 LISTS = ("artifacts", "certificates", "files", "units", "pruned", "replaces")
+LINKS = "/usr/local/bin"
 
 
 @dataclass(frozen=True)
 class Query:
-    """What to look at on a host.
+    """What to read on a host.
 
     artifacts: {name, version}; certificates: {certificate, key}; files: {path, state}; units: {name, inputs};
     pruned and replaces: {path}.
@@ -44,7 +47,7 @@ class Query:
     replaces: list[dict[str, Any]] = field(default_factory=list)
 
     def and_also(self, other: Query) -> Query:
-        """Return both orders as one, without duplicates."""
+        """Return both queries as one, without duplicates."""
         return Query(*(_once([*getattr(self, name), *getattr(other, name)]) for name in LISTS))
 
 
@@ -64,8 +67,27 @@ def _key(item: Mapping[str, Any]) -> str:
     return str(item["path"] if "path" in item else item["name"])
 
 
+def with_inputs(record: Mapping[str, list[Any]]) -> dict[str, list[Any]]:
+    """Return one component's lists, with the inputs of each unit that does not list its own.
+
+    These are the component's files and certificates, the unit's program if the component has artifacts, and what the
+    unit also_reads, but nothing that it ignores. So a file that somebody forgets causes a restart, not a stale process.
+    """
+    query = query_of(record)
+    own = [item["path"] for item in query.files if item["state"] == files.FILE]
+    own += [item["certificate"] for item in query.certificates]
+    units = []
+    for given in record["units"]:
+        unit = dict(given)
+        more, ignored = unit.pop("also_reads", []), unit.pop("ignores", [])
+        program = [f"{LINKS}/{full_name(unit['name']).rpartition('.')[0]}"] if query.artifacts else []
+        kept = [path for path in (*program, *own) if not any(fnmatchcase(path, pattern) for pattern in ignored)]
+        units.append({"inputs": [*kept, *more], **unit})
+    return {**record, "units": units}
+
+
 def query_of(record: Mapping[str, Any]) -> Query:
-    """Return what to look at for a record. Only names and paths have to be rendered for it."""
+    """Return what to read for a record. Only names and paths have to be rendered for it."""
     return Query(
         artifacts=[{"name": item["name"], "version": item["version"]} for item in record.get("artifacts", [])],
         certificates=[
@@ -84,14 +106,15 @@ def query_of(record: Mapping[str, Any]) -> Query:
     )
 
 
-def covers(facts: Mapping[str, Any], order: Query) -> bool:
-    """Return whether the facts contain everything in the order, under the same keys."""
-    if not all(_key(item) in facts[name] for name in LISTS for item in getattr(order, name)):
+def covers(facts: Facts, query: Query) -> bool:
+    """Return whether the facts contain everything in the query, under the same keys."""
+    found: Mapping[str, Any] = facts
+    if not all(_key(item) in found[name] for name in LISTS for item in getattr(query, name)):
         return False
-    return all(set(item["inputs"]) <= set(facts["units"][item["name"]]["inputs"]) for item in order.units)
+    return all(set(item["inputs"]) <= set(facts["units"][item["name"]]["inputs"]) for item in query.units)
 
 
-def unwanted_files(record: Mapping[str, Any], facts: Mapping[str, Any]) -> list[dict[str, Any]]:
+def unwanted_files(record: Mapping[str, Any], facts: Facts) -> list[dict[str, Any]]:
     """Return items that remove our own files from the pruned folders, unless the record still lists them."""
     wanted = [item["path"] for item in record["files"]]
     found = [path for folder in record["pruned"] for path in facts["pruned"][folder["path"]]]
@@ -100,14 +123,14 @@ def unwanted_files(record: Mapping[str, Any], facts: Mapping[str, Any]) -> list[
     return [{"path": path, "state": files.ABSENT} for path in outermost]
 
 
-def certificates_to_read_again(facts: Mapping[str, Any], changed: Query) -> list[dict[str, Any]]:
+def certificates_to_read_again(facts: Facts, places: Places, changed: Query) -> list[dict[str, Any]]:
     """Return the certificates whose facts a change outdates: its own, and those that get their first key with it.
 
     Reading a key starts openssl, and a control-plane host has more than a dozen keys.
     """
     own = {_key(item) for item in changed.certificates}
     keyless = {path for path, found in facts["certificates"].items() if not (found["key"] or found["new_key"])}
-    return [item for item in facts["order"]["certificates"] if _key(item) in own | keyless]
+    return [item for item in places["certificates"] if _key(item) in own | keyless]
 
 
 @dataclass(frozen=True)
@@ -120,7 +143,7 @@ class FileChange:
     reasons: tuple[str, ...]
 
 
-def file_changes(items: Sequence[dict[str, Any]], facts: Mapping[str, Any]) -> list[FileChange]:
+def file_changes(items: Sequence[dict[str, Any]], facts: Facts) -> list[FileChange]:
     """Return the paths that differ from their desired state. Raises FilesError with all obstacles at once."""
     changes, faults = [], []
     for item in items:
@@ -167,13 +190,13 @@ def _wanted_file(item: Mapping[str, Any], found: files.Found) -> files.Wanted:
     )
 
 
-def unit_plans(wanted: Sequence[Wanted], facts: Mapping[str, Any], changed: Iterable[str]) -> list[Plan]:
+def unit_plans(wanted: Sequence[Wanted], facts: Facts, changed: Iterable[str]) -> list[Plan]:
     """Return what each unit needs, taking into account that these paths are about to change."""
     paths = list(changed)
     return [_after(_plan(want, facts["units"][want.name]), paths) for want in wanted]
 
 
-def _plan(want: Wanted, facts: Mapping[str, Any]) -> Plan:
+def _plan(want: Wanted, facts: UnitFacts) -> Plan:
     changes = [Change(**change) for path, change in facts["inputs"].items() if change and path in want.inputs]
     own = [Change(**change) for change in facts["own"].values() if change]
     return make_plan(want, _unit(facts["unit"]), changes, own, Clock(**facts["clock"]))

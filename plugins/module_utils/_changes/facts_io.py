@@ -15,6 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER, is_ours
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places, UnitFacts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
     certificates_io,
     files,
@@ -25,21 +26,21 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
 
 
-def gather(order: dict[str, Any]) -> dict[str, Any]:
-    """Return the state of everything in the order (component.Order). Read-only."""
-    pruned = {item["path"]: own_paths(Path(item["path"])) for item in order.get("pruned", [])}
+def gather(places: Places) -> Facts:
+    """Return the state of everything at these places. Read-only."""
+    pruned = {item["path"]: own_paths(Path(item["path"])) for item in places.get("pruned", [])}
     own = [{"path": path, "state": files.ABSENT} for paths in pruned.values() for path in paths]
     return {
         "machine": installed_io.machine(),
         "artifacts": {
             title(item): state
-            for item, state in zip(order["artifacts"], installed_io.inspect(ROOT, order["artifacts"]))
+            for item, state in zip(places["artifacts"], installed_io.inspect(ROOT, places["artifacts"]))
         },
-        "certificates": {item["certificate"]: certificates_io.inspect(item) for item in order["certificates"]},
-        "files": {item["path"]: _file(item) for item in (*own, *order["files"])},
+        "certificates": {item["certificate"]: certificates_io.inspect(item) for item in places["certificates"]},
+        "files": {item["path"]: _file(item) for item in (*own, *places["files"])},
         "pruned": pruned,
-        "replaces": {item["path"]: is_ours(Path(item["path"])) for item in order.get("replaces", [])},
-        "units": _units(order["units"]),
+        "replaces": {item["path"]: is_ours(Path(item["path"])) for item in places.get("replaces", [])},
+        "units": _units(places["units"]),
         "unfinished": undo.unfinished(),
     }
 
@@ -87,7 +88,7 @@ def _file(item: dict[str, Any]) -> dict[str, Any]:
     return facts
 
 
-def _units(wanted: list[dict[str, Any]]) -> dict[str, Any]:
+def _units(wanted: list[dict[str, Any]]) -> dict[str, UnitFacts]:
     units = units_io.show([item["name"] for item in wanted])
     clock = asdict(units_io.clock())
     return {

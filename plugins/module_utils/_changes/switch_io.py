@@ -14,6 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts impor
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, refuse
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes import trial_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet, Preparation
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import (
     Act,
     failures,
@@ -45,43 +46,43 @@ class SwitchError(PlainkubeError):
     """A change has failed. The message also says in which state the host is."""
 
 
-def prepare(order: dict[str, Any]) -> list[dict[str, Any]]:
+def prepare(request: Preparation) -> list[dict[str, Any]]:
     """Install new versions and create new keys next to those in use. Return what certificates need to be signed.
 
     Running processes are not affected. Raises PlainkubeError with the faults of all artifacts.
     """
     os.umask(0o022)
     Path(ROOT).mkdir(mode=0o755, parents=True, exist_ok=True)
-    if order["artifacts"]:
-        refuse(artifacts_io.act(ROOT, order["artifacts"], order["architecture"], only_beside=True))
-    return [certificates_io.make_key(item) for item in order["keys"]]
+    if request["artifacts"]:
+        refuse(artifacts_io.act(ROOT, request["artifacts"], request["architecture"], only_beside=True))
+    return [certificates_io.make_key(item) for item in request["keys"]]
 
 
-def switch(order: dict[str, Any]) -> list[dict[str, Any]]:
+def switch(request: ChangeSet) -> list[dict[str, Any]]:
     """Apply the new files and versions of a component, or roll back. Return what its units needed."""
     os.umask(0o022)
     Path(ROOT).mkdir(mode=0o755, parents=True, exist_ok=True)
     with artifacts_io.host_lock(f"{ROOT}/.lock"):
-        return [plan.result() for plan in Switch(order).run()]
+        return [plan.result() for plan in Switch(request).run()]
 
 
 class Switch:
     """A change of one component."""
 
-    def __init__(self, order: dict[str, Any]) -> None:
+    def __init__(self, request: ChangeSet) -> None:
         """Take the changes that the controller has planned."""
-        self.order = order
-        self.name: str = order["component"]
-        self.wanted = wanted_units(order["units"])
-        self.definitions: dict[str, Any] = order["definitions"]
-        self.deadline: int = order["deadline"]
+        self.request = request
+        self.name = request["component"]
+        self.wanted = wanted_units(request["units"])
+        self.definitions = request["definitions"]
+        self.deadline = request["deadline"]
         # An earlier run was cut off, or could not roll back: what runs now has never passed its checks.
         self.unfinished = self.name in undo.unfinished()
         self.act: Act | None = None
 
     def run(self) -> list[Plan]:
         """Apply the changes and return what the units needed. On failure, roll back and raise PlainkubeError."""
-        changes = files_io.plan_changes(self.order["files"], check_mode=False)
+        changes = files_io.plan_changes(self.request["files"], check_mode=False)
         before = plan_units(self.wanted, inputs_must_exist=False)
         self._try_out(before, changes)
         self._pass_gates(before)
@@ -90,7 +91,7 @@ class Switch:
             change for change in changes if change.wanted.state == files.ABSENT and change.found.kind == files.DIRECTORY
         ]
         # A newer run may have started during the wait at the gates.
-        with runs_io.holding(self.order["run"], strict=any(want.before_restart for want in self.wanted)):
+        with runs_io.holding(self.request["run"], strict=any(want.before_restart for want in self.wanted)):
             plans = self._change_or_return([change for change in changes if change not in folders])
             files_io.act(folders)
         self._await_cluster(plans)
@@ -101,8 +102,8 @@ class Switch:
         contents = {change.wanted.path: change.wanted.content for change in changes if change.wanted.content}
         for plan in before:
             want = plan.wanted
-            if want.trial and (want.name in self.order["interrupts"] or plan.action == "start"):
-                said = trial_io.refusal(OWN_FILES + want.name, want.trial, contents, self.order["links"])
+            if want.trial and (want.name in self.request["interrupts"] or plan.action == "start"):
+                said = trial_io.refusal(OWN_FILES + want.name, want.trial, contents, self.request["links"])
                 if said:
                     raise SwitchError(
                         f"{want.name}: {said}\nThe program refused its new command line or configuration in a trial, "
@@ -128,7 +129,7 @@ class Switch:
     def _with_passing(self, plan: Plan) -> Wanted:
         """Return the unit with those checks of stays_ready that pass now: it has to pass them after its restart too."""
         want = plan.wanted
-        names = want.stays_ready if plan.unit.running and want.name in self.order["interrupts"] else ()
+        names = want.stays_ready if plan.unit.running and want.name in self.request["interrupts"] else ()
         return replace(
             want, ready=(*want.ready, *(name for name in names if not failures(self.definitions, [name], 0)))
         )
@@ -136,7 +137,7 @@ class Switch:
     def _await_cluster(self, plans: list[Plan]) -> None:
         """Wait until the cluster is healthy, before the next host has its turn. Raises SwitchError."""
         acted = [plan.wanted for plan in plans if plan.action != "none" or plan.waits or self.unfinished]
-        names = [name for want in acted for name in want.cluster_ready] if self.order["wait"] else []
+        names = [name for want in acted for name in want.cluster_ready] if self.request["wait"] else []
         lines = failures(self.definitions, names, self.deadline)
         if lines:
             raise SwitchError(
@@ -147,30 +148,30 @@ class Switch:
     def _pass_gates(self, before: list[Plan]) -> None:
         """Wait until the cluster can do without this host. Nothing has been changed yet."""
         for plan in before:
-            if plan.wanted.name in self.order["interrupts"] and plan.unit.running:
-                wanted = replace(plan, action="restart", reasons=tuple(self.order["interrupts"][plan.wanted.name]))
+            if plan.wanted.name in self.request["interrupts"] and plan.unit.running:
+                wanted = replace(plan, action="restart", reasons=tuple(self.request["interrupts"][plan.wanted.name]))
                 pass_gate(wanted, self.definitions, self.deadline)
 
     def _paths(self) -> list[str]:
-        certificates = [*self.order["certificates"], *self.order["attributes"]]
+        certificates = [*self.request["certificates"], *self.request["attributes"]]
         pairs = [item[name] for item in certificates for name in ("certificate", "key")]
-        return [*(item["path"] for item in self.order["files"]), *pairs, *self.order["links"]]
+        return [*(item["path"] for item in self.request["files"]), *pairs, *self.request["links"]]
 
     def _change(self, changes: list[files_io.Change]) -> list[Plan]:
         files_io.act(changes)
-        for item in self.order["certificates"]:
+        for item in self.request["certificates"]:
             certificates_io.install(item)
-        for item in self.order["attributes"]:
+        for item in self.request["attributes"]:
             certificates_io.set_attributes(item)
-        artifacts_io.set_links(self.order["links"])
+        artifacts_io.set_links(self.request["links"])
         known = [OWN_FILES + unit.name for unit in self.wanted]
         if any(change.wanted.path.startswith(OWN_FILES) and change.wanted.path not in known for change in changes):
             # Such as a service that a timer starts. For units in the record, systemd itself says that it needs this.
             units_io.daemon_reload()
         plans = plan_units(self.wanted, inputs_must_exist=True)
-        self.act = Act(plans, self.definitions, self.deadline, wait=self.order["wait"])
+        self.act = Act(plans, self.definitions, self.deadline, wait=self.request["wait"])
         self.act.run()
-        self.act.prove(everything=self.unfinished and self.order["wait"])
+        self.act.prove(everything=self.unfinished and self.request["wait"])
         return plans
 
     def _return(self, before: list[Plan]) -> str:

@@ -83,5 +83,5 @@ def own_units() -> list[str]:
         if "when" not in record
         for unit in record.get("units", ())
         # The others come from packages of the distribution.
-        if f"/etc/systemd/system/{unit['name']}" in unit.get("inputs", ())
+        if "inputs" not in unit or f"/etc/systemd/system/{unit['name']}" in unit["inputs"]
     ]

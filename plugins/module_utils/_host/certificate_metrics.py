@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import ssl
+import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
@@ -47,12 +48,12 @@ def metrics_text(cluster: str, found: Mapping[str, Mapping[str, int]]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def main(arguments: Iterable[str], root: str = "/") -> str | None:
+def main(arguments: Iterable[str] = (), root: str = "/") -> str | None:
     """Write the metrics. Return why certificates cannot be read, if any, for sys.exit.
 
     arguments: the cluster's name, the folder, and the paths or patterns of certificates that the host may have.
     """
-    cluster, folder, *patterns = arguments
+    cluster, folder, *patterns = arguments or sys.argv[1:]
     found, faults = {}, []
     for path in sorted(str(path) for pattern in patterns for path in Path(root).glob(pattern.lstrip("/"))):
         try:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
     ROOT,
@@ -20,25 +20,33 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import file_changes, unit_plans
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan, make_diff, wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
 
 
+class Subject(NamedTuple):
+    """Which component on which host, and where the CAs are."""
+
+    component: str
+    host: str
+    state_dir: str
+    check_mode: bool
+
+
 class ComponentChange:
     """The differences, and what they require."""
 
-    def __init__(
-        self, record: Mapping[str, list[Any]], leaves: list[Leaf], facts: Mapping[str, Any], about: Mapping[str, Any]
-    ) -> None:
+    def __init__(self, record: Mapping[str, list[Any]], leaves: list[Leaf], facts: Facts, about: Subject) -> None:
         """Compare a record with facts. record: described artifacts, completed files, validated units.
 
-        about: component, host, state_dir, check_mode. Raises PlainkubeError with all obstacles.
+        Raises PlainkubeError with all obstacles.
         """
         self.items: list[dict[str, Any]] = record["artifacts"]
         self.units: list[dict[str, Any]] = record["units"]
-        self.unfinished = about["component"] in facts["unfinished"]
+        self.unfinished = about.component in facts["unfinished"]
         self.architecture = ARCHITECTURES.get(facts["machine"], "")
         if self.items and not self.architecture:
             raise ArtifactsError(
@@ -49,7 +57,7 @@ class ComponentChange:
         ]
         refuse([fault for plan in self.artifacts for fault in plan["faults"]])
         answers = [facts["certificates"][leaf.certificate] for leaf in leaves]
-        self.certificates = LeafCertificates(leaves, answers, about["state_dir"], about["host"], about["check_mode"])
+        self.certificates = LeafCertificates(leaves, answers, about.state_dir, about.host, about.check_mode)
         self.files = file_changes(record["files"], facts)
         self.replaced = [item for item in record["replaces"] if facts["replaces"][item["path"]]]
         self.plans: list[Plan] = unit_plans(wanted_units(self.units), facts, self._changed_paths())

@@ -13,9 +13,15 @@ from typing import Any, NamedTuple
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import LISTS, Query, query_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
+    LISTS,
+    Query,
+    query_of,
+    with_inputs,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
 FILE = "component.yml"
@@ -44,7 +50,15 @@ def named(role_path: str, names: list[str], renderer: Renderer) -> dict[str, lis
     unknown = [name for name in names if name not in records]
     if unknown:
         raise RecordError(f"unknown component {', '.join(unknown)}: add it to {Path(role_path, FILE)}")
-    return {key: [item for name in names for item in renderer.template(records[name].get(key, []))] for key in LISTS}
+    found = [_completed({key: renderer.template(records[name].get(key, [])) for key in LISTS}) for name in names]
+    merged = {key: [item for record in found for item in record[key]] for key in LISTS}
+    # Programs share files.
+    return {**merged, "files": [item for at, item in enumerate(merged["files"]) if item not in merged["files"][:at]]}
+
+
+def _completed(record: dict[str, list[Any]]) -> dict[str, list[Any]]:
+    """Return the lists of one component with the files of its programs, and the inputs of its units."""
+    return with_inputs({**record, "files": expanded(record["files"])})
 
 
 def of_host(task: Renderer, *keys: str) -> Iterator[tuple[dict[str, Any], Renderer]]:
@@ -113,20 +127,32 @@ def _with(keys: Sequence[str], task: Renderer) -> Iterator[tuple[Role, Any, Rend
 
 
 def whole_query(task: Renderer) -> Query:
-    """Return what to look at for all components of a host.
+    """Return what to read for all components of a host.
 
     Records that need variables of their own task are skipped: that task reads the host itself.
     """
-    order = Query()
+    query = Query()
     for record, known in of_host(task, *LISTS):
         with contextlib.suppress(AnsibleError, KeyError, TypeError):
-            order = order.and_also(query_of({key: _places(record.get(key, []), known) for key in LISTS}))
-    return order
+            query = query.and_also(query_of(_completed({key: _places(record.get(key, []), known) for key in LISTS})))
+    return query
 
 
 def _places(items: Any, renderer: Renderer) -> list[dict[str, Any]]:
-    """Return only the keys of items that are needed to look at the host, rendered."""
-    kept = ("name", "version", "certificate", "key", "path", "template", "state", "inputs")
+    """Return only the keys of items that are needed to read the host, rendered."""
+    kept = (
+        "name",
+        "version",
+        "certificate",
+        "key",
+        "path",
+        "template",
+        "state",
+        "entry_point",
+        "inputs",
+        "also_reads",
+        "ignores",
+    )
     if isinstance(items, str):
         items = renderer.template(items)
     rendered: list[dict[str, Any]] = renderer.template(

@@ -21,7 +21,7 @@ SECONDS = 300
 
 def _place(host: str) -> Path:
     # This folder belongs to a single run, and is removed at its end.
-    return Path(C.DEFAULT_LOCAL_TMP, "look-" + hashlib.sha256(host.encode()).hexdigest()[:16])
+    return Path(C.DEFAULT_LOCAL_TMP, "facts-" + hashlib.sha256(host.encode()).hexdigest()[:16])
 
 
 def recall(host: str) -> dict[str, Any] | None:

@@ -48,6 +48,11 @@ def sources_of(modules: Iterable[str]) -> dict[str, str]:
     return sources
 
 
+def imported_by(module: str) -> dict[str, str]:
+    """Return the text of a module and of all that it imports from module_utils, by name."""
+    return {name: _file(name).read_text(encoding="utf-8") for name in sorted(sources_of([module])) if _is_module(name)}
+
+
 def _pack(text: str) -> str:
     return base64.b64encode(zlib.compress(text.encode())).decode()
 

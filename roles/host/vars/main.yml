@@ -15,7 +15,3 @@ __host_users: "{{ query('plainkube.cluster.components', 'users') }}"
 __host_users_missing: "{{ __host_users | map(attribute='name') | difference(__cluster_inspected.existing_users | default([])) }}"
 
 __host_lacks_something: "{{ __host_lacks_packages or __host_users_missing | length > 0 }}"
-
-# The modules' own files, under the names by which they import each other. The role etcd_backup installs more of them.
-__host_library: /usr/local/lib/plainkube/ansible_collections
-__host_module_utils: plainkube/cluster/plugins/module_utils

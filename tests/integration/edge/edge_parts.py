@@ -25,6 +25,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
+from role_templates import plain_jinja
 from server_ports import free_port
 
 HERE = Path(__file__).parent
@@ -173,7 +174,7 @@ class Edge:
             "__edge_log": "stderr",
             **inputs,
         }
-        environment = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
+        environment = plain_jinja(undefined=jinja2.StrictUndefined)
         environment.filters["hash"] = lambda text, kind: hashlib.new(kind, text.encode()).hexdigest()
         template = (ROLE / "templates" / "etc" / "plainkube" / "edge" / "haproxy.cfg.j2").read_text(encoding="utf-8")
         text = environment.from_string(template).render(variables)

@@ -13,9 +13,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import jinja2
 import pytest
 from edge_parts import HAPROXY, HERE, Identities, Process, answers, wait_until
+from role_templates import plain_jinja
 from server_ports import free_port
 
 TEMPLATE = HERE.parents[2] / "roles/api_proxy/templates/etc/plainkube/api-proxy.cfg.j2"
@@ -63,7 +63,7 @@ class Proxy:
             ApiServer("127.0.1.1", self.port, identities, True),
             ApiServer("127.0.1.2", self.port, identities, ready),
         ]
-        text = jinja2.Environment(trim_blocks=True).from_string(TEMPLATE.read_text(encoding="utf-8"))
+        text = plain_jinja().from_string(TEMPLATE.read_text(encoding="utf-8"))
         configuration = text.render(
             api_proxy_check_interval=interval,
             api_proxy_maximum_connections=100,

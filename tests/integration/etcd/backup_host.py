@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import shutil
 import signal
 import subprocess
 from dataclasses import dataclass, field
@@ -15,6 +14,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import repository_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
 from etcd_servers import CHECKOUT, EtcdServers, binaries
 
 ROLE = CHECKOUT / "roles" / "etcd_backup"
@@ -24,19 +25,12 @@ NAME = "east"
 
 def laid_out(folder: Path) -> Path:
     """Install the program into a folder with the role's layout, independent of the checkout, and return its path."""
-    variables = (ROLE / "vars" / "main.yml").read_text(encoding="utf-8")
-    library = folder / "ansible_collections/plainkube/cluster/plugins/module_utils"
-    library.mkdir(parents=True)
-    (folder / "ansible_collections/__init__.py").touch()
-    names = re.findall(r"__etcd_backup_library \}\}/([\w/]+\.py)", variables)
-    assert names
-    for name in names:
-        (library / name).parent.mkdir(exist_ok=True)
-        shutil.copy(CHECKOUT / "plugins/module_utils" / name, library / name)
-    entry = folder / "etcd-backup"
-    entry.write_text((ROLE / "templates/usr/local/lib/plainkube/etcd-backup.j2").read_text(encoding="utf-8"))
-    entry.chmod(0o755)
-    return entry
+    for file in files_of(f"{PROGRAMS}etcd-backup", "plugins/module_utils/_etcd/backup_command.py"):
+        path = folder / file["path"].removeprefix(PROGRAMS)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(file["content"], encoding="utf-8")
+        path.chmod(int(file["mode"], 8))
+    return folder / "etcd-backup"
 
 
 @dataclass

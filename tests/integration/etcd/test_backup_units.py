@@ -12,6 +12,7 @@ import yaml
 from backup_host import NAME, ROLE
 from etcd_servers import promtool
 from jinja2 import Environment
+from role_templates import plain_jinja
 
 
 def rendered(name: str) -> str:
@@ -22,7 +23,7 @@ def rendered(name: str) -> str:
         "__etcd_backup_written": ["/srv/backups"],
     }
     text = (ROLE / "templates/etc/systemd/system" / f"{name}.j2").read_text(encoding="utf-8")
-    return Environment(trim_blocks=True, keep_trailing_newline=True).from_string(text).render(values)
+    return plain_jinja(keep_trailing_newline=True).from_string(text).render(values)
 
 
 def test_the_service_is_sandboxed_and_the_units_are_sound(tmp_path: Path) -> None:

@@ -17,7 +17,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import fil
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ITEM_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
+    ComponentChange,
+    Subject,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import packed
@@ -74,7 +77,7 @@ def plan(folder: Path, state: Path, name: str) -> ComponentChange:
     }
     order = query_of({**record, "certificates": [{"certificate": leaf.certificate, "key": leaf.key}]})
     facts = ask(folder, name, "facts_io.gather", {name: getattr(order, name) for name in order.__dataclass_fields__})
-    about = {"component": "proxy", "host": name, "state_dir": str(state), "check_mode": False}
+    about = Subject("proxy", name, str(state), check_mode=False)
     return ComponentChange(record, [leaf], facts, about)
 
 

@@ -12,6 +12,7 @@ import jinja2
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
+from role_templates import plain_jinja
 
 ROLE = Path(__file__).resolve().parents[3] / "roles" / "kube_router"
 UNIT = (ROLE / "templates/etc/systemd/system/kube-router.service.j2").read_text(encoding="utf-8")
@@ -24,7 +25,7 @@ PEERS = [
 
 
 def environment() -> jinja2.Environment:
-    made = jinja2.Environment(trim_blocks=True, undefined=jinja2.StrictUndefined)
+    made = plain_jinja(undefined=jinja2.StrictUndefined)
     made.filters["b64encode"] = lambda text: base64.b64encode(text.encode()).decode()
     return made
 

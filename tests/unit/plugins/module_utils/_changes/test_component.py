@@ -13,6 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     file_changes,
     query_of,
     unit_plans,
+    with_inputs,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, Found, digest_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Moment, Unit, Wanted
@@ -47,8 +48,8 @@ def test_after_a_change_only_its_own_keys_and_missing_ones_are_read_again() -> N
         "/unsigned.crt": {"key": None, "new_key": "public key"},
         "/missing.crt": {"key": None, "new_key": None},
     }
-    facts = {"certificates": found, "order": {"certificates": [{"certificate": path} for path in found]}}
-    again = certificates_to_read_again(facts, query_of(RECORD))
+    places = {"certificates": [{"certificate": path} for path in found]}
+    again = certificates_to_read_again({"certificates": found}, places, query_of(RECORD))
     assert [item["certificate"] for item in again] == ["/k.crt", "/missing.crt"]
 
 
@@ -126,3 +127,29 @@ def test_a_process_older_than_its_input_is_restarted_whatever_this_run_changes()
     (plan,) = unit_plans([Wanted("x.service", inputs=("/etc/x",))], unit_facts(600_000_000), [])
     assert plan.action == "restart"
     assert "changed at" in plan.reasons[0]
+
+
+@pytest.mark.parametrize(
+    ("unit", "inputs"),
+    [
+        ({}, ["/usr/local/bin/web", "/etc/web.conf", "/etc/web/more.conf", "/etc/web/a.crt"]),
+        (
+            {"ignores": ["/etc/web/*"], "also_reads": ["/etc/web/ca"]},
+            ["/usr/local/bin/web", "/etc/web.conf", "/etc/web/ca"],
+        ),
+        ({"inputs": []}, []),
+    ],
+)
+def test_a_unit_s_inputs_are_those_of_its_component(unit, inputs):
+    record = {
+        "artifacts": [{"name": "web", "version": "1"}],
+        "certificates": [{"certificate": "/etc/web/a.crt", "key": "/etc/web/a.key"}],
+        "files": [
+            {"template": "etc/web.conf.j2"},
+            {"path": "/etc/web", "state": "directory"},
+            {"path": "/etc/web/old.conf", "state": "absent"},
+            {"path": "/etc/web/more.conf"},
+        ],
+        "units": [{"name": "web.service", **unit}],
+    }
+    assert with_inputs(record)["units"] == [{"name": "web.service", "inputs": inputs}]

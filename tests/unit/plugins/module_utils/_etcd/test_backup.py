@@ -276,19 +276,3 @@ def test_the_program_looks_where_the_role_writes() -> None:
 def test_every_name_of_the_configuration_is_one_that_the_program_knows() -> None:
     variables = yaml.safe_load((ROOT / "roles/etcd_backup/vars/main.yml").read_text(encoding="utf-8"))
     assert set(variables["__etcd_backup_config"]) <= {item.name for item in fields(Configuration)}
-
-
-def test_the_role_installs_what_the_program_imports() -> None:
-    folder = ROOT / "plugins/module_utils"
-    wanted, todo = set(), ["_etcd/backup_io"]
-    while todo:
-        name = todo.pop()
-        if name not in wanted:
-            wanted.add(name)
-            text = (folder / f"{name}.py").read_text(encoding="utf-8")
-            todo += ["/".join(pair) for pair in re.findall(r"plugins\.module_utils\.(\w+)\.(\w+) import", text)]
-            for package, names in re.findall(r"plugins\.module_utils\.(\w+) import ([\w, ]+)", text):
-                todo += [f"{package}/{word.split()[0]}" for word in names.split(",")]
-            assert not re.search(r"^(from|import) ansible\.", text, flags=re.MULTILINE), name
-    variables = (ROOT / "roles/etcd_backup/vars/main.yml").read_text(encoding="utf-8")
-    assert set(re.findall(r"__etcd_backup_library \}\}/([\w/]+)\.py", variables)) == wanted

@@ -6,7 +6,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import ComponentChange
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
+    ComponentChange,
+    Subject,
+)
 
 
 @pytest.mark.parametrize(("unfinished", "pending"), [([], False), (["kubelet"], False), (["proxy"], True)])
@@ -15,7 +18,7 @@ def test_a_change_that_was_cut_off_is_ended_though_nothing_differs(
 ) -> None:
     """Otherwise the host would roll it back at its next boot."""
     record: dict[str, list[Any]] = {"artifacts": [], "files": [], "units": [], "replaces": []}
-    about = {"component": "proxy", "host": "alpha", "state_dir": str(tmp_path), "check_mode": False}
+    about = Subject("proxy", "alpha", str(tmp_path), check_mode=False)
     change = ComponentChange(record, [], {"machine": "x86_64", "unfinished": unfinished}, about)
     assert not change.changed
     assert change.pending is pending

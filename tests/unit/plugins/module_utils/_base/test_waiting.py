@@ -1,0 +1,28 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Waiting ends at its time limit, and always tries once."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts, wait_for
+
+
+@pytest.fixture
+def clock(monkeypatch):
+    now = [0.0]
+    monkeypatch.setattr(time, "monotonic", lambda: now[0])
+    monkeypatch.setattr(time, "sleep", lambda seconds: now.append(now.pop() + seconds))
+    return now
+
+
+def test_the_last_attempt_is_at_the_limit(clock):
+    assert [(clock[0], last) for last in attempts(5, 2)] == [(0, False), (2, False), (4, False), (5, True)]
+    assert list(attempts(0, 2)) == [True]
+
+
+def test_waiting_returns_what_is_still_missing(clock):
+    assert (wait_for(lambda: "a" if clock[0] < 3 else "", 5, 2), clock[0]) == ("", 4)
+    assert (wait_for(lambda: "b", 5, 2), clock[0]) == ("b", 9)
