@@ -44,7 +44,7 @@ def test_no_sandbox_is_looser_than_it_was(tmp_path: Path) -> None:
     paths = []
     for template in sorted(ROLES.glob("*/templates/etc/systemd/system/*.service.j2")):
         # Template variables are only names and numbers; no sandbox setting depends on them.
-        text = re.sub(r"{%.*?%}\n?", "", template.read_text(encoding="utf-8"))
+        text = re.sub(r"(?s){%.*?%}\n?", "", template.read_text(encoding="utf-8"))
         text = re.sub(
             r"{{ (\{[^}]*\}) \| plainkube.cluster._sandbox }}", lambda call: sandbox(literal_eval(call[1])), text
         )

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import re
-import shlex
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -13,20 +11,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import com
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.complaints import complaint
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import candidates_folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of
 
 SECONDS = 60
-# The values that only systemd knows. A path can stay as it is, since a trial opens no credentials.
-VARIABLE = re.compile(r"\$(?!\{CREDENTIALS_DIRECTORY\})|%")
-
-
-def command_of(unit_file: str) -> list[str]:
-    """Return the words of ExecStart without those that systemd would expand. Empty if they cannot be told."""
-    lines = [line for line in unit_file.splitlines() if not line.lstrip().startswith(("#", ";"))]
-    found = re.findall(r"^ExecStart=(/.*)$", "\n".join(lines).replace("\\\n", " "), re.MULTILINE)
-    try:
-        return [word for word in shlex.split(found[-1]) if not VARIABLE.search(word)] if found else []
-    except ValueError:
-        return []
 
 
 def refusal(unit_file: str, trial: Sequence[str], contents: Mapping[str, bytes], links: Mapping[str, str]) -> str:

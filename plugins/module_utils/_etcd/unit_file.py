@@ -5,24 +5,22 @@
 from __future__ import annotations
 
 import posixpath
-import re
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import flag_value
 
 ETCD_DATA = "/var/lib/etcd"
 
 
 def data_directory(unit_text: str) -> str:
     """Return the data folder from the text of an etcd unit."""
-    found = re.search(r"--data-dir=(\S+)", unit_text)
-    return posixpath.normpath(found.group(1)) if found else ETCD_DATA
+    return posixpath.normpath(flag_value(unit_text, "data-dir") or ETCD_DATA)
 
 
 def member_name(unit_text: str) -> str:
     """Return the name of the member from the text of an etcd unit, empty if there is none."""
-    found = re.search(r"--name=(\S+)", unit_text)
-    return found.group(1) if found else ""
+    return flag_value(unit_text, "name")
 
 
 def log_directory(unit_text: str, data_dir: str) -> str:
     """Return the folder of the write-ahead log from the text of an etcd unit. Without it, a member has no data."""
-    found = re.search(r"--wal-dir=(\S+)", unit_text)
-    return found.group(1) if found else posixpath.join(data_dir, "member", "wal")
+    return flag_value(unit_text, "wal-dir") or posixpath.join(data_dir, "member", "wal")

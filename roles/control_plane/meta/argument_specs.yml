@@ -117,15 +117,25 @@ argument_specs:
           - Every worker needs the labels of all constraints. The scheduler does not spread pods over the others.
       control_plane_apiserver_extra_arguments:
         type: dict
-        description: Further command-line arguments of the API server by name, without the dashes.
+        description:
+          - Further command-line arguments of the API server by name, without the dashes.
+          - An argument replaces the role's own of the same name.
+          - >-
+            These are added to the role's own instead, because the cluster needs those: V(authorization-mode), V(enable-admission-plugins),
+            V(service-account-issuer), V(service-account-key-file), V(requestheader-allowed-names) and the three
+            V(requestheader-*) arguments for the headers of user, group and extras.
         default: {}
       control_plane_controller_manager_extra_arguments:
         type: dict
-        description: Further command-line arguments of the controller manager by name, without the dashes.
+        description:
+          - Further command-line arguments of the controller manager by name, without the dashes.
+          - An argument replaces the role's own of the same name.
         default: {}
       control_plane_scheduler_extra_arguments:
         type: dict
-        description: Further command-line arguments of the scheduler by name, without the dashes.
+        description:
+          - Further command-line arguments of the scheduler by name, without the dashes.
+          - An argument replaces the role's own of the same name.
         default: {}
       control_plane_deadline:
         type: int

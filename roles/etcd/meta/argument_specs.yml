@@ -76,6 +76,7 @@ argument_specs:
         type: dict
         description:
           - Further command-line arguments by name, without the dashes.
+          - An argument replaces the role's own of the same name. Only V(feature-gates) is added to the role's own.
           - Do not set V(wal-dir). A member whose log is not in its data folder can be neither restored nor replaced.
         default: {}
       etcd_open_files:

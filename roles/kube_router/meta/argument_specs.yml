@@ -67,7 +67,10 @@ argument_specs:
         default: 100%
       kube_router_extra_arguments:
         type: dict
-        description: Further arguments of kube-router, as name to value.
+        description:
+          - Further arguments of kube-router, as name to value.
+          - An argument replaces the role's own of the same name.
+          - V(peer-router-ips), V(peer-router-asns) and V(service-cluster-ip-range) are added to the role's own instead.
         default: {}
       kube_router_certificate_days:
         type: int

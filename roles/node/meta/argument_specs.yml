@@ -108,7 +108,9 @@ argument_specs:
         default: {}
       node_extra_arguments:
         type: dict
-        description: Further command-line arguments by name, without the dashes.
+        description:
+          - Further command-line arguments by name, without the dashes.
+          - An argument replaces the role's own of the same name. Only V(node-labels) is added to the role's own.
         default: {}
       node_oom_score_adjust:
         type: int

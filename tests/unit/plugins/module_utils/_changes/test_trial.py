@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.complaints import complaint, last_words
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.trial_io import command_of, refusal
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.trial_io import refusal
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of
 
 
 def test_the_command_is_read_as_systemd_reads_it():
