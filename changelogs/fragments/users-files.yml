@@ -1,0 +1,3 @@
+---
+trivial:
+  - One reader for the files of users.
