@@ -1,6 +1,9 @@
 ---
 # Applies the quotas of tenants, from plainkube_tenants or a file: ansible-playbook playbooks/apply_quotas.yml -e quota_file=tenants.yml
 # It only connects to the API, not to the hosts. With --check --diff it shows what it would change.
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+
 - name: Apply quotas
   hosts: "{{ query('plainkube.cluster._hosts') }}"
   strategy: linear

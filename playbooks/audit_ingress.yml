@@ -2,6 +2,11 @@
 # Lists the Ingresses, their problems, and what a migration to Traefik would change: ansible-playbook playbooks/audit_ingress.yml \
 #   -e ingress_audit_report_html=ingresses.html
 # It only connects to the API, not to the hosts, and changes nothing in the cluster. For the next steps see docs/ingress-migration.md.
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+  vars:
+    __cluster_needed_group: "{{ '' if ingress_audit_manifests | default([]) else 'all' }}"
+
 - name: Audit Ingresses
   hosts: "{{ query('plainkube.cluster._hosts') }}"
   strategy: linear

@@ -2,6 +2,11 @@
 # Checks the workloads in the cluster against the audit's rules:
 #   ansible-playbook playbooks/audit_workloads.yml -e workload_audit_report_html=audit.html
 # It only connects to the API, not to the hosts, and changes nothing in the cluster. It fails if a new finding is as severe as workload_audit_fail_on.
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+  vars:
+    __cluster_needed_group: "{{ '' if workload_audit_manifests | default([]) else 'all' }}"
+
 - name: Audit the workloads
   hosts: "{{ query('plainkube.cluster._hosts') }}"
   strategy: linear

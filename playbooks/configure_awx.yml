@@ -1,6 +1,11 @@
 ---
 # Creates the project, inventory, templates, workflows and schedules in AWX: ansible-playbook playbooks/configure_awx.yml -e @awx.yml
 # docs/awx.md describes awx.yml. This needs the collection awx.awx.
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+  vars:
+    __cluster_needed_group: ""
+
 - name: Set up AWX
   hosts: localhost
   gather_facts: false

@@ -18,6 +18,11 @@
 # etcd_migrate_start_over      true: return to the v2 data of an interrupted migration, even if clients have written to the v3 data
 # etcd_migrate_options         other options of the module etcd_migrate, such as {profile: kubernetes}
 
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+  vars:
+    __cluster_needed_group: etcd
+
 - name: Migrate etcd from v2 to v3
   hosts: etcd:etcd_writers
   gather_facts: false

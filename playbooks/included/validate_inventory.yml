@@ -1,5 +1,8 @@
 ---
 # The first plays of every playbook that needs the groups of the hosts.
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: require_work.yml
+
 - name: Validate the inventory and variables
   hosts: "{{ query('plainkube.cluster._hosts') }}"
   gather_facts: false

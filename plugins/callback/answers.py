@@ -29,13 +29,12 @@ from typing import Any
 
 from ansible import context
 from ansible.playbook import Playbook
-from ansible.playbook.block import Block
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import answers
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.selection import is_ours, tasks_of
 
-COLLECTION = "plainkube.cluster."
 # What these include is only known when they run.
 INCLUDES = ("include_role", "include_tasks")
 
@@ -67,14 +66,7 @@ class CallbackModule(CallbackBase):
 
 def _may_be_ours(tasks: Iterable[Any]) -> bool:
     """Return whether these tasks and blocks may run a role or a module of the collection."""
-    for task in tasks:
-        if isinstance(task, Block):
-            if _may_be_ours([*task.block, *task.rescue, *task.always]):
-                return True
-        # The name of a role's task starts with the name of the role.
-        elif task.action.endswith(INCLUDES) or COLLECTION in f"{task.get_name()} {task.resolved_action}":
-            return True
-    return False
+    return any(task.action.endswith(INCLUDES) or is_ours(task) for task in tasks_of(tasks))
 
 
 def _typed() -> dict[str, Any]:

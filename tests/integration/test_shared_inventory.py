@@ -114,12 +114,36 @@ def test_quotas_without_tenants_name_the_variable(inventory: Path) -> None:
     assert "Set plainkube_tenants" in said
 
 
-@pytest.mark.parametrize("options", [("--tags", "etcd"), ("--start-at-task", "Run etcd")])
-def test_a_run_without_tasks_does_not_claim_that_nothing_would_change(
-    inventory: Path, options: tuple[str, ...]
-) -> None:
-    _, said = play(inventory, "playbooks/site.yml", "--check", *options)
+def test_a_run_without_tasks_does_not_claim_that_nothing_would_change(inventory: Path) -> None:
+    _, said = play(inventory, "playbooks/site.yml", "--check", "--start-at-task", "Run etcd")
     assert "No task has looked at the cluster" in said
     assert "Nothing would change" not in said
-    assert ("plainkube.cluster has no tags" in said) == ("--tags" in options)
     assert not contacted(inventory)
+
+
+@pytest.mark.parametrize(
+    ("playbook", "options", "message"),
+    [
+        ("plainkube.cluster.audit_workloads", ("--tags", "etcd", "--limit", "102"), "--tags etcd selects no task"),
+        ("playbooks/backup_etcd.yml", ("--skip-tags", "always"), "--skip-tags always skips the validation"),
+    ],
+)
+def test_tags_that_leave_nothing_to_do_fail(inventory: Path, playbook: str, options: tuple, message: str) -> None:
+    status, said = play(inventory, playbook, *options)
+    assert status != 0
+    assert message in said
+
+
+def test_tags_can_select_only_the_users_own_tasks(inventory: Path) -> None:
+    own = {"hosts": "102", "gather_facts": False, "tasks": [{"debug": {"msg": "Mine"}, "tags": "own"}]}
+    (inventory / "play.yml").write_text(yaml.safe_dump([{"import_playbook": "plainkube.cluster.backup_etcd"}, own]))
+    status, said = play(inventory, inventory / "play.yml", "--tags", "own")
+    assert (status, said.count("Mine")) == (0, 1), said
+    assert "plainkube.cluster has no tags" in said
+
+
+def test_an_inventory_that_cannot_be_parsed_fails(inventory: Path) -> None:
+    (inventory / "hosts.ini").write_text(INVENTORY.strip(), encoding="utf-8-sig")
+    status, said = play(inventory, "playbooks/audit_workloads.yml", "--limit", "102")
+    assert status != 0
+    assert "hosts.ini has no hosts" in said

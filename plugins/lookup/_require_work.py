@@ -1,0 +1,80 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lookup _require_work: ends a run that has no hosts or no tasks with an error."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _require_work
+short_description: "[INTERNAL] Fail if a run has no hosts or no tasks"
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal. For C(hosts) of a play without tasks. Ansible evaluates that keyword with any inventory, limit and
+    tags, each of which can skip a task.
+  - Fails if the tags select no task of the whole run. A playbook that imports ours can still select only its own tasks.
+options:
+  _terms:
+    description: The groups that must have hosts.
+    type: list
+    elements: str
+"""
+
+EXAMPLES = r"""
+- name: Check that there is something to do
+  hosts: "{{ query('plainkube.cluster._require_work', 'all') }}"
+  gather_facts: false
+  tasks: []
+"""
+
+RETURN = r"""
+_raw:
+  description: A pattern for C(hosts).
+  type: list
+  elements: str
+"""
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible import context
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.playbook.playbook_include import PlaybookInclude
+from ansible.plugins.lookup import LookupBase
+from ansible.vars.manager import VariableManager
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection
+
+# With these options, ansible-playbook runs no task anyway.
+LISTINGS = ("syntax", "listhosts", "listtasks", "listtags")
+
+
+class LookupModule(LookupBase):
+    """The lookup plugin."""
+
+    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        """Return a pattern for the play. Raises AnsibleError if the run has nothing to do."""
+        variables = variables or {}
+        if any(context.CLIARGS.get(option) for option in LISTINGS):
+            return ["all"]
+        for group in filter(None, terms):
+            if message := selection.missing_hosts(group, variables["groups"], variables["ansible_inventory_sources"]):
+                raise AnsibleError(message)
+        tags, skipped = variables["ansible_run_tags"], variables["ansible_skip_tags"]
+        filtered = skipped or "all" not in tags
+        if filtered and (message := selection.missing_tasks(list(self._steps(tags, skipped)), tags, skipped)):
+            raise AnsibleError(message)
+        return ["all"] if variables["groups"]["all"] else ["localhost"]
+
+    def _steps(self, tags: list[str], skipped: list[str]) -> Iterator[selection.Step]:
+        """Yield the tasks of the playbooks on the command line. Plugins cannot see those that Ansible has loaded."""
+        manager = VariableManager(self._loader, InventoryManager(self._loader, parse=False))
+        for name in context.CLIARGS["args"]:
+            # An import finds a playbook both by its path and by its name in a collection.
+            playbook = PlaybookInclude.load({"import_playbook": name}, str(Path.cwd()), manager, self._loader)
+            for play in playbook.get_plays():
+                known = manager.get_vars(play=play)
+                for task in selection.tasks_of(play.compile()):
+                    selected = task.evaluate_tags(tags, skipped, known)
+                    yield selection.Step(task.action.rpartition(".")[2], selection.is_ours(task), selected)

@@ -1,0 +1,66 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Deciding whether the inventory and the command line leave a run anything to do. Ansible reports success if not."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible.playbook.block import Block
+
+COLLECTION = "plainkube.cluster."
+VALIDATION = "validate_contract"
+# These run with any --tags, and only prepare other tasks.
+PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "_old_names", "meta"})
+
+
+class Step(NamedTuple):
+    """A task of the run. action: without its collection. ours: of this collection. selected: by the tags."""
+
+    action: str
+    ours: bool
+    selected: bool
+
+
+def tasks_of(blocks: Iterable[Any]) -> Iterator[Any]:
+    """Yield the tasks in a list of tasks and blocks."""
+    for one in blocks:
+        if isinstance(one, Block):
+            yield from tasks_of([*one.block, *one.rescue, *one.always])
+        else:
+            yield one
+
+
+def is_ours(task: Any) -> bool:
+    """Return whether a task is in a role of the collection, or runs one of its modules."""
+    # The name of a role's task starts with the name of the role.
+    return COLLECTION in f"{task.get_name()} {task.resolved_action}"
+
+
+def missing_hosts(group: str, groups: Mapping[str, Sequence[str]], sources: Sequence[str]) -> str | None:
+    """Return a message if a group that the playbook needs has no hosts."""
+    if groups.get(group):
+        return None
+    inventory = f"The inventory {', '.join(sources)}" if sources else "The inventory"
+    if groups.get("all"):
+        return f"{inventory} has no hosts in the group {group}, so nothing was done. Add them, or choose another one."
+    return (
+        f"{inventory} has no hosts, so nothing was done. Check the path after -i. If Ansible could not parse the "
+        "inventory, its warnings above say why. Common causes are a byte order mark, and tabs in YAML."
+    )
+
+
+def missing_tasks(steps: Sequence[Step], tags: Collection[str], skipped: Collection[str]) -> str | None:
+    """Return a message if --tags and --skip-tags leave no task, or only tasks that cannot work."""
+    options = [f"--tags {','.join(sorted(tags))}"] if set(tags) != {"all"} else []
+    options += [f"--skip-tags {','.join(sorted(skipped))}"] if skipped else []
+    given = " ".join(options)
+    advice = "plainkube.cluster has no tags. Run it without these options: it only changes what differs."
+    work = [step for step in steps if step.selected and step.action not in PREPARATIONS]
+    validations = [step.selected for step in steps if step.action == VALIDATION]
+    if validations and not any(validations) and "always" in skipped and any(step.ours for step in work):
+        return f"{given} skips the validation, which finds the hosts for all other tasks. {advice}"
+    if work or ("always" in tags and any(validations)):
+        return None
+    return f"{given} selects no task, so nothing was done. {advice}"
