@@ -99,20 +99,26 @@ def _parser() -> argparse.ArgumentParser:
                 default="auto",
                 help="download from the publishers, build from Go modules, or use what is possible (default)",
             )
+            command.add_argument(
+                "--dry-run", action="store_true", help="only say what would be downloaded or built, and for how long"
+            )
     return parser
 
 
 def _fill(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Namespace) -> int:
     faults: list[str] = []
+    if options.dry_run:
+        faults = fill(mirror, artifacts, options.how, dry_run=True)
     # If nothing is missing, do not wait for another fill.
-    if not all(mirror.checksum(artifact) for artifact in artifacts):
+    elif not all(mirror.checksum(artifact) for artifact in artifacts):
         with alone():
             faults = fill(mirror, artifacts, options.how)
     for fault in faults:
         print(f"tools/artifacts: {fault}", file=sys.stderr)
     if faults:
         return 1
-    print(f"All {len(artifacts)} artifacts are in the mirror {mirror.folder}.")
+    if not options.dry_run:
+        print(f"All {len(artifacts)} artifacts are in the mirror {mirror.folder}.")
     return 0
 
 

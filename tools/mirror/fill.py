@@ -34,6 +34,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
 from mirror import oci, recipes
+from mirror.forecast import forecast
 from mirror.progress import Progress, size
 from mirror.recipes import Build
 
@@ -445,18 +446,21 @@ def _default_name(package: str) -> str:
 # Filling the mirror
 
 
-def fill(mirror: Mirror, artifacts: Sequence[Artifact], how: str) -> list[str]:
-    """Add missing artifacts to the mirror. `how` is download, go or auto. Returns all errors."""
+def fill(mirror: Mirror, artifacts: Sequence[Artifact], how: str, dry_run: bool = False) -> list[str]:
+    """Add missing artifacts to the mirror. `how` is download, go or auto. Returns all errors.
+
+    dry_run: only print what would be downloaded and built, and check that the programs for it are installed.
+    """
     progress = Progress(len(artifacts))
     missing = [artifact for artifact in artifacts if not mirror.checksum(artifact)]
     if len(missing) < len(artifacts):
         progress.say(f"{len(artifacts) - len(missing)} already in {mirror.folder}", len(artifacts) - len(missing))
-    if not missing:
-        return []
     to_download, to_build = _divide(missing, how, progress)
     builds = recipes.group_builds(to_build)
+    for line in forecast(to_download, builds):
+        progress.say(line)
     faults = missing_tools(builds, [artifact for artifact in to_download if artifact.kind == "image"])
-    if faults:
+    if faults or dry_run:
         return faults
 
     def fetch(artifact: Artifact) -> str:

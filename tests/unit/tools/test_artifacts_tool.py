@@ -27,7 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     resolve,
     with_checksums,
 )
-from mirror import command, fill, oci, planning, recipes  # noqa: E402
+from mirror import command, fill, forecast, oci, planning, recipes  # noqa: E402
 
 CATALOGUE = load()
 
@@ -329,6 +329,38 @@ def test_auto_builds_what_no_publisher_serves(web: Any, capsys: pytest.CaptureFi
     web.files["/runc.sha256sum"] = b"x"
     assert fill._divide([silent, runc(web.url)], "auto", progress) == ([runc(web.url)], [silent])
     assert capsys.readouterr().out.count("127.0.0.1:9 does not answer") == 1
+
+
+def test_a_dry_run_says_what_is_missing_and_writes_nothing(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    arguments = ["fill", "--dry-run", "--how", "download", "--mirror", str(tmp_path), "--arch", "amd64", "--only=runc"]
+    assert command.main(arguments) == 0
+    assert capsys.readouterr().out.endswith(
+        "Will download runc. This takes a few minutes, depending on your connection.\n"
+    )
+    assert list(tmp_path.iterdir()) == []
+    (wanted,) = planning.select(CATALOGUE, ["1.37.1"], ["runc"])
+    fill.Mirror(tmp_path).publish(wanted, lambda stream: stream.write(b"runc") and None)
+    assert command.main([*arguments, "--kubernetes", "1.37.1"]) == 0
+    assert "Nothing to download or build" in capsys.readouterr().out
+
+
+def test_a_dry_run_fails_if_a_build_needs_go(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert command.main(["fill", "--dry-run", "--how", "go", "--mirror", str(tmp_path), "--only=etcd"]) == 1
+    printed = capsys.readouterr()
+    assert "Will build etcd from source" in printed.out
+    assert "or newer is not installed" in printed.err
+
+
+@pytest.mark.parametrize(
+    ("names", "minutes"),
+    [(["agnhost"], "1 to 2"), (["kubelet", "kubectl"], "7 to 15"), (["kubelet", "etcd"], "8 to 17")],
+)
+def test_the_time_of_builds_is_estimated(names: list[str], minutes: str) -> None:
+    (line,) = forecast.forecast([], recipes.group_builds(planning.select(CATALOGUE, ["1.37.1"], names)))
+    assert f"about {minutes} minutes" in line
 
 
 def test_the_command_tells_and_verifies(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -65,6 +65,15 @@ def test_an_existing_cluster_keeps_its_ingress_controller(monkeypatch: pytest.Mo
     assert phases.commands == [["site"]]
 
 
+def test_downloads_and_builds_are_announced_before_anything_is_created(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(tool, "prepare", lambda *arguments, **options: None)
+    monkeypatch.setattr(tool, "describe", lambda inventory: {"artifacts": ["runc=1.4.3", "traefik=3.7.10"]})
+    monkeypatch.setattr(tool, "Job", lambda command: pytest.fail("the fill started first"))
+    monkeypatch.setattr(tool.Phases, "run", lambda self, title, command: sys.exit(" ".join(map(str, command))))
+    with pytest.raises(SystemExit, match=r"--how auto --only runc=1\.4\.3 --only traefik=3\.7\.10 --dry-run$"):
+        tool.up(CHECKOUT / "inventories/lab", "auto")
+
+
 def test_a_job_shows_its_output_when_it_is_waited_for(capfdbinary: pytest.CaptureFixture[bytes]) -> None:
     job = python("print('built', flush=True); raise SystemExit('no Go')")
     with pytest.raises(SystemExit, match="'Artifacts' failed"):
