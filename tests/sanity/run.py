@@ -124,6 +124,9 @@ def imported() -> bool:
     install_tools()
     # ansible-galaxy would follow the link in this folder forever.
     shutil.rmtree(COPY / "collections")
+    # The importer requires the address of a repository, which an unpublished collection does not have.
+    galaxy = COPY / "galaxy.yml"
+    galaxy.write_text(galaxy.read_text().replace('repository: ""', "repository: https://example.org/unpublished"))
     run(BIN / "ansible-galaxy", "collection", "build")
     (archive,) = COPY.glob("*.tar.gz")
     # make lint runs ansible-lint, with more rules.

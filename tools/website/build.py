@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Builds the documentation site (make site) from README.md, the pages that docs/README.md lists, and their images.
 
-Pages keep their places, so their links to each other work as on GitHub. Links to other files lead to the repository.
+Pages keep their places, so their links to each other keep working. Links to other files become their paths.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import yaml
 from markdown_it import MarkdownIt
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -26,7 +25,7 @@ BUILD = ROOT / ".cache" / "site"
 CONTENTS = "docs/README.md"
 HEADING_OR_PAGE = re.compile(r"^(?:## (.+)|(?:\| |- )\[([^]]+)\]\(([^)]+\.md)\).*)$", re.MULTILINE)
 OPTIONS = re.compile(r"^\| Name \| Type \|.*?\n(?=\n|\Z)", re.MULTILINE | re.DOTALL)
-CODE_OR_LINK = re.compile(r"```.*?```|`[^`]*`|(?<=\]\()[^)\s]+(?=\))", re.DOTALL)
+CODE_OR_LINK = re.compile(r"```.*?```|`[^`]*`|\[([^][]*)\]\(([^)\s]+)\)", re.DOTALL)
 
 
 def main() -> int:
@@ -35,9 +34,8 @@ def main() -> int:
     sections = navigation()
     pages = set(paths(sections))
     images = {str(path.relative_to(ROOT)) for path in (ROOT / "docs" / "images").iterdir()}
-    repository = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
     for page in pages:
-        text = with_links_to(repository, page, (ROOT / page).read_text(encoding="utf-8"), pages | images)
+        text = without_outside_links(page, (ROOT / page).read_text(encoding="utf-8"), pages | images)
         write(page, python_markdown(text).encode())
     for image in images:
         write(image, (ROOT / image).read_bytes())
@@ -64,7 +62,7 @@ def write(path: str, content: bytes) -> None:
 def navigation() -> list[dict[str, Any]]:
     """Return the sections of the site with their pages: the headings of docs/README.md."""
     sections = contents(CONTENTS)
-    front = [{"Overview": "README.md"}, {"Create a cluster": CONTENTS}]
+    front = [{"Overview": "README.md"}, {"All pages": CONTENTS}]
     sections[0] = {heading: front + pages for heading, pages in sections[0].items()}
     return sections
 
@@ -99,15 +97,17 @@ def resolved(page: str, link: str) -> str:
     return os.path.normpath(Path(page).parent / link)
 
 
-def with_links_to(repository: str, page: str, text: str, included: set[str]) -> str:
-    """Return a page with links to files outside the site rewritten to point to the repository."""
+def without_outside_links(page: str, text: str, included: set[str]) -> str:
+    """Return a page in which each link to a file outside the site is replaced by the path of that file."""
 
     def link(match: re.Match[str]) -> str:
-        target = match[0]
+        title, target = match.groups()
+        if not target or re.match(r"#|[a-z]+:", target):
+            return match[0]
         path = resolved(page, target.split("#")[0])
-        if re.match(r"`|#|[a-z]+:", target) or path in included:
-            return target
-        return f"{repository}/{'tree' if (ROOT / path).is_dir() else 'blob'}/main/{path}"
+        if path in included:
+            return match[0]
+        return f"`{path}`" if path.endswith(title.strip("`")) else f"{title} (`{path}`)"
 
     return CODE_OR_LINK.sub(link, text)
 

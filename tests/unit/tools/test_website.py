@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from website.build import python_markdown, with_links_to
+from website.build import python_markdown, without_outside_links
 
 INCLUDED = {"docs/dns.md", "docs/images/report.png", "roles/dns/README.md"}
 
@@ -13,19 +13,19 @@ INCLUDED = {"docs/dns.md", "docs/images/report.png", "roles/dns/README.md"}
 @pytest.mark.parametrize(
     ("link", "shown"),
     [
-        ("dns.md#zones", "dns.md#zones"),
-        ("../roles/dns/README.md", "../roles/dns/README.md"),
-        ("images/report.png", "images/report.png"),
-        ("#here", "#here"),
-        ("https://example.org/a", "https://example.org/a"),
-        ("../SECURITY.md", "https://example.org/repository/blob/main/SECURITY.md"),
-        ("../inventories", "https://example.org/repository/tree/main/inventories"),
+        ("[this](dns.md#zones)", None),
+        ("[this](../roles/dns/README.md)", None),
+        ("![this](images/report.png)", None),
+        ("[this](#here)", None),
+        ("[this](https://example.org/a)", None),
+        ("[`LICENSE`](../LICENSE)", "`LICENSE`"),
+        ("[the\nsamples](../inventories)", "the\nsamples (`inventories`)"),
     ],
 )
-def test_links_to_what_the_site_does_not_have_lead_to_the_repository(link: str, shown: str) -> None:
-    text = "See [this]({}), but not `[this](../SECURITY.md)`.\n"
-    found = with_links_to("https://example.org/repository", "docs/etcd.md", text.format(link), INCLUDED)
-    assert found == text.format(shown)
+def test_links_to_what_the_site_does_not_have_become_paths(link: str, shown: str | None) -> None:
+    text = "See {}, but not `[this](../SECURITY.md)`.\n"
+    found = without_outside_links("docs/etcd.md", text.format(link), INCLUDED)
+    assert found == text.format(shown or link)
 
 
 def test_the_content_of_list_items_is_indented_by_four_spaces() -> None:
