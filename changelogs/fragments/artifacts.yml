@@ -6,7 +6,7 @@ breaking_changes:
   - >-
     Mirrors - Hosts no longer trust the checksums on an artifact mirror, because anybody who controlled it could
     install any program as root. Add the output of ``tools/artifacts pin`` to your inventory before you upgrade:
-    `how <docs/security.md#use-a-mirror>`__. If you do not trust your mirror, `install everything again
+    `how <docs/closed-network.md>`__. If you do not trust your mirror, `install everything again
     <docs/security.md#the-mirror>`__.
 minor_changes:
   - >-

@@ -2,7 +2,7 @@
 breaking_changes:
   - >-
     Certificates - The CSR API signs only certificates of kubelets. If you use it for the certificates of people,
-    `enable that <docs/how-it-works.md#the-signer-on-control-plane-hosts>`__ before you upgrade.
+    `enable that <docs/certificates.md#sign-certificates-for-people>`__ before you upgrade.
   - >-
     Containers - Containers no longer get the capability ``NET_RAW``, with which a pod can impersonate other pods on
     its host. ``ping`` in some older images fails without it. To keep the capability, set

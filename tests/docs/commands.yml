@@ -7,7 +7,7 @@
 # inventories `mine` and `lab` are those of the test's lab; on a host, it runs as root.
 programs:
   controller: >-
-    ansible ansible-builder ansible-galaxy ansible-playbook ansible-vault artifacts bench_dns.py bench_tenancy.py cd
+    ansible ansible-builder ansible-galaxy ansible-playbook ansible-vault artifacts cd
     export generate-docs git helm kubectl make mkdir mv pip pytest python python3
   alpha: >-
     apt-get cat chown cp crictl curl dnf echo etcd-backup etcdctl etcdutl ip ipset iptables journalctl mount nft openssl
@@ -42,9 +42,7 @@ last:
   - command: make inventory HOSTS="a b c"
     values: {a b c: a=192.0.2.11 b=192.0.2.12 c=192.0.2.13}
     add: NAME=documented
-  - command: git clone https://github.com/plainkube/plainkube.cluster
-    values: {https://github.com/plainkube/plainkube.cluster: $CHECKOUT plainkube.cluster}
-  - cd plainkube.cluster
+  - {shell: git clone $CHECKOUT plainkube.cluster}
   # In the clone: it packs what is committed.
   - {command: make collection, before: cd plainkube.cluster; ln -s ../.venv, add: --old-file=dev}
   - {command: .venv/bin/pytest tests/repo/test_roles.py, add: --collect-only --quiet}
@@ -62,7 +60,7 @@ last:
   - {shell: tests/lab/lab.py create --inventory tests/faults/inventories/faults-single}
   - {command: make destroy, add: INVENTORY=tests/faults/inventories/faults-single}
 
-  # The state folder, and what protects it
+  # The state directory, and what protects it
   - {shell: mkdir -p state/faults-documentation/secrets && touch state/faults-documentation/secrets/encryption-key}
   - command: mv ~/.plainkube/<cluster name> ~/.plainkube/<cluster name>.compromised
     values: &state {~/.plainkube: state}
@@ -71,9 +69,9 @@ last:
       cp -p ~/.plainkube/<cluster name>.compromised/secrets/encryption-key ~/.plainkube/<cluster name>/secrets/
     where: controller
     values: *state
-  - command: openssl rand -base64 32 | tr -d '\n' > <state folder>/secrets/encryption-key
+  - command: openssl rand -base64 32 | tr -d '\n' > <state directory>/secrets/encryption-key
     where: controller
-    values: {<state folder>: state/faults-documentation}
+    values: {<state directory>: state/faults-documentation}
   - command: >-
       openssl rand -hex 32 | tee /dev/tty | tr -d '\n' | ansible-vault encrypt_string --stdin-name
       plainkube_state_passphrase >> inventories/mine/group_vars/all.yml
@@ -145,7 +143,6 @@ last:
   # The edge
   - {command: cat /run/edge-backends/status.json, where: front}
   - {command: journalctl -u plainkube-edge -u edge-backends -n 50, where: front}
-  - {command: journalctl -u edge-backends -u plainkube-edge -n 50, where: front}
   - {command: "curl http://<ingress host>:8082/ping", where: front, values: {<ingress host>: 10.89.84.11}}
   - {command: 'echo "show info" | socat stdio /run/plainkube-edge/admin.sock | grep CurrConns', where: front}
   - {command: 'echo "show stat -1 4 -1" | socat stdio /run/plainkube-edge/admin.sock | cut -d, -f1,2,18,37', where: front}
@@ -237,7 +234,6 @@ last:
   - ansible -i <inventory> all -b -m ansible.builtin.shell -a 'rm -f /opt/plainkube/*/*/.plainkube.json'
   - ansible-playbook -i <inventory> site.yml
   - ansible-playbook -i inventories/mine site.yml
-  - .venv/bin/ansible-playbook -i inventories/mine site.yml
   - make cluster
 
 # Run by another test, which names the playbook, the target or the subcommand.
@@ -266,7 +262,7 @@ elsewhere:
     - tools/artifacts pin --kubernetes 1.37.9 --arch amd64
     - tools/artifacts pin --only containerd=2.3.9
     - tools/artifacts fill --kubernetes 1.37.9
-    - tools/artifacts fill --mirror <folder>
+    - tools/artifacts fill --mirror <directory>
   tests/unit/tools/test_artifacts_tool.py::test_several_releases_share_and_everything_is_more:
     - tools/artifacts fill --all --mirror /media/mirror
   tests/unit/tools/test_artifacts_tool.py::test_what_is_on_demand_comes_only_when_it_is_named:
@@ -274,8 +270,6 @@ elsewhere:
     - tools/artifacts fill --only nginx-ingress
   tests/molecule/test_network.py::test_pods_of_every_other_node_have_a_way:
     - ip -d link show flannel.1
-  tests/faults/test_etcd_backup.py::test_two_of_three_hosts_come_back_from_what_the_timer_stored:
-    - ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> -e etcd_restore_from=repository
   tests/faults/test_etcd_backup.py::test_a_lost_cluster_comes_back_after_its_successor_was_backed_up:
     - ansible-playbook -i <inventory> playbooks/reset.yml -e confirm=<cluster name>
   tests/integration/etcd/test_reset.py::test_silence_is_refused_until_somebody_names_the_host:
@@ -288,6 +282,10 @@ elsewhere:
       -e etcd_restore_from_member=<host>
   tests/faults/test_etcd_restore.py::test_a_killed_run_is_finished_by_the_next:
     - ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> ...
+  tests/faults/test_etcd_restore.py::test_a_lost_cluster_comes_back_on_a_host_with_another_address:
+    - >-
+      ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> -e etcd_restore_snapshot=<snapshot>
+      -e etcd_restore_cluster_id=<cluster ID> -e '{"etcd_restore_lost_nodes": ["old-1", "old-2"]}'
   tests/faults/test_etcd_restore.py::test_undoing_a_finished_restore:
     - >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name>
@@ -314,7 +312,6 @@ never:
     - make mutants FILE=quorum.py
     - make scale
     - make scale NODES=20 PODS=1000
-    - tests/bench/bench_dns.py --inventory inventories/lab
   It needs a server on the Internet:
     - ansible-galaxy collection install awx.awx
     - apt-get install rsyslog rsyslog-gnutls

@@ -51,8 +51,8 @@ def test_awx_offers_every_playbook_but_not_its_old_name() -> None:
 
 
 def test_a_project_of_one_s_own_gets_the_settings_of_the_checkout() -> None:
-    [block] = re.findall(r"^    \[defaults\]\n(?:    .*\n|\n(?=    ))+", PAGE, flags=re.MULTILINE)
-    documented = settings(re.sub("^    ", "", block, flags=re.MULTILINE))
+    [block] = re.findall(r"```ini\n(.*?)```", PAGE, flags=re.DOTALL)
+    documented = settings(block)
     ours = settings((ROOT / "ansible.cfg").read_text(encoding="utf-8"))
     names = {"forks", "interpreter_python", "callbacks_enabled"}
     assert documented == {

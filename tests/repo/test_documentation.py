@@ -1,8 +1,13 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every documented command is run by a test, or tests/docs/commands.yml explains why not."""
+"""Every documented command is run by a test, or tests/docs/commands.yml explains why not.
+
+The pages and headings that messages name exist.
+"""
 
 from __future__ import annotations
+
+import re
 
 from documented_commands import PLACEHOLDER, ROOT, commands, load, subject
 
@@ -78,3 +83,18 @@ def test_tests_that_run_commands_exist_and_name_what_they_run() -> None:
 def test_at_most_one_command_in_ten_is_never_run() -> None:
     never = [name for names in PLAN.never.values() for name in names]
     assert len(never) <= len(DOCUMENTED) / 10, f"{len(never)} of {len(DOCUMENTED)}"
+
+
+def test_messages_name_pages_and_headings_that_exist() -> None:
+    reference = re.compile(r'(?:"([^"\n]+)" in )?(?<![\w/])(docs/[\w-]+\.md)')
+    sources = [path for top in ("plugins", "roles", "playbooks") for path in (ROOT / top).rglob("*")]
+    texts = [path.read_text(encoding="utf-8") for path in sources if path.suffix in (".py", ".yml", ".j2")]
+    named = {found for text in texts for found in reference.findall(text)}
+    assert any(heading for heading, _page in named)
+    assert [page for _heading, page in named if not (ROOT / page).is_file()] == []
+    headings = {page: re.findall(r"(?m)^#+ .*", (ROOT / page).read_text(encoding="utf-8")) for _heading, page in named}
+    assert [
+        (heading, page)
+        for heading, page in named
+        if not any(heading in line.replace("`", "") for line in headings[page])
+    ] == []

@@ -11,4 +11,4 @@ from website.build import ROOT, navigation, paths
 def test_the_navigation_has_every_page_once() -> None:
     folders = ["docs", *(f"roles/{role}" for role in role_names())]
     pages = [str(page.relative_to(ROOT)) for folder in folders for page in (ROOT / folder).rglob("*.md")]
-    assert sorted(paths(navigation())) == sorted(["README.md", *pages])
+    assert sorted(paths(navigation())) == sorted([*(page.name for page in ROOT.glob("*.md")), *pages])
