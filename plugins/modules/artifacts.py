@@ -9,7 +9,7 @@ module: artifacts
 short_description: Install binaries, members of archives and images from the catalogue
 version_added: 0.1.0
 author:
-  - The Plainkube founders (@plainkube)
+  - Plainkube contributors (@plainkube)
 description:
   - Installs binaries and images. The catalogue C(plugins/data/catalogue.yml) defines the address, the checksum and the
     links of each version.
