@@ -33,7 +33,7 @@ examples:
 The mirror is a plain folder <name>/<version>/<file>, with <file>.sha256 next to each file, and <file>.built next to
 files that were built here. Serve it with any web server (plainkube_artifact_source: https://...), copy it to the hosts
 (file:///...), or let the controller send it (push). Hosts do not trust a mirror's own checksums: add the output of
-`pin` to the inventory, see docs/security.md."""
+`pin` to the inventory, see docs/closed-network.md."""
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -43,7 +43,8 @@ def no_checksum(artifacts: Sequence[Artifact]) -> str:
     return (
         f"{names}: no checksum is known, and those of a mirror are not trusted. "
         f"Run `tools/artifacts pin --arch {artifacts[0].arch} {only}` where the mirror was filled, or on a machine "
-        "with internet access, and add its output to the inventory (plainkube_artifact_checksums, see docs/security.md)"
+        "with internet access, and add its output to the inventory "
+        "(plainkube_artifact_checksums, see docs/closed-network.md)"
     )
 
 

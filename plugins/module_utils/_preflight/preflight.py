@@ -406,7 +406,7 @@ def missing_members(known: Collection[str], peers: Iterable[str]) -> Iterator[Wo
         if address not in known and not _is_loopback(address):
             remedy = (
                 "Add the host, or enable it in AWX. To remove it from the cluster, remove it from etcd's member list "
-                "first: docs/operations.md."
+                "first: docs/hosts.md."
             )
             yield f"the inventory has no host for the etcd member at {address}", remedy
 

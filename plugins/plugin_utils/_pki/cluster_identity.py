@@ -281,7 +281,7 @@ class _Comparer:
         if several:
             self.faults.append(
                 f"{listed(several)}: the API server uses several keys for {USES[name]}. This run would keep only one, "
-                "and what is encrypted with another would be lost. docs/operations.md shows how to finish the change."
+                "and what is encrypted with another would be lost. docs/state.md shows how to finish the change."
             )
         elif strangers:
             self.faults.append(
@@ -307,7 +307,7 @@ class _Comparer:
             self.faults.append(
                 f"{listed(changed)}: {ENCRYPTION} has another key name than key1, another provider or other resources. "
                 "This run would replace it, and what is encrypted that way would be lost, even with the same key. "
-                "docs/operations.md shows how to finish the change."
+                "docs/state.md shows how to finish the change."
             )
 
     def _note_lost(self) -> None:
