@@ -8,6 +8,7 @@ The pages and headings that messages name exist.
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 from documented_commands import PLACEHOLDER, ROOT, commands, load, subject
 
@@ -85,10 +86,15 @@ def test_at_most_one_command_in_ten_is_never_run() -> None:
     assert len(never) <= len(DOCUMENTED) / 10, f"{len(never)} of {len(DOCUMENTED)}"
 
 
+def messages(path: Path) -> str:
+    """Return the text of a source file that users can see: without comments and docstrings."""
+    return re.sub(r'(?ms)^ *#[^\n]*|^ *""".*?"""', "", path.read_text(encoding="utf-8"))
+
+
 def test_messages_name_pages_and_headings_that_exist() -> None:
     reference = re.compile(r'(?:"([^"\n]+)" in )?(?<![\w/])(docs/[\w-]+\.md)')
     sources = [path for top in ("plugins", "roles", "playbooks") for path in (ROOT / top).rglob("*")]
-    texts = [path.read_text(encoding="utf-8") for path in sources if path.suffix in (".py", ".yml", ".j2")]
+    texts = [messages(path) for path in sources if path.suffix in (".py", ".yml", ".j2")]
     named = {found for text in texts for found in reference.findall(text)}
     assert any(heading for heading, _page in named)
     assert [page for _heading, page in named if not (ROOT / page).is_file()] == []
