@@ -24,7 +24,6 @@ options:
   extra:
     description: The user's arguments by name, without the dashes.
     type: dict
-    required: true
   adding:
     description: Flags that the program accepts several times, and where ours must stay beside the user's.
     type: list

@@ -273,6 +273,53 @@ def test_clients_move_to_another_api_server_from_time_to_time(inventory: str, mo
     assert [0 < chance <= 0.02 for chance in chances] == [True] * moves
 
 
+HARD = "50%h it's #1"
+CHECKED = {"name": "web", "kind": "http", "port": 8080, "check_path": "/it's#1"}
+
+
+@pytest.mark.parametrize(
+    ("template", "given", "expected"),
+    [
+        *(
+            (f"{program}.service", {f"{prefix}_extra_arguments": {"a": HARD}}, '\n  "--a=50%%h it\'s #1" \\\n')
+            for program, prefix in {
+                "etcd": "etcd",
+                "kube-apiserver": "control_plane_apiserver",
+                "kube-controller-manager": "control_plane_controller_manager",
+                "kube-scheduler": "control_plane_scheduler",
+                "kube-router": "kube_router",
+                "kubelet": "node",
+            }.items()
+        ),
+        (
+            "kube-apiserver.service",
+            {"control_plane_apiserver_extra_arguments": {"enable-admission-plugins": "AlwaysPullImages"}},
+            "NodeRestriction",
+        ),
+        ("etcd.service", {"etcd_data_dir": "/my data"}, '\nReadWritePaths="/my data"\n'),
+        ("etcd-backup@.service", {"etcd_backup_folder": "/my data"}, '\nReadWritePaths="-/my data"\n'),
+        ("certificate-metrics.service", {"host_metrics_folder": "/my data"}, ' "/my data" \\\n'),
+        ("environment", {"etcd_backup_environment": {"X": "a${b}c"}}, "\nX='a${b}c'\n"),
+        ("haproxy.cfg", {"plainkube_edge_services": [CHECKED]}, "httpchk GET '/it'\\''s#1'\n"),
+        ("keepalived.conf", {"edge_router_password": "a!b"}, 'auth_pass "a!b"\n'),
+        ("config.yaml", {"node_taints": [{"key": "gpu", "value": 1, "effect": "NoSchedule"}]}, '"value": "1"'),
+        ("config.yaml", {"node_system_reserved": {"cpu": 1}}, 'systemReserved: {"cpu": "1"}'),
+        ("admin.conf", {"plainkube_cluster_name": "2024"}, 'name: "2024"'),
+    ],
+)
+def test_a_user_s_text_stays_text(template: str, given: dict[str, Any], expected: str) -> None:
+    (path,) = (path for path in TEMPLATES if path.stem == template)
+    assert expected in rendered_with(path, {**next(iter(variables_of(role_of(path), "ha").values())), **given})
+
+
+@pytest.mark.parametrize(("template", "name"), [("coredns.yml", "dns_upstreams"), ("Corefile", "node_dns_upstreams")])
+def test_an_upstream_with_a_comment_is_refused_by_its_name(template: str, name: str) -> None:
+    (path,) = (path for path in TEMPLATES if path.stem == template)
+    variables = {**next(iter(variables_of(role_of(path), "ha").values())), name: ["192.0.2.1#dns.example.org"]}
+    with pytest.raises(AnsibleError, match=f"^.*{name} has '192.0.2.1#dns.example.org', which CoreDNS would misread"):
+        rendered_with(path, variables)
+
+
 # Test values for mappings that are empty by default. MAPPINGS covers those that need a specific structure.
 ANY_MAPPING = {"beta": "2", "alpha": "1"}
 MAPPINGS: dict[str, Any] = {

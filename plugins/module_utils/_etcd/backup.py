@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any
@@ -110,16 +111,22 @@ def parse_environment(text: str, path: str) -> dict[str, str]:
     Raises BackupError.
     """
     found: dict[str, str] = {}
-    for number, line in enumerate(text.splitlines(), start=1):
+    for number, line in enumerate(re.split(r"\r?\n", text), start=1):
         if not line.strip() or line.lstrip().startswith("#"):
             continue
         name, equals, value = line.partition("=")
         if not equals or not VARIABLE.fullmatch(name):
             raise BackupError(f"{path}: line {number}: must have the form NAME=value")
-        found[name] = value
+        found[name] = _unquoted(value)
     if not found.get("RESTIC_REPOSITORY"):
         raise BackupError(f"{path}: RESTIC_REPOSITORY, the address of the repository, is missing")
     return found
+
+
+def _unquoted(value: str) -> str:
+    """Return a value without the quotes that the role adds for a shell. Earlier releases added none."""
+    inside = value[1:-1].replace("'\"'\"'", "'")
+    return inside if inside and shlex.quote(inside) == value else value
 
 
 def repository_of(environment: Mapping[str, str]) -> str:

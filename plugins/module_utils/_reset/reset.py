@@ -24,6 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity i
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import (
     plan_iptables,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import flag_value
 
 STORE = "/opt/plainkube"
 UNIT_FOLDER = "/etc/systemd/system"
@@ -208,8 +209,7 @@ WORDS = {
 
 def bridge_name(unit_text: str) -> str:
     """Return the name of the pods' bridge from the text of the pod network's unit."""
-    found = re.search(r"--bridge=(\S+)", unit_text)
-    return found.group(1) if found else BRIDGE
+    return flag_value(unit_text, "bridge") or BRIDGE
 
 
 def pod_networks(text: str) -> list[str]:

@@ -29,3 +29,8 @@ def one_line(value: Any, what: str) -> str:
     if found:
         raise Unwritable(f"{what} contains the invisible character U+{ord(found.group()):04X}. Remove it.")
     return text
+
+
+def rest_of_line(value: Any, what: str) -> str:
+    """Return a value that ends its line, where a final line break does no harm."""
+    return one_line(value.rstrip("\n") if isinstance(value, str) else value, what)

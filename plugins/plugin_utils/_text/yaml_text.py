@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
 from typing import Any
 
 import yaml
@@ -17,18 +18,36 @@ PLAIN = re.compile(r"[A-Za-z0-9_/]([A-Za-z0-9_./@:-]*[A-Za-z0-9_./@-])?")
 OTHER_IN_GO = re.compile(
     r"[yn]|[-+]?(0x[0-9a-f]+|0o[0-7]+|0b[-+]?[01]+|(\.[0-9]+|[0-9]+(\.[0-9]*)?)(e[-+]?[0-9]+)?)", re.IGNORECASE
 )
+ESCAPE = re.compile(r"(\\ud[89ab]..\\ud[c-f]..)|\\.")
 
 
 def scalar(text: str) -> str:
     """Return the text, in quotes only if it needs them: a file that changes restarts the service that reads it."""
     in_python = yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False))  # type: ignore[no-untyped-call]
     is_plain = PLAIN.fullmatch(text) and in_python == TEXT and not _is_other_in_go(text)
-    return text if is_plain else json.dumps(text)
+    return text if is_plain else from_json(json.dumps(text))
+
+
+def from_json(text: str) -> str:
+    """Return JSON as YAML. They differ in characters beyond U+FFFF, such as emoji: YAML knows no pairs of escapes."""
+    return ESCAPE.sub(_escape, text)
+
+
+def text_values(mapping: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a mapping with its numbers as text."""
+    return {key: str(value) if isinstance(value, (int, float)) else value for key, value in mapping.items()}
 
 
 def document(data: Any) -> str:
     """Return plain data as YAML, with the keys in their order."""
     return yaml.dump(data, Dumper=_Dumper, sort_keys=False)
+
+
+def _escape(found: re.Match[str]) -> str:
+    if not found[1]:
+        return found[0]
+    character = json.loads(f'"{found[1]}"')
+    return f"\\U{ord(character):08x}"
 
 
 def _is_other_in_go(text: str) -> bool:

@@ -105,5 +105,5 @@ argument_specs:
         description:
           - >-
             VRRP password of the group. VRRP uses 8 characters and sends them unencrypted, so it protects against mistakes, not against attackers. Empty for
-            none.
+            none. It cannot contain spaces, double quotes or braces.
         default: ""

@@ -11,7 +11,6 @@ from typing import Any
 import yaml
 from backup_host import NAME, ROLE
 from etcd_servers import promtool
-from jinja2 import Environment
 from role_templates import plain_jinja
 
 
@@ -47,7 +46,7 @@ def test_the_service_is_sandboxed_and_the_units_are_sound(tmp_path: Path) -> Non
 def test_prometheus_takes_the_rules_and_they_fire_when_they_should(tmp_path: Path) -> None:
     template = ROLE / "templates/etc/plainkube/etcd-backup/prometheus-rules.yml.j2"
     values = {"etcd_backup_cluster": NAME, "etcd_backup_alert_hours": 3}
-    (tmp_path / "rules.yml").write_text(Environment().from_string(template.read_text(encoding="utf-8")).render(values))
+    (tmp_path / "rules.yml").write_text(plain_jinja().from_string(template.read_text(encoding="utf-8")).render(values))
 
     def series(name: str, numbers: str) -> dict[str, str]:
         return {"series": f'plainkube_etcd_{name}{{cluster="{NAME}",instance="etcd-1"}}', "values": numbers}
@@ -92,7 +91,7 @@ def test_prometheus_takes_the_rules_and_they_fire_when_they_should(tmp_path: Pat
 def test_a_certificate_that_nobody_renews_is_an_alert_a_month_before_its_end(tmp_path: Path) -> None:
     template = ROLE / "templates/etc/plainkube/etcd-backup/prometheus-rules.yml.j2"
     values = {"etcd_backup_cluster": NAME, "etcd_backup_alert_hours": 3}
-    text = Environment().from_string(template.read_text(encoding="utf-8")).render(values)
+    text = plain_jinja().from_string(template.read_text(encoding="utf-8")).render(values)
     (tmp_path / "rules.yml").write_text(text)
     (rule,) = yaml.safe_load(text)["groups"][1]["rules"]
     # Of two certificates that are valid for a year, one is renewed after 250 days.

@@ -23,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data 
 from api_servers import ApiServer, FaultProxy
 from audit_examples import NOW, ROOT, examples, whole
 from module_runs import Answer, run_module
+from role_templates import plain_jinja
 
 TEMPLATE = (ROOT / "plugins" / "data" / "audit-report.html.j2").read_text(encoding="utf-8")
 # Cluster-scoped kinds, for which a rule's violating example and its near miss would collide.
@@ -391,7 +392,7 @@ def own_objects() -> list[Object]:
     (binding,) = [one for one in yaml.safe_load_all(access) if one["metadata"]["name"] == "plainkube:host-admins"]
     parts = (ROOT / "roles/dns/templates/objects/coredns.yml.j2").read_text(encoding="utf-8").split("\n---\n")
     (template,) = [part for part in parts if "\nkind: Deployment\n" in f"\n{part}"]
-    environment = jinja2.Environment(undefined=jinja2.StrictUndefined)
+    environment = plain_jinja(undefined=jinja2.StrictUndefined)
     environment.filters["to_json"] = json.dumps
     values = {"dns_replicas": 2, "dns_image": "coredns:1.0", "dns_memory_limit": "170Mi", "__dns_security_context": {}}
     return [binding, yaml.safe_load(environment.from_string(template).render(values))]

@@ -1,23 +1,23 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Filter _systemd_word: one word of a list in a unit."""
+"""Filter _yaml_json: jSON as a value in YAML."""
 
 from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_text import word
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import from_json
 
 DOCUMENTATION = r"""
-name: _systemd_word
-short_description: "[INTERNAL] One word of a list in a unit"
+name: _yaml_json
+short_description: "[INTERNAL] JSON as a value in YAML"
 version_added: 0.4.0
 author: Plainkube contributors (@plainkube)
 description:
-  - For settings such as C(ReadWritePaths) and C(Environment). Quotes the word only if it needs that.
+  - YAML reads all of JSON, except the way in which it writes characters beyond U+FFFF, such as emoji.
 options:
   _input:
-    description: The word.
+    description: The result of C(to_json).
     type: str
     required: true
 """
@@ -26,12 +26,12 @@ EXAMPLES = r"""
 - name: Show the text
   ansible.builtin.debug:
     msg: >-
-      ReadWritePaths={{ '/srv/my data' | plainkube.cluster._systemd_word }}
+      headers: {{ {'X-Team': 'shop'} | to_json | plainkube.cluster._yaml_json }}
 """
 
 RETURN = r"""
 _value:
-  description: The word as systemd reads it.
+  description: The YAML.
   type: str
 """
 
@@ -40,4 +40,4 @@ class FilterModule:
     """Registers the filter."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_systemd_word": word}
+        return {"_yaml_json": from_json}
