@@ -157,15 +157,16 @@ def test_keepalived_gets_each_password(tmp_path_factory, seed):
     # Its interface stays down, in a network of its own.
     options = "--dont-fork --log-console --no-syslog --vrrp --dump-conf -f conf -p $PWD/main -r $PWD/vrrp"
     command = ["unshare", "--net", "sh", "-c", f"ip link add type veth && exec keepalived {options} 2>log"]
-    log, found, deadline = folder / "log", [], time.monotonic() + 60
+    log, deadline = folder / "log", time.monotonic() + 60
     log.touch()
     with subprocess.Popen(command, cwd=folder) as keepalived:
-        while len(found) < len(words) and keepalived.poll() is None and time.monotonic() < deadline:
+        # The interfaces follow the instances in its dump.
+        while b"< Interfaces >" not in log.read_bytes() and keepalived.poll() is None and time.monotonic() < deadline:
             time.sleep(0.1)
-            found = re.findall(r"   Password = (.*)\n", log.read_bytes().decode(errors="replace"))
         keepalived.terminate()
-    assert found == list(words), log.read_bytes()[-2000:]
-    assert not re.findall(rb"Line \d+\).*", log.read_bytes())
+    said = log.read_bytes().decode()
+    assert re.findall(r"   Password = (.*)\n", said) == list(words), said[-2000:]
+    assert not re.findall(r"Line \d+\).*", said)
 
 
 def authors(port):

@@ -32,8 +32,9 @@ def keepalived(value: Any, what: str) -> str:
     if re.search(r'[ \t"{}]|\$_[A-Z]', text):
         raise Unwritable(f'{what} contains a space, ", a brace or $_, which keepalived would misread. Remove it.')
     has_comment = re.search("[#!]", text)
-    if has_comment and "\\" in text:
-        raise Unwritable(f"{what} contains a backslash beside # or !, which keepalived would misread. Remove one.")
+    # A backslash as a word continues the line. In quotes, it can hide the closing one.
+    if text == "\\" or (has_comment and "\\" in text):
+        raise Unwritable(f"{what} contains a backslash that keepalived would misread. Remove it.")
     return f'"{text}"' if has_comment else text
 
 
