@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime, timezone
+from pathlib import Path
 from typing import Any
 
+from ansible import context
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
@@ -41,6 +43,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     unknown_inputs,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import meaning_faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings, variable_files
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
     edge_faults,
     instance_faults,
@@ -85,7 +90,7 @@ def refuse_strategy(strategy: str) -> None:
 
 def tag_warnings(selected: Collection[str], own: Iterable[str]) -> list[str]:
     """Return a warning if --tags selects the validation only because it always runs. own: the tags of its task."""
-    if {"all", "untagged", *own}.difference(["always"]).intersection(selected):
+    if {"all", "untagged", *own}.difference(["always"]).intersection(selected) or set(selected) == {"always"}:
         return []
     return [
         f"plainkube.cluster has no tags: --tags {','.join(sorted(selected))} skips all its tasks except the validation "
@@ -154,7 +159,7 @@ class ActionModule(ActionBase):
         if arguments.validated_parameters["certificates"]:
             faults += _certificate_faults(own, hosts, groups)
         input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
-        faults += input_faults
+        faults += [*input_faults, *self._limit_faults(task_vars, members)]
         result["changed"] = False
         if faults:
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
@@ -198,17 +203,38 @@ class ActionModule(ActionBase):
         unread = unknown_inputs(inputs, {host: old_names.without_old(names) for host, names in given.items()})
         old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
         edge_hosts = task_vars["groups"].get(str(own.get("plainkube_edge_group")), [])
+        specification |= old_names.options(specification)
+        spellings = Spellings(lambda: self._variable_texts(task_vars))
         faults = [
-            *role_input_faults({**specification, **old_names.options(specification)}, values),
+            *meaning_faults(self._inputs("cluster"), hosts, spellings.place),
+            *role_input_faults(specification, values),
+            *meaning_faults(specification, values, spellings.place),
             *router_password_faults(values, hosts, edge_hosts),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
         return faults, [
             *old_names.warnings(old),
+            *foreign.capital_warnings({str(name) for some in given.values() for name in some}, self._inputs("cluster")),
+            *foreign.group_warnings({name: own.get(name) for name in GROUP_VARIABLES.values()}, task_vars["groups"]),
             *foreign.kubespray_warnings(values, hosts, set_names),
             *foreign.mirror_warnings(defaults, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
         ]
+
+    def _variable_texts(self, task_vars: Mapping[str, Any]) -> Iterator[tuple[Path, str]]:
+        """Yield the files with the inventory's variables, as far as this run can read them."""
+        beside_playbooks = [Path(name).parent for name in context.CLIARGS.get("args") or ()]
+        extra = [name[1:] for name in context.CLIARGS.get("extra_vars") or () if name.startswith("@")]
+        for path in variable_files([*task_vars["ansible_inventory_sources"], *extra], beside_playbooks):
+            with contextlib.suppress(AnsibleError):
+                yield path, self._loader.get_text_file_contents(str(path.absolute()))
+
+    def _limit_faults(self, task_vars: Mapping[str, Any], members: set[str]) -> Iterator[Fault]:
+        """Yield a fault if --limit leaves only hosts of a shared inventory that are not in the cluster."""
+        if task_vars.get("ansible_limit") and members.isdisjoint(task_vars["ansible_play_hosts_all"]):
+            steps = selection.steps_of_run(self._loader, task_vars["ansible_run_tags"], task_vars["ansible_skip_tags"])
+            if not selection.has_own_tasks(steps):
+                yield Fault(INVENTORY, "--limit", "", "the run has no host of the cluster", "Add one to the limit.")
 
     def _defaults(self, role: str) -> dict[str, Any]:
         return old_names.plain_defaults(self._role_file(role, "defaults/main.yml") or {})

@@ -34,16 +34,12 @@ _raw:
   elements: str
 """
 
-from collections.abc import Iterator, Mapping
-from pathlib import Path
+from collections.abc import Mapping
 from typing import Any
 
 from ansible import context
 from ansible.errors import AnsibleError
-from ansible.inventory.manager import InventoryManager
-from ansible.playbook.playbook_include import PlaybookInclude
 from ansible.plugins.lookup import LookupBase
-from ansible.vars.manager import VariableManager
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection
 
 # With these options, ansible-playbook runs no task anyway.
@@ -61,20 +57,12 @@ class LookupModule(LookupBase):
         for group in filter(None, terms):
             if message := selection.missing_hosts(group, variables["groups"], variables["ansible_inventory_sources"]):
                 raise AnsibleError(message)
+            if set(variables["groups"][group]).isdisjoint(variables["ansible_play_hosts_all"]) and group != "all":
+                raise AnsibleError(f"--limit leaves no host of the group {group}, so nothing was done. Add one to it.")
         tags, skipped = variables["ansible_run_tags"], variables["ansible_skip_tags"]
         filtered = skipped or "all" not in tags
-        if filtered and (message := selection.missing_tasks(list(self._steps(tags, skipped)), tags, skipped)):
+        if filtered and (
+            message := selection.missing_tasks(selection.steps_of_run(self._loader, tags, skipped), tags, skipped)
+        ):
             raise AnsibleError(message)
         return ["all"] if variables["groups"]["all"] else ["localhost"]
-
-    def _steps(self, tags: list[str], skipped: list[str]) -> Iterator[selection.Step]:
-        """Yield the tasks of the playbooks on the command line. Plugins cannot see those that Ansible has loaded."""
-        manager = VariableManager(self._loader, InventoryManager(self._loader, parse=False))
-        for name in context.CLIARGS["args"]:
-            # An import finds a playbook both by its path and by its name in a collection.
-            playbook = PlaybookInclude.load({"import_playbook": name}, str(Path.cwd()), manager, self._loader)
-            for play in playbook.get_plays():
-                known = manager.get_vars(play=play)
-                for task in selection.tasks_of(play.compile()):
-                    selected = task.evaluate_tags(tags, skipped, known)
-                    yield selection.Step(task.action.rpartition(".")[2], selection.is_ours(task), selected)

@@ -233,6 +233,22 @@ def test_numbers_and_truth_in_quotes_are_named(site: Site) -> None:
     ]
 
 
+def test_the_advice_for_an_ini_inventory_works_and_a_changed_number_is_found(tmp_path: Path) -> None:
+    host = """a ansible_host=192.0.2.1 plainkube_dns_servers='["192.0.2.53"]' plainkube_zone="'1.10'" """
+    shared = 'plainkube_node_dns=False\nplainkube_api_names=["a.example.org", "b.example.org"]\n'
+    (tmp_path / "hosts").write_text(f"[etcd]\n{host}\n[control_plane]\na\n[workers]\na\n[all:vars]\n{shared}")
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/all.yml").write_text("etcd_backup_calendar: 0 * * * *\nedge_router_password: 0123456\n")
+    command = [str(PLAYBOOK), "-i", str(tmp_path / "hosts"), "playbooks/included/validate_inventory.yml"]
+    answer = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    said = answer.stdout + answer.stderr
+    password, calendar = faults_in(said)
+    assert password.endswith("group_vars/all.yml, line 2). Put it in quotes.")
+    assert "is not a schedule" in calendar
+    assert "123456" not in said
+    assert str(0o123456) not in said
+
+
 def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None:
     groups = {
         "etcd": hosts(11),
@@ -244,7 +260,7 @@ def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None
     assert faults == [
         'node-11: kube_proxy_mode: "ipvs" is not one of nftables, iptables. Choose one of them.',
         'node-11: verify_workload: "never" is not a boolean (true or false). '
-        "Correct it. Text that YAML would read as a number or boolean needs quotes.",
+        "Write true or false. In an INI file, write True or False.",
     ]
 
 

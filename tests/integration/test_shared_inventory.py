@@ -140,6 +140,19 @@ def test_tags_can_select_only_the_users_own_tasks(inventory: Path) -> None:
     status, said = play(inventory, inventory / "play.yml", "--tags", "own")
     assert (status, said.count("Mine")) == (0, 1), said
     assert "plainkube.cluster has no tags" in said
+    assert "Could not match" not in said
+
+
+def test_a_limit_to_other_hosts_fails_unless_the_user_has_tasks_for_them(tmp_path: Path) -> None:
+    groups = "".join(f"[{name}]\na ansible_host=192.0.2.1\n" for name in ("etcd", "control_plane", "workers"))
+    (tmp_path / "hosts.ini").write_text(groups + "[web]\nb\n", encoding="utf-8")
+    status, said = play(tmp_path, "playbooks/backup_etcd.yml", "--limit", "web")
+    assert status != 0
+    assert "--limit: the run has no host of the cluster" in said
+    own = {"hosts": "web", "gather_facts": False, "tasks": [{"debug": {"msg": "Mine"}}]}
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{"import_playbook": "plainkube.cluster.backup_etcd"}, own]))
+    status, said = play(tmp_path, tmp_path / "play.yml", "--limit", "web")
+    assert (status, said.count("Mine")) == (0, 1), said
 
 
 def test_an_inventory_that_cannot_be_parsed_fails(inventory: Path) -> None:

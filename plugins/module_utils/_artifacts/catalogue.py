@@ -154,6 +154,10 @@ def checksum_faults(catalogue: dict[str, Any], checksums: Mapping[str, Any]) -> 
                 lines = sorted({release_line(own) for own in known[name]["versions"]})
                 problem = f"is not a patch release of {' or '.join(lines)} in quotes"
                 remedy = "Other minor releases need a newer release of this collection."
+                if can_be_added(known[name]["versions"], str(version).removeprefix("v")):
+                    problem, remedy = "must be written without the v", f'Write "{version[1:]}".'
+                elif str(version) in lines:
+                    remedy = "Add the patch number."
                 yield f"{name} {version!r}", problem, remedy
             for arch, sha256 in sums.items():
                 if arch not in catalogue["architectures"]:

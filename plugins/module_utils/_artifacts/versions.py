@@ -48,6 +48,8 @@ def version_faults(version: Any, overrides: Any = None, catalogue: dict[str, Any
     version = str(version) or newest_version(overrides, catalogue)
     if version.startswith("v") and version[1:] in kubernetes_versions(catalogue):
         return [f"Kubernetes version {version!r} must be written without the v: {version[1:]!r}"]
+    if patches := [known for known in kubernetes_versions(catalogue) if known.rpartition(".")[0] == version]:
+        return [f"Kubernetes version {version!r} is incomplete: add the patch number, as in {patches[0]!r}"]
     if version not in kubernetes_versions(catalogue):
         return [
             f"Kubernetes version {version!r} is unknown: choose one of {', '.join(kubernetes_versions(catalogue))}, "

@@ -66,6 +66,7 @@ MUTATING_POLICIES_SINCE = 36
 SHORTEST_BACKUP_PASSWORD = 12
 # Bytes of authentication data in a VRRP packet (RFC 2338).
 LONGEST_ROUTER_PASSWORD = 8
+MISREAD_BY_KEEPALIVED = re.compile(r'[\x00-\x20\x7f"{}]|\$_[A-Z]|[#!].*\\|\\.*[#!]')
 ENVIRONMENT_VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 
 VersionFaults = Callable[[str, Mapping[str, str]], Iterable[str]]
@@ -127,6 +128,9 @@ def router_password_faults(
         if len(str(password).encode()) > LONGEST_ROUTER_PASSWORD:
             problem = f"is longer than {LONGEST_ROUTER_PASSWORD} characters (bytes), the limit of VRRP"
             yield Fault(hosts, "edge_router_password", "", problem, "Shorten it.")
+        elif MISREAD_BY_KEEPALIVED.search(str(password)):
+            problem = "contains a space or a character that keepalived would misread"
+            yield Fault(hosts, "edge_router_password", "", problem, "Use letters and digits.")
 
 
 def _backup_faults(shared: Variables) -> Iterator[Fault]:
@@ -142,12 +146,12 @@ def _backup_faults(shared: Variables) -> Iterator[Fault]:
         )
     environment = shared.get("plainkube_backup_environment") or {}
     for name in environment:
-        if not ENVIRONMENT_VARIABLE.fullmatch(str(name)) or "\n" in str(environment[name]):
+        if not ENVIRONMENT_VARIABLE.fullmatch(str(name)):
             yield Fault(
                 INVENTORY,
                 "plainkube_backup_environment",
                 "",
-                f"{shown(str(name))} is not the name of an environment variable, or its value has several lines",
+                f"{shown(str(name))} is not the name of an environment variable",
                 "Correct it.",
             )
 

@@ -33,7 +33,7 @@ class Fault:
 
 def shown(value: Any) -> str:
     """Return a value as JSON, shortened to 120 characters."""
-    text = json.dumps(value, default=str, ensure_ascii=False)
+    text = json.dumps(value, default=str, ensure_ascii=False, skipkeys=True)
     return text if len(text) <= 120 else text[:117] + "..."
 
 
@@ -43,9 +43,17 @@ def each(hosts: Mapping[str, Variables], variable: str) -> Iterator[tuple[str, A
     for host, variables in hosts.items():
         if variable in variables:
             value = variables[variable]
-            values.setdefault(json.dumps(value, sort_keys=True, default=str), ([], value))[0].append(host)
+            values.setdefault(_identity(value), ([], value))[0].append(host)
     for names, value in values.values():
         yield together(names, hosts), value
+
+
+def _identity(value: Any) -> str:
+    """Return a text that is the same for equal values."""
+    try:
+        return json.dumps(value, sort_keys=True, default=str)
+    except TypeError:  # keys that are dates, or of several types
+        return repr(value)
 
 
 def together(names: Sequence[str], every: Iterable[str]) -> str:

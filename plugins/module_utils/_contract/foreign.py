@@ -91,6 +91,29 @@ def kubespray_warnings(
             )
 
 
+def capital_warnings(names: Iterable[str], contract: Container[str]) -> Iterator[str]:
+    """Yield a warning for each variable that would have the prefix of the contract if it were in lower case."""
+    for name in sorted(set(names)):
+        meant = name.lower().replace("-", "_")
+        if meant.startswith(PREFIX) and not name.startswith(PREFIX):
+            advice = f"Rename it to {meant}." if meant in contract else f"Its variables begin with {PREFIX}."
+            yield f"plainkube.cluster does not read {name}. {advice}"
+
+
+def group_warnings(wanted: Mapping[str, Any], groups: Mapping[str, Iterable[str]]) -> Iterator[str]:
+    """Yield a warning for each group that would be one of the cluster if it had other capitals.
+
+    wanted: the name of each group of the cluster, by the variable that sets it.
+    """
+    for variable, name in wanted.items():
+        for other in groups:
+            if name not in groups and groups[other] and other.lower() == str(name).lower():
+                yield (
+                    f"plainkube.cluster does not use the group {other}. Rename it to {name}, or set {variable} to "
+                    f"{other}. If its hosts do not belong to the cluster, add an empty group {name}."
+                )
+
+
 def unread_warnings(
     unread: Mapping[str, str], inputs: Mapping[str, Iterable[str]], mirrored: Container[str], contract: Container[str]
 ) -> Iterator[str]:

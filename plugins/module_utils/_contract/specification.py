@@ -24,6 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
 # Variables whose values must not appear in messages.
 SECRET_VARIABLES = frozenset(
     {
+        "kube_router_peers",
         "plainkube_backup_environment",
         "plainkube_backup_password",
         "plainkube_bgp_peers",
@@ -44,8 +45,10 @@ TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "list": ((list, tuple), "a list"),
     "dict": ((dict,), "a mapping of names to values"),
 }
-# Quoted numbers and booleans. Templates would treat them as text.
-AS_TEXT = {"int": r"-?[0-9]+", "float": r"-?[0-9]+(\.[0-9]+)?", "bool": r"true|false"}
+# Numbers and booleans in quotes or from an INI file. Templates would treat them as text.
+AS_TEXT = {"int": r"-?[0-9]+", "float": r"-?[0-9]+(\.[0-9]+)?"}
+TRUE = frozenset({"true", "yes", "on"})
+FALSE = frozenset({"false", "no", "off"})
 EXTRA_VARIABLES = (
     "If it comes from -e or an AWX survey, enable the callback plainkube.cluster.answers (see docs/awx.md)."
 )
@@ -56,7 +59,7 @@ def role_input_faults(specification: Mapping[str, Any], hosts: Mapping[str, Vari
 
     specification: the options of all roles; their names are unique. hosts: the inputs that are set for each host.
     """
-    secret = SECRET_VARIABLES | {name for name, option in specification.items() if option.get("no_log")}
+    secret = secret_variables(specification)
     good, wrong = checked_by_type(specification, hosts)
     faults = [without_secret(fault, secret) for fault in wrong] + list(registries.inventory_faults(good))
     with_defaults = {host: {**dict.fromkeys(SHARED_INPUTS, "default"), **inputs} for host, inputs in hosts.items()}
@@ -106,9 +109,14 @@ def _variable_of(path: str) -> str:
     return re.split(r"[.\[]", path)[0]
 
 
-def without_secret(fault: Fault, secret_variables: frozenset[str] = SECRET_VARIABLES) -> Fault:
+def secret_variables(specification: Mapping[str, Any]) -> frozenset[str]:
+    """Return the variables whose values must not appear in messages."""
+    return SECRET_VARIABLES | {name for name, option in specification.items() if option.get("no_log")}
+
+
+def without_secret(fault: Fault, secrets: frozenset[str] = SECRET_VARIABLES) -> Fault:
     """Return the fault, without its value if that is secret."""
-    secret = _variable_of(fault.variable) in secret_variables
+    secret = _variable_of(fault.variable) in secrets
     return replace(fault, value="the value (not shown)") if secret and fault.value else fault
 
 
@@ -133,9 +141,9 @@ def checked_by_type(
     good: dict[str, dict[str, Any]] = {host: {} for host in hosts}
     for variable, option in specification.items():
         for names, value in each(hosts, variable):
-            faults += [Fault(names, *words) for words in _type_faults(variable, value, option)]
+            faults += [Fault(names, *words) for words in type_faults(variable, value, option)]
         for host, variables in hosts.items():
-            if variable in variables and not list(_type_faults(variable, variables[variable], option)):
+            if variable in variables and not list(type_faults(variable, variables[variable], option)):
                 good[host][variable] = _converted(variables[variable], option)
     return good, faults
 
@@ -145,12 +153,13 @@ def _converted(value: Any, option: Mapping[str, Any]) -> Any:
     return str(value) if option.get("type", "str") == "str" else value
 
 
-def _type_faults(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tuple[str, str, str, str]]:
+def type_faults(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tuple[str, str, str, str]]:
+    """Yield the path, the value, the problem and the remedy for each part that does not fit its specification."""
     wanted_type = option.get("type", "str")
     classes, words = TYPES[wanted_type]
     fits = isinstance(value, classes) and (wanted_type == "bool" or not isinstance(value, bool))
-    if not fits and isinstance(value, str) and re.fullmatch(AS_TEXT.get(wanted_type, "(?!)"), value):
-        yield path, shown(value), f"is text, not {words}", f"Write {value} without quotes. {EXTRA_VARIABLES}"
+    if not fits and isinstance(value, str) and (advice := _advice_for_text(value.strip(), option)):
+        yield path, shown(value), f"is text, not {words}", f"{advice} {EXTRA_VARIABLES}"
         return
     if value is None:
         yield path, "null", f"is not {words}", f"Remove it to use the default. {EXTRA_VARIABLES}"
@@ -159,8 +168,11 @@ def _type_faults(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[t
         yield path, "", "must be text in quotes", "As a number it may have lost digits, and would be another secret."
         return
     if not fits:
-        remedy = "Correct it. Text that YAML would read as a number or boolean needs quotes."
-        yield path, shown(value), f"is not {words}", remedy
+        yield path, shown(value), f"is not {words}", _advice_for_type(path, value, wanted_type)
+        return
+    if wanted_type == "dict" and len({isinstance(key, str) for key in value}) > 1:
+        keys = ", ".join(str(key) for key in value if not isinstance(key, str))
+        yield path, "", f"YAML does not read the key {keys} as text", "Put it in quotes."
         return
     if "choices" in option and wanted_type != "list" and value not in option["choices"]:
         near = nearest(str(value), option["choices"])
@@ -172,15 +184,43 @@ def _type_faults(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[t
             **{key: option[key] for key in ("options", "choices") if key in option},
         }
         for number, item in enumerate(value):
-            yield from _type_faults(f"{path}[{number}]", item, element)
+            yield from type_faults(f"{path}[{number}]", item, element)
     if wanted_type == "dict" and "options" in option:
         for key, inner in option["options"].items():
             if key in value:
-                yield from _type_faults(f"{path}.{key}", value[key], inner)
+                yield from type_faults(f"{path}.{key}", value[key], inner)
             elif inner.get("required"):
-                yield f"{path}.{key}", "", "missing", f"Add it: {inner['description'][0]}"
+                about = inner["description"]
+                yield f"{path}.{key}", "", "missing", f"Add it: {about if isinstance(about, str) else about[0]}"
         for key in value:
             if key not in option["options"]:
                 near = nearest(str(key), option["options"])
                 remedy = f"Rename it to {near}." if near else "Remove it."
                 yield f"{path}.{key}", "", f"unknown key, not one of {', '.join(option['options'])}", remedy
+
+
+def _advice_for_text(text: str, option: Mapping[str, Any]) -> str:
+    """Return how to write what a text clearly means, in YAML and in INI. Empty if that is not clear."""
+    wanted = option.get("type", "str")
+    if wanted == "bool" and text.lower() in TRUE | FALSE:
+        truth = text.lower() in TRUE
+        return f"Write {str(truth).lower()} without quotes. In an INI file, write {truth} with a capital letter."
+    if re.fullmatch(AS_TEXT.get(wanted, "(?!)"), text):
+        return f"Write {re.sub(r'^0+(?=[0-9])', '', text)} without quotes."
+    if wanted == "list" and option.get("elements") in ("str", "path") and not option.get("no_log"):
+        items = shown(re.findall(r"""[^\s,\[\]"']+""", text))
+        return f"Write {items}. On a host's line in an INI file, put that into single quotes."
+    return ""
+
+
+def _advice_for_type(path: str, value: Any, wanted: str) -> str:
+    """Return what to do about a value of another type."""
+    if isinstance(value, float) and path.endswith("_version"):
+        return "Add the patch number: a release has three numbers."
+    if wanted in ("str", "path") and not isinstance(value, (list, tuple, dict)):
+        return """Put it in quotes. On a host's line in an INI file, it needs both kinds: "'text'"."""
+    if wanted in ("list", "dict") and isinstance(value, str):
+        return "Write it in YAML, in a file in group_vars or host_vars."
+    if wanted == "bool":
+        return "Write true or false. In an INI file, write True or False."
+    return "Correct it."

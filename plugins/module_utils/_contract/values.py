@@ -77,7 +77,7 @@ def _api_port(value: int) -> Iterator[Words]:
 
 def _api_names(values: Sequence[str]) -> Iterator[Words]:
     for value in values:
-        if IPV4.address(value) is None and not is_dns_name(value.lower()):
+        if not isinstance(value, str) or (IPV4.address(value) is None and not is_dns_name(value.lower())):
             yield (
                 shown(value),
                 "is neither a DNS name nor an IPv4 address",
@@ -103,9 +103,9 @@ def _http_proxy(value: str) -> Iterator[Words]:
 def _no_proxy(values: Sequence[str]) -> Iterator[Words]:
     for value in values:
         try:
-            ipaddress.ip_network(value, strict=False)
+            ipaddress.ip_network(str(value), strict=False)
         except ValueError:
-            if not is_dns_name(value.removeprefix(".")):
+            if not is_dns_name(str(value).removeprefix(".")):
                 problem = "is not a domain in lower case, an address or a network such as 192.0.2.0/24"
                 yield shown(value), problem, "List each separately, without https:// and port."
 
@@ -195,7 +195,9 @@ def _zone(value: str) -> Iterator[Words]:
 
 def _node_labels(labels: Mapping[str, Any]) -> Iterator[Words]:
     for key, value in labels.items():
-        if not is_label_key(key):
+        if not isinstance(key, str):
+            yield f"the key {key}", "is not text", "Put it in quotes."
+        elif not is_label_key(key):
             yield shown(key), WRONG_LABEL_KEY, "Correct the key."
         if not isinstance(value, str):
             yield f"{key}: {shown(value)}", "is not text", f"Quote the value: {key}: {shown(str(value).lower())}."

@@ -13,11 +13,10 @@ from typing import Any
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import FALSE, TRUE
 
 # AWX marks all text that users have typed.
 UNSAFE = "!unsafe"
-TRUE = frozenset({"true", "yes", "on"})
-FALSE = frozenset({"false", "no", "off"})
 
 Option = Mapping[str, Any]
 
@@ -97,4 +96,7 @@ def _as_wanted(value: Any, option: Option) -> Any:
         if wanted == "list" and option.get("elements") == "str":
             # One item per line, or separated by commas.
             return [item for item in re.split(r"[\s,]+", text) if item]
+        if wanted == "list" and option.get("elements") == "path":
+            # A path may have spaces.
+            return [item.strip() for item in re.split(r"[\n,]", text) if item.strip()]
     return value

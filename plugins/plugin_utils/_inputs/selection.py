@@ -5,11 +5,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible import context
+from ansible.inventory.manager import InventoryManager
 from ansible.playbook.block import Block
+from ansible.playbook.playbook_include import PlaybookInclude
+from ansible.vars.manager import VariableManager
 
 COLLECTION = "plainkube.cluster."
+PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
 VALIDATION = "validate_contract"
 # These run with any --tags, and only prepare other tasks.
 PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "_old_names", "meta"})
@@ -36,6 +42,25 @@ def is_ours(task: Any) -> bool:
     """Return whether a task is in a role of the collection, or runs one of its modules."""
     # The name of a role's task starts with the name of the role.
     return COLLECTION in f"{task.get_name()} {task.resolved_action}"
+
+
+def steps_of_run(loader: Any, tags: Collection[str], skipped: Collection[str]) -> list[Step]:
+    """Return the tasks of the playbooks on the command line. Plugins cannot see those that Ansible has loaded."""
+    manager = VariableManager(loader, InventoryManager(loader, parse=False))
+    steps = []
+    for name in context.CLIARGS["args"]:
+        # An import finds a playbook both by its path and by its name in a collection.
+        for play in PlaybookInclude.load({"import_playbook": name}, str(Path.cwd()), manager, loader).get_plays():
+            known, shipped = {**play.vars, **manager.get_vars()}, PLAYBOOKS in Path(play.get_path()).resolve().parents
+            for task in tasks_of(play.compile()):
+                selected = task.evaluate_tags(tags, skipped, known)
+                steps.append(Step(task.action.rpartition(".")[2], shipped or is_ours(task), selected))
+    return steps
+
+
+def has_own_tasks(steps: Iterable[Step]) -> bool:
+    """Return whether the run has tasks of the user, who may want to limit it to other hosts than the cluster's."""
+    return any(step.selected and not step.ours and step.action != "meta" for step in steps)
 
 
 def missing_hosts(group: str, groups: Mapping[str, Sequence[str]], sources: Sequence[str]) -> str | None:

@@ -102,6 +102,7 @@ argument_specs:
         default: 51
       edge_router_password:
         type: str
+        no_log: true
         description:
           - >-
             VRRP password of the group. VRRP uses 8 characters and sends them unencrypted, so it protects against mistakes, not against attackers. Empty for

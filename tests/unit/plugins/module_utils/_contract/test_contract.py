@@ -40,7 +40,6 @@ def test_backups_may_go_to_many_places(repository: str) -> None:
         ({**PASSWORD, "plainkube_backup_repository": "sftp:host"}, "or /folder"),
         ({**PASSWORD, "plainkube_backup_repository": "rest:https://me:hush@host/b/"}, "RESTIC_REST_PASSWORD"),
         ({"plainkube_backup_environment": {"AWS KEY": "hush"}}, '"AWS KEY" is not the name'),
-        ({"plainkube_backup_environment": {"AWS_KEY": "hush\nhush"}}, "its value has several lines"),
     ],
 )
 def test_a_place_for_backups_is_complete_and_no_secret_is_shown(shared: dict[str, Any], words: str) -> None:

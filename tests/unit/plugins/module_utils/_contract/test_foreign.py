@@ -71,7 +71,15 @@ def test_a_group_with_a_default_name_does_not_make_a_cluster() -> None:
 
 @pytest.mark.parametrize(
     ("password", "address", "count"),
-    [(12345678, "192.0.2.9", 0), ("123456789", "192.0.2.9", 1), ("1234567é", "192.0.2.9", 1), ("123456789", "", 0)],
+    [
+        ("1234 5", "192.0.2.9", 1),
+        ("1234{", "192.0.2.9", 1),
+        ("1234#!", "192.0.2.9", 0),
+        (12345678, "192.0.2.9", 0),
+        ("123456789", "192.0.2.9", 1),
+        ("1234567é", "192.0.2.9", 1),
+        ("123456789", "", 0),
+    ],
 )
 def test_a_router_password_fits_into_a_vrrp_packet(password: Any, address: str, count: int) -> None:
     inputs, contract = {"a": {"edge_router_password": password}}, {"a": {"plainkube_edge_address": address}}
@@ -83,3 +91,12 @@ def test_a_router_password_fits_into_a_vrrp_packet(password: Any, address: str, 
 def test_a_proxy_may_end_with_a_slash() -> None:
     assert faults_of({"plainkube_http_proxy": "http://proxy.example.org:3128/"}) == []
     assert len(faults_of({"plainkube_http_proxy": "http://proxy.example.org:3128/proxy.pac"})) == 1
+
+
+def test_capital_letters_that_hide_a_variable_or_a_group_are_named() -> None:
+    names = ["PLAINKUBE_NETWORK", "plainkube_zone", "PATH"]
+    (warning,) = foreign.capital_warnings(names, {"plainkube_network"})
+    assert warning.endswith("PLAINKUBE_NETWORK. Rename it to plainkube_network.")
+    wanted = {"plainkube_ingress_group": "ingress", "plainkube_edge_group": "edge"}
+    (warning,) = foreign.group_warnings(wanted, {"Ingress": ["a"], "Edge": ["b"], "edge": []})
+    assert "the group Ingress. Rename it to ingress" in warning

@@ -91,3 +91,26 @@ def test_network_policies_cannot_be_disabled_on_a_single_host() -> None:
     (fault,) = specification.role_input_faults(options, {"a": disabled, "b": {}})
     assert 'false on a and "default" on b must be the same value on all hosts' in str(fault)
     assert specification.role_input_faults(options, {"a": disabled, "b": disabled}) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "advice"),
+    [
+        ("plainkube_node_dns", "no", "In an INI file, write False with"),
+        ("plainkube_node_dns", "TRUE", "In an INI file, write True with"),
+        ("plainkube_node_dns", 0, "In an INI file, write True or False"),
+        ("plainkube_api_port", "06443", "Write 6443 without"),
+        ("plainkube_api_names", "a.example.org, b.example.org", 'Write ["a.example.org", "b.example.org"].'),
+        ("plainkube_api_names", "[a.example.org]", 'Write ["a.example.org"].'),
+        ("plainkube_api_names", [2024], "List only names"),
+        ("plainkube_kubernetes_version", 1.37, "Add the patch number"),
+        ("plainkube_zone", 1.1, "Put it in quotes"),
+        ("plainkube_node_labels", "a=b", "Write it in YAML"),
+        ("plainkube_node_labels", {1: "a", "b": "c"}, "Put it in quotes"),
+        ("plainkube_node_labels", {1: "a"}, "Put it in quotes"),
+    ],
+)
+def test_a_value_of_another_type_gets_advice_that_works(name: str, value: Any, advice: str) -> None:
+    (fault,) = faults_of({name: value})
+    assert fault.variable == name
+    assert advice in fault.remedy

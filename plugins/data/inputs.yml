@@ -1,0 +1,278 @@
+---
+# What the value of each input must mean, beyond the type in its role's argument specification.
+#
+# A heading is a syntax from plugins/plugin_utils/_inputs/syntaxes.py, or a range of numbers. Below it are inputs or their parts:
+#   name[]  each item      name.key  the value of a key      name{}  each key      *  any text      name?  may be empty
+# The first entry that matches a part decides.
+
+# Durations and schedules
+go_duration:
+  - control_plane_shutdown_delay
+  - kube_proxy_conntrack.*Timeout?
+  - node_dns_stale
+  - node_dns_stale_wait?
+  - node_shutdown_grace_period*
+haproxy_interval:
+  - api_proxy_check_interval
+  - edge_check_interval
+  - edge_timeouts.check
+  - edge_timeouts.connect
+  - edge_timeouts.http-keep-alive
+haproxy_duration:
+  - edge_hard_stop_after
+  - edge_slow_start
+  - edge_timeouts.*
+haproxy_timeout_name:
+  - edge_timeouts{}
+nginx_duration:
+  - ingress_nginx_*_timeout
+calendar:
+  - etcd_backup*_calendar
+
+# Sizes and amounts
+systemd_size:
+  - kube_router_memory_limit?
+systemd_cpu:
+  - kube_router_cpu_limit?
+nginx_size:
+  - ingress_nginx_body_size
+restic_subset:
+  - etcd_backup_read_data_subset?
+bytes:
+  - dns_memory_limit
+  - ingress_*_memory_limit
+  - ingress_*_memory_request
+  - ingress_traefik_buffers_size
+  - node_*_reserved.ephemeral-storage
+  - node_*_reserved.memory
+cpu:
+  - ingress_*_cpu_request
+  - node_*_reserved.cpu
+count_or_percent:
+  - node_*_reserved.pid
+  - node_eviction_hard.*.inodesFree
+  - node_eviction_hard.pid.available
+bytes_or_percent:
+  - node_eviction_hard.*.available
+reserved_resource:
+  - node_*_reserved{}
+eviction_signal:
+  - node_eviction_hard{}
+limit:
+  - host_limits.*
+
+# Numbers
+0..1:
+  - ingress_traefik_tracing_sample_rate
+0..15:
+  - dns_ndots
+1..255:
+  - edge_router_id
+-1000..1000:
+  - "*_oom_score_adjust"
+1..50000:
+  - etcd_election_milliseconds
+  - etcd_heartbeat_milliseconds
+0..65535:
+  - kube_router_mtu
+  - network_mtu
+  - preflight_ports[].port
+  - verify_host_port
+1..4294967295:
+  - kube_router_as_number
+  - kube_router_peers[].as_number
+-1..:
+  - etcd_backup_*keep.*
+  - etcd_quota_bytes
+  - etcd_restore_quota_bytes
+  - node_pod_pids_limit
+1..:
+  - "*_days"
+  - "*_open_files"
+  - control_plane_event_rate.*
+  - control_plane_kubelet_certificate_minutes
+  - control_plane_node_lost_seconds
+  - control_plane_spread_constraints[].maxSkew
+  - dns_nodes_per_replica
+  - edge_check_fall
+  - edge_check_rise
+  - ingress_nginx_worker_connections
+  - kube_router_sync_seconds
+0..:
+  - "*_deadline"
+  - "*_hours"
+  - "*_maximum_connections"
+  - "*_milliseconds"
+  - "*_seconds"
+  - control_plane_audit_keep.*
+  - dns_replicas
+  - edge_retries
+  - etcd_backup_*_minutes
+  - etcd_backup_limit_upload_kib
+  - etcd_backup_local_mib
+  - etcd_restore_bump_revision
+  - ingress_traefik_attempts
+  - node_dns_concurrent
+  - node_dns_entries
+  - node_maximum_pods
+  - preflight_minimum_*_mib.*
+
+# Addresses
+address:
+  - api_proxy_servers[].address
+  - control_plane_address
+  - dns_hosts.*[]
+  - dns_service_ip
+  - edge_address?
+  - etcd_address
+  - etcd_members[].address
+  - explain_dns_servers[]
+  - kube_router_peers[].address
+  - network_address
+  - network_address_ipv6?
+  - node_dns_address
+  - node_dns_cluster_dns
+  - node_dns_hosts.*[]
+listen_address:
+  - edge_metrics_address
+name_server:
+  - dns_upstreams[]
+  - dns_zones.*[]
+  - node_dns_upstreams[]
+  - node_dns_zones.*[]
+no_netmask:
+  - plainkube_ingress_instances[].proxy_protocol[]
+  - plainkube_ingress_instances[].trusted_proxies[]
+  - plainkube_pod_cidr
+  - plainkube_service_cidr
+node_port_network:
+  - kube_proxy_node_port_addresses[]
+host:
+  - control_plane_names[]
+  - dns_hosts{}
+  - ingress_traefik_reserved_hosts[].host
+  - node_dns_hosts{}
+dns_zone:
+  - dns_zones{}
+  - node_dns_zones{}
+  - node_search_domains[]
+host_and_port:
+  - verify_outside[]
+url:
+  - authorities_admin_server
+  - ingress_traefik_tracing_endpoint?
+interface:
+  - edge_interface?
+  - network_bridge_name
+  - plainkube_edge_interface?
+
+# Names
+namespace:
+  - control_plane_pod_security_exempt_namespaces[]
+  - ingress_traefik_reserved_hosts[].namespaces[]
+  - verify_namespace
+label_key:
+  - control_plane_spread_constraints[].topologyKey
+  - ingress_*_tolerations[].key?
+  - ingress_controller_labels{}
+  - node_labels{}
+  - node_taints[].key
+label_value:
+  - ingress_*_tolerations[].value
+  - ingress_controller_labels.*
+  - node_labels.*
+  - node_taints[].value
+  - node_zone
+taint_effect:
+  - ingress_*_tolerations[].effect?
+toleration_operator:
+  - ingress_*_tolerations[].operator?
+argument_name:
+  - "*_extra_arguments{}"
+environment_name:
+  - etcd_backup_environment{}
+sysctl:
+  - host_sysctls{}
+release:
+  - control_plane_version
+  - etcd_version
+  - ingress_traefik_gateway_api_version
+kernel:
+  - preflight_minimum_kernel
+image:
+  - "*_image"
+absolute_path:
+  - "*_metrics_folder?"
+  - etcd*_data_dir
+  - etcd_backup_fetch_path
+  - etcd_backup_folder
+  - etcd_backup_include[]
+  - etcd_restore_folder
+  - etcd_snapshot_dir
+  - kube_router_start_files[]
+  - node_resolv_conf?
+  - preflight_etcd_data_dir
+  - preflight_minimum_disk_mib{}
+  - preflight_resolv_conf
+word:
+  - "*_kernel_modules[]"
+  - authorities_host_facts
+  - container_runtime_images[].*
+  - control_plane_admission_plugins[]
+  - control_plane_etcd_endpoints[]
+  - etcd_backup_endpoints[]
+  - etcd_members[].name
+  - etcd_name
+  - host_limits{}
+  - ingress_nginx_version
+  - ingress_traefik_access_log_headers[]
+  - ingress_traefik_every_request[]
+  - ingress_traefik_tls_cipher_suites[]
+  - preflight_*programs[]
+# Any text without line breaks and invisible characters, or a number.
+line:
+  - "*_extra_arguments.*"
+  - "*_packages.*[]"
+  - authorities_admin_organizations[]
+  - authorities_admin_user
+  - authorities_cluster_name
+  - etcd_backup_cluster
+  - etcd_backup_environment.*
+  - etcd_backup_repository
+  - etcd_cluster_token
+  - host_sysctls.*
+  - plainkube_backup_environment.*
+
+# By the rules in plugins/module_utils/_contract, or by the playbook that uses the input, before it changes anything.
+checked_elsewhere:
+  - "*_confirm"
+  - awx_setup_*
+  - container_runtime_registr*
+  - edge_router_password
+  - etcd_backup_fetch_*
+  - etcd_replace_member
+  - etcd_restore_*
+  - explain_*
+  - guard_rails_rules
+  - ingress_audit_*
+  - plainkube_*
+  - quota_*
+  - reset_unverified_hosts
+  - workload_audit_*
+
+# Files on the controller, secrets, what a role derives for another, and configuration in a program's own format.
+free:
+  - "*_extra_config"
+  - "*_kubeconfig"
+  - "*_state_dir"
+  - control_plane_audit_rules
+  - edge_services
+  - etcd_backup_password
+  - etcd_backup_sftp_*
+  - ingress_*_instances
+  - ingress_nginx_config
+  - ingress_traefik_ingress_nginx_options
+  - ingress_traefik_middlewares
+  - kube_router_start_commands
+  - network_manifests
+  - verify_ingress

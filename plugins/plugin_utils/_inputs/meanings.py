@@ -1,0 +1,138 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Checking what the values of inputs mean, as plugins/data/inputs.yml declares it."""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections.abc import Callable, Iterator, Mapping
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
+    PREFIX,
+    Fault,
+    Variables,
+    each,
+    shown,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
+    secret_variables,
+    type_faults,
+    without_secret,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import RANGE, syntax
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable import Unwritable, one_line
+
+DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
+# The inputs under these headings have no syntax.
+UNCHECKED = ("free", "checked_elsewhere")
+# Takes the path of a number and the number. Returns the file and line that spell it in another way, such as 010.
+Spelling = Callable[[str, int], str | None]
+
+
+class Rule(NamedTuple):
+    """One entry of the declarations. variable: a pattern. part: such as [].key, or empty for the whole value."""
+
+    variable: str
+    part: str
+    may_be_empty: bool
+    syntax: str
+
+
+@functools.cache
+def rules() -> list[Rule]:
+    """Return all declarations."""
+    declared = yaml.load(DECLARATIONS.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    found = []
+    for name, places in declared.items():
+        for place in places:
+            variable, part = re.split(r"(?=[.\[{]|$)", place.removesuffix("?"), maxsplit=1)
+            found.append(Rule(variable, part, place.endswith("?"), name))
+    return found
+
+
+def rules_of(variable: str) -> list[Rule]:
+    """Return the declarations for an input, which may have an old name.
+
+    The contract has rules of its own, so a pattern only applies to its variables if it has their prefix.
+    """
+    name = new_name(variable)
+    own = [rule for rule in rules() if rule.variable.startswith(PREFIX) == name.startswith(PREFIX)]
+    return [rule for rule in own if fnmatchcase(name, rule.variable)]
+
+
+def meaning_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variables], spelling: Spelling) -> list[Fault]:
+    """Return the values that have the right type, but that their program would refuse or misread."""
+    faults: list[Fault] = []
+    for variable, option in specification.items():
+        for names, value in each(hosts, variable):
+            if not any(type_faults(variable, value, option)):
+                faults += (Fault(names, *words) for words in _faults(variable, value, option, spelling))
+    secret = secret_variables(specification)
+    return [without_secret(fault, secret) for fault in faults]
+
+
+def _faults(variable: str, value: Any, option: Mapping[str, Any], spelling: Spelling) -> Iterator[tuple[str, ...]]:
+    declared: dict[str, tuple[Any, Rule]] = {}
+    for rule in rules_of(variable):
+        if rule.syntax not in UNCHECKED:
+            for path, part in _parts(variable, value, rule.part):
+                declared.setdefault(path, (part, rule))
+    texts = dict(_texts(variable, value, option))
+    texts |= {path: part for path, (part, rule) in declared.items() if not RANGE.fullmatch(rule.syntax)}
+    for path, part in texts.items():
+        if isinstance(part, int) and not isinstance(part, bool) and (place := spelling(path, part)):
+            yield path, "", f"YAML reads it as a number, and loses what you wrote ({place})", "Put it in quotes."
+            declared.pop(path, None)
+    for path, (part, rule) in declared.items():
+        if words := _wrong(part, rule):
+            yield (path.partition("{")[0], *words)
+
+
+def _parts(path: str, value: Any, steps: str) -> Iterator[tuple[str, Any]]:
+    """Yield the parts of a value to which the steps of a declaration lead, each with its path."""
+    if not steps:
+        yield path, value
+    elif steps.startswith("[]"):
+        # Inside a mapping, the specification says nothing about types: one item may stand for the list.
+        for number, item in enumerate(value if isinstance(value, (list, tuple)) else [value]):
+            yield from _parts(f"{path}[{number}]", item, steps[2:])
+    elif isinstance(value, Mapping) and steps == "{}":
+        yield from ((f"{path}{{{key}}}", str(key)) for key in value)
+    elif isinstance(value, Mapping):
+        pattern, bracket, rest = steps[1:].partition("[")
+        for key in value:
+            if fnmatchcase(str(key), pattern):
+                yield from _parts(f"{path}.{key}", value[key], bracket + rest)
+
+
+def _texts(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    """Yield the parts of a value that are text by its specification, each with its path."""
+    kind = option.get("type", "str")
+    if kind == "str":
+        yield path, value
+    elif kind == "list" and "elements" in option:
+        for number, item in enumerate(value):
+            yield from _texts(f"{path}[{number}]", item, {**option, "type": option["elements"]})
+    elif kind == "dict":
+        for key, inner in option.get("options", {}).items():
+            if key in value:
+                yield from _texts(f"{path}.{key}", value[key], inner)
+
+
+def _wrong(value: Any, rule: Rule) -> tuple[str, str, str] | None:
+    """Return the value, what is wrong with it and what to do, if it does not have the syntax."""
+    try:
+        text = one_line(value, "the value")
+    except Unwritable as error:
+        problem, _stop, remedy = str(error).partition(". ")
+        return "", problem, remedy
+    wanted = syntax(rule.syntax)
+    if wanted.fits(text) or (rule.may_be_empty and not text):
+        return None
+    return shown(value), wanted.problem, wanted.remedy

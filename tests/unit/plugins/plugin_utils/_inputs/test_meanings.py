@@ -1,0 +1,131 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Values are refused if their program would refuse or misread them, and only then."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import checksum_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
+    shipped_catalogue,
+    version_faults,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import meanings
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import SYNTAXES
+
+
+def of_roles(path: str) -> list[dict[str, Any]]:
+    return [yaml.load((ROLES / role / path).read_bytes(), Loader=yaml.CSafeLoader) or {} for role in role_names()]
+
+
+SPECIFICATIONS = [one["argument_specs"]["main"].get("options", {}) for one in of_roles("meta/argument_specs.yml")]
+INPUTS = {name: option for options in SPECIFICATIONS for name, option in options.items()}
+
+
+def faults(text: str) -> list[str]:
+    spellings = Spellings(lambda: [(Path("all.yml"), text)])
+    known = {**INPUTS, **variables.options(INPUTS)}
+    return [str(fault) for fault in meanings.meaning_faults(known, {"a": yaml.safe_load(text)}, spellings.place)]
+
+
+def test_every_input_is_declared_and_every_declaration_is_used() -> None:
+    """For a new input, add a line to plugins/data/inputs.yml."""
+    open_ended = [name for name, option in INPUTS.items() if option.get("type") != "bool" and "choices" not in option]
+    assert [name for name in open_ended if not meanings.rules_of(name)] == []
+    used = {rule for name in INPUTS for rule in meanings.rules_of(name)}
+    assert [rule for rule in meanings.rules() if rule not in used] == []
+    assert set(SYNTAXES) <= {rule.syntax for rule in used}
+
+
+def test_the_defaults_are_valid() -> None:
+    defaults = {name: value for one in of_roles("defaults/main.yml") for name, value in one.items()}
+    plain = {name: value for name, value in variables.plain_defaults(defaults).items() if "{{" not in str(value)}
+    assert len(plain) > 150
+    assert faults(yaml.safe_dump(plain)) == []
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "control_plane_shutdown_delay: 1m30.5s",
+        "edge_timeouts: {connect: 2500, client: 50000, tunnel: 1d, server: 0}",
+        "ingress_nginx_keepalive_timeout: 75",
+        "ingress_nginx_worker_shutdown_timeout: 1h 30m",
+        "kube_router_memory_limit: infinity",
+        "kube_router_memory_limit: ''",
+        "node_system_reserved: {cpu: 0.5, memory: 1G, pid: '1000'}",
+        "node_eviction_hard: {memory.available: 5%, nodefs.inodesFree: '1000', nodefs.available: '0'}",
+        "etcd_backup_read_data_subset: 1/7",
+        "dns_upstreams: ['192.0.2.53:5353', '2001:db8::53', '[2001:db8::53]:53', 'tls://192.0.2.53']",
+        "dns_image: registry.example.org:5000/dns/coredns:v1.12.0@sha256:0123abcd",
+        "etcd_extra_arguments: {a: two words, b: 8_589_934_592, c: false, d: null}",
+        "host_sysctls: {net.ipv4.ip_local_port_range: 1024 65000, vm.swappiness: null}",
+        "control_plane_certificate_days: 730",
+        "plainkube_zone: 8\nother: 010  # plainkube_zone: 010",
+        "plainkube_zone: '010'",
+        "plainkube_backup_environment: {GOMAXPROCS: 2, AWS_ACCESS_KEY_ID: 123456}",
+        "node_extra_config: {mode: 0644}",
+    ],
+)
+def test_what_a_program_reads_as_it_is_meant_is_accepted(text: str) -> None:
+    assert faults(text) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("control_plane_shutdown_delay: 5", "5 is not a duration"),
+        ("dns_cache_stale: 1d", 'dns_cache_stale: "1d" is not a duration'),
+        ("edge_timeouts: {client: 600}", "edge_timeouts.client: 600 needs a unit"),
+        ("edge_timeouts: {clients: 10m}", '"clients" is not one of'),
+        ("edge_check_interval: 2", "needs a unit"),
+        ("edge_hard_stop_after: 1h30m", "with one unit"),
+        ("etcd_backup_calendar: 0 * * * *", "OnCalendar"),
+        ("kube_router_memory_limit: 512Mi", "like 512M"),
+        ("kube_router_cpu_limit: 500m", "not a percentage"),
+        ("ingress_nginx_body_size: 8Mi", "size of NGINX"),
+        ("dns_memory_limit: 512m", "like 512Mi"),
+        ("node_system_reserved: {memory: 1GB}", "node_system_reserved.memory"),
+        ("node_kube_reserved: {cpu: 500M}", "amount of CPU"),
+        ("node_eviction_hard: {memory: 1Gi}", "eviction signal"),
+        ("node_eviction_hard: {nodefs.available: 110%}", "percentage"),
+        ("edge_router_id: 256", "from 1 to 255"),
+        ("dns_nodes_per_replica: 0", "at least 1"),
+        ("verify_host_port: 70000", "from 0 to 65535"),
+        ("plainkube_pod_cidr: 10.244.0.0/255.255.0.0", "prefix length"),
+        ("dns_upstreams: ['192.0.2.53 # first']", "dns_upstreams[0]"),
+        ("node_dns_zones: {example.org: [ns.example.org]}", "node_dns_zones.example.org[0]"),
+        ("node_taints: [{key: a b, effect: NoSchedule}]", "node_taints[0].key"),
+        ("ingress_nginx_tolerations: [{effect: noschedule}]", "is not NoSchedule"),
+        ("etcd_data_dir: data", "absolute path"),
+        ("verify_image: https://example.org/a", "name of an image"),
+        ("node_extra_arguments: {--v: 2}", "without leading dashes"),
+        ("node_extra_arguments: {a: [hush]}", "node_extra_arguments.a: the value must be text"),
+        ("node_extra_arguments: {a: {b: hush}}", "must be text"),
+        ('node_extra_arguments: {a: "hush\\n"}', "line break"),
+        ('plainkube_backup_environment: {A: "hush\\nhush"}', "line break"),
+        ("kube_router_peers: [{address: hush}]", "(not shown)"),
+        ("plainkube_zone: 010", "(all.yml, line 1). Put it in quotes"),
+        ("plainkube_zone: 1_2 # a rack", "Put it in quotes"),
+        ("node_extra_arguments:\n  a: 12:30", "(all.yml, line 2)"),
+        ("plainkube_ingress_instances:\n- name: a\n  namespaces:\n  - 007", "namespaces[0]: YAML reads it as a number"),
+        ("vault_id: 0123456\nplainkube_backup_environment: {A: 42798}", "(all.yml, line 1)"),
+    ],
+)
+def test_a_value_that_would_be_refused_or_misread_is_one_fault(text: str, words: str) -> None:
+    (fault,) = faults(text)
+    assert words in fault
+    assert "hush" not in fault
+
+
+def test_incomplete_versions_get_their_own_advice() -> None:
+    assert "add the patch number" in version_faults("1.37")[0]
+    ((_value, problem, remedy),) = checksum_faults(shipped_catalogue(), {"kubelet": {"v1.37.3": {}}})
+    assert (problem, remedy) == ("must be written without the v", 'Write "1.37.3".')
