@@ -248,6 +248,7 @@ checked_elsewhere:
   - "*_confirm"
   - awx_setup_*
   - container_runtime_registr*
+  - control_plane_pod_security
   - edge_router_password
   - etcd_backup_fetch_*
   - etcd_replace_member

@@ -93,6 +93,7 @@ argument_specs:
         type: str
         description:
           - How long the shutdown of a host waits for its pods. Use C(0s) on hosts without systemd-logind.
+          - It must not be shorter than O(node_shutdown_grace_period_critical_pods).
           - >-
             Unless it is C(0s), the package C(dbus) is installed. A period of more than 30 s becomes C(InhibitDelayMaxSec) in
             C(/etc/systemd/logind.conf.d/zz-plainkube.conf).

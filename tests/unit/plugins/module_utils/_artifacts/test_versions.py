@@ -78,7 +78,7 @@ def test_what_the_matrix_allows_is_in_the_catalogue() -> None:
     [
         ("1.34.1", {}, ["'1.34.1' is unknown: choose one of 1.37.3, 1.37.1, 1.36.7, 1.36.4, 1.35.11, 1.35.8"]),
         ("v1.37.3", {}, ["without the v: '1.37.3'"]),
-        (1.37, {}, ["'1.37' is unknown"]),
+        (1.37, {}, ["'1.37' is incomplete"]),
         ("1.36.4", {"etcd": "3.7.3"}, ["etcd 3.7.3 is not compatible with Kubernetes 1.36.4: choose 3.6.14"]),
         ("1.37.3", {"etcd": 3.7}, ["etcd: the version 3.7 is not text: put it in quotes"]),
         ("1.37.3", {"cni_plugins": "1.9.1"}, ["'cni_plugins' is not a component"]),

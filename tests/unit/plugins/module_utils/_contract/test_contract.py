@@ -160,7 +160,7 @@ def test_a_sound_inventory_has_no_fault() -> None:
         ("plainkube_dns_hosts", {"Mail": ["192.0.2.25"]}, "lower case"),
         ("plainkube_dns_hosts", {"mail.example.org": []}, "a list of IP addresses"),
         # types and choices
-        ("plainkube_kubernetes_version", 1.37, "quotes"),
+        ("plainkube_kubernetes_version", 1.37, "patch number"),
         ("plainkube_api_port", "https", "a whole number"),
         ("plainkube_api_port", True, "a whole number"),
         ("plainkube_cluster_name", False, "quotes"),
