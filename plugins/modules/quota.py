@@ -214,6 +214,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import 
     tenants,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA, message
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 
 SHOWN = 20
 WORDS = ("created", "changed", "unchanged", "pruned", "refused")
@@ -305,7 +306,7 @@ def rollout_warning(rollouts: list[dict[str, Any]]) -> list[str]:
 def run(module: AnsibleModule) -> dict[str, Any]:
     """Return the result. Raises PlainkubeError."""
     options = module.params
-    document = quotas_io.load_document(options["tenants"], options["tenants_file"], options["schema"])
+    document = load_document(options["tenants"], options["tenants_file"], options["schema"])
     try:
         api = Api(options)
     except NoKubeconfig as error:

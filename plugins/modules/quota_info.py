@@ -113,6 +113,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import quota_use, quotas_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 
 
 def main() -> None:
@@ -138,7 +139,7 @@ def main() -> None:
         quota_use.check_thresholds(options["thresholds"])
         budgets = {}
         if options["tenants"] is not None or options["tenants_file"]:
-            document = quotas_io.load_document(options["tenants"], options["tenants_file"], options["schema"])
+            document = load_document(options["tenants"], options["tenants_file"], options["schema"])
             budgets = {name: tenant.budget for name, tenant in document.tenants.items()}
         things = Api(options).list(RESOURCES["ResourceQuota"].path(), quotas_io.PAGE)
         rows, totals = quota_use.rows(things, options["thresholds"], budgets)

@@ -37,7 +37,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_jo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity, undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf, differences
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kubeconfig import Kubeconfig
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas_io import load_document
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
     Doomed,
     identity_faults,

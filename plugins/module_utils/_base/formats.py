@@ -21,7 +21,7 @@ class Format:
         found: a number, or its digits; None if the data is from before it had a version.
         """
         text = "1" if found is None else str(found)
-        if not (text.isascii() and text.isdigit() and int(text)):
+        if not (text.isascii() and text.isdigit() and len(text) < 100 and int(text)):
             return (
                 f"{where} has the invalid {self.name} format {found!r}. The format is a number, at most {self.version} "
                 "for this release of plainkube.cluster"

@@ -11,6 +11,7 @@ import codecs
 import os
 import re
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import (
@@ -77,11 +78,11 @@ def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
     """Return the content of a file or pipe. source names it in messages, by default its path. Raises FileError."""
     source = source or str(path)
     try:
-        with open(path, "rb") as stream:
+        with Path(path).expanduser().open("rb") as stream:
             content = stream.read(MAX_BYTES + 1)
     except FileNotFoundError:
         raise FileError(source, Fault("", "the file does not exist")) from None
-    except (OSError, ValueError) as error:
+    except (OSError, ValueError, RuntimeError) as error:
         raise FileError(source, Fault("", f"cannot read the file: {getattr(error, 'strerror', error)}")) from None
     _require_size(content, source)
     return content

@@ -36,6 +36,8 @@ WANT_DIGITS = ("Pi", "Ei")
 SMALLEST_EXPONENT_WITHOUT_DIGITS = -9
 # Larger exponents are never meant, and computing their power would exhaust the memory.
 LARGEST_EXPONENT = 1000
+# Python refuses to convert thousands of digits.
+LONGEST = 500
 LARGEST = Fraction(2**63 - 1)
 SMALLEST_STEP = Fraction(1, 10**3)
 WANTED = (
@@ -55,6 +57,8 @@ def parse_quantity(text: Any) -> Fraction:
     match = NUMBER.fullmatch(text.strip() if isinstance(text, str) else repr(text))
     if match is None:
         raise QuantityError(f"{text!r} is not a quantity; use {WANTED}")
+    if len(match[0]) > LONGEST:
+        raise QuantityError(f"a quantity has more than {LONGEST} digits; use {WANTED}")
     sign, digits, suffix, exponent = match.groups()
     power = int(exponent or 0)
     if abs(power) > LARGEST_EXPONENT:

@@ -4,48 +4,29 @@
 
 from __future__ import annotations
 
-import difflib
+import re
 from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, joined
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
+    BINARY,
     QuantityError,
     format_quantity,
     parse_quantity,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import Fault, joined
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import (
+    ALIASES,
+    COUNTED,
+    as_request,
+    resource_faults,
+)
 
 Amounts = Mapping[str, Fraction]
-# For a quota, cpu and requests.cpu are the same.
-ALIASES = {
-    "cpu": "requests.cpu",
-    "memory": "requests.memory",
-    "ephemeral-storage": "requests.ephemeral-storage",
-}
-COUNTED = frozenset(
-    {
-        "pods",
-        "services",
-        "replicationcontrollers",
-        "resourcequotas",
-        "secrets",
-        "configmaps",
-        "persistentvolumeclaims",
-        "services.nodeports",
-        "services.loadbalancers",
-    }
-)
-MEASURED = frozenset(
-    {
-        "requests.storage",
-        *ALIASES,
-        *ALIASES.values(),
-        "limits.cpu",
-        "limits.memory",
-        "limits.ephemeral-storage",
-    }
-)
+BYTES = re.compile(r"((requests|limits)\.)?(memory|(ephemeral-)?storage|hugepages-.*)|.*/requests\.storage")
+# Fewer bytes than this are a mistake, unless their unit says that they are meant.
+FEW_BYTES = 10**6
 
 
 def _amount(value: Any, path: str, faults: list[Fault], whole: bool = False) -> Fraction:
@@ -70,14 +51,37 @@ def amounts_of(raw: Any, path: str, faults: list[Fault]) -> dict[str, Fraction]:
     }
 
 
-def resource_faults(name: str, path: str) -> Iterator[Fault]:
-    """Yield what is wrong with the name of a resource in a quota or budget."""
-    if "/" in name or name in COUNTED or name in MEASURED or name.removeprefix("requests.").startswith("hugepages-"):
-        return
-    known = sorted(COUNTED | MEASURED)
-    near = difflib.get_close_matches(name, known, n=1, cutoff=0.6)
-    remedy = f"Did you mean {near[0]}?" if near else "To count objects of any kind, use count/<resource>.<group>."
-    yield Fault(path, f"quotas do not support the resource {name!r}", remedy)
+def unit_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator[Fault]:
+    """Yield the quantities whose unit is valid, but cannot be meant for their resource."""
+    for name, amount in amounts.items():
+        text = str(raw[name]).strip()
+        number = text.rstrip("numkKMGTPEi")
+        unit = text[len(number) :]
+        if BYTES.fullmatch(name) and 0 < amount < FEW_BYTES and unit in ("", "m", "u", "n"):
+            meant = f"{number}Mi" if unit else f"{number}Mi or {number}Gi"
+            yield Fault(joined(path, name), f"{text} means {float(amount):g} bytes", f"Did you mean {meant}?")
+        # 1M and 1G are ways to say "no limit".
+        elif name.rpartition(".")[2] == "cpu" and amount and (unit in BINARY or (unit.isupper() and number != "1")):
+            yield Fault(joined(path, name), f"{text} means {int(amount):,} CPUs", f"Did you mean {number}m?")
+
+
+def alias_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator[Fault]:
+    """Yield the resources that have different amounts under their two names."""
+    for short, long in ALIASES.items():
+        if short in raw and long in raw and amounts[short] != amounts[long]:
+            problem = f"{short} {raw[short]} and {long} {raw[long]} differ, but mean the same"
+            yield Fault(path, problem, "Remove one of them.")
+
+
+def quota_amounts(raw: Mapping[str, Any], path: str, faults: list[Fault]) -> dict[str, Fraction]:
+    """Return the quantities of a quota or budget, and add the faults of their names and units."""
+    amounts = amounts_of(raw, path, faults)
+    for name, amount in amounts.items():
+        # A device's limit equals its request, so a quota on the request enforces both.
+        if amounts.get(as_request(name), amount + 1) > amount:
+            faults += resource_faults(name, joined(path, name))
+    faults += [*unit_faults(raw, amounts, path), *alias_faults(raw, amounts, path)]
+    return amounts
 
 
 def canonical(raw: Mapping[str, Any], amounts: Amounts) -> dict[str, str]:

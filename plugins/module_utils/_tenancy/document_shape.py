@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import difflib
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, path_of
 
 try:
     from jsonschema import Draft202012Validator
@@ -21,45 +21,19 @@ try:
 except ImportError:
     HAS_JSONSCHEMA = False
 
+FAULTS_SHOWN = 100
+
 
 class DocumentError(PlainkubeError):
     """A tenants document has faults. The message has one line for each."""
 
 
-@dataclass(frozen=True)
-class Fault:
-    """A fault in a document, as a message for its author."""
-
-    path: str
-    problem: str
-    remedy: str = ""
-    line: int = 0
-
-    def __str__(self) -> str:
-        where = f"line {self.line}: " if self.line else ""
-        return f"{where}{self.path}: {self.problem}. {self.remedy}".rstrip()
-
-
 def message(faults: Sequence[Any], source: str) -> str:
     """Return the message for a document with faults."""
     count = "one fault" if len(faults) == 1 else f"{len(faults)} faults"
-    return "\n".join([f"{source} has {count}; nothing was written.", *(f"- {fault}" for fault in faults)])
-
-
-def joined(path: str, name: Any) -> str:
-    """Return the path of a key. Names with dots or slashes are put in brackets."""
-    text = str(name)
-    if re.fullmatch(r"[A-Za-z0-9_-]+", text):
-        return f"{path}.{text}" if path else text
-    return f"{path}[{text}]"
-
-
-def path_of(parts: Iterable[Any]) -> str:
-    """Return the path that consists of these keys and indexes."""
-    path = ""
-    for part in parts:
-        path = f"{path}[{part}]" if isinstance(part, int) else joined(path, part)
-    return path
+    lines = [f"- {fault}" for fault in faults[:FAULTS_SHOWN]]
+    more = [f"- and {len(faults) - FAULTS_SHOWN} more"] if len(faults) > FAULTS_SHOWN else []
+    return "\n".join([f"{source} has {count}; nothing was written.", *lines, *more])
 
 
 def checked(document: Any, schema: Mapping[str, Any]) -> tuple[list[Fault], dict[str, Any]]:
@@ -99,7 +73,16 @@ def _shape_faults(error: ValidationError) -> Iterator[Fault]:
     elif error.validator == "maxProperties":
         yield Fault(path, f"must be {wanted}")
     else:
-        yield Fault(path, f"must be {wanted}, not {_shown(value)}")
+        yield Fault(path, f"must be {wanted}, not {_shown(value)}", _remedy(error))
+
+
+def _remedy(error: ValidationError) -> str:
+    """Return the advice for a value that YAML read differently from how it was meant."""
+    value = error.instance
+    if isinstance(value, str) and ("{{" in value or "{%" in value):
+        return "Templates are not rendered here: write the value itself."
+    takes_text = error.validator == "type" and error.validator_value in ("string", ["string", "object"])
+    return "If it is text, put it in quotes." if takes_text and isinstance(value, (int, float)) else ""
 
 
 def _shown(value: Any) -> str:
@@ -109,25 +92,27 @@ def _shown(value: Any) -> str:
         return "a mapping"
     if isinstance(value, list):
         return "a list"
-    return str(value).lower() if isinstance(value, bool) else repr(value) if isinstance(value, str) else str(value)
+    return str(value).lower() if isinstance(value, bool) else shortened(repr(value), 80)
 
 
 def _without_faulty_parts(document: Mapping[str, Any], errors: Iterable[ValidationError]) -> dict[str, Any]:
     sound = copy.deepcopy(dict(document))
     for error in sorted(errors, key=lambda error: [str(part) for part in error.absolute_path], reverse=True):
-        if error.validator == "additionalProperties":
-            continue
         parts = list(error.absolute_path)
-        if "propertyNames" in error.absolute_schema_path:
-            parts.append(error.instance)
-        place: Any = sound
-        try:
-            for part in parts[:-1]:
-                place = place[part]
-            if isinstance(place, list):
-                place[parts[-1]] = None
-            elif parts:
-                place.pop(parts[-1], None)
-        except (KeyError, IndexError, TypeError):
-            continue
+        if error.validator == "additionalProperties":
+            for name in error.instance.keys() - error.schema["properties"].keys():
+                _remove(sound, [*parts, name])
+        else:
+            _remove(sound, [*parts, error.instance] if "propertyNames" in error.absolute_schema_path else parts)
     return {key: value for key, value in sound.items() if isinstance(value, dict)}
+
+
+def _remove(place: Any, parts: Sequence[Any]) -> None:
+    """Remove the value at a path, if it is still there. In a list, None takes its place, so that indexes stay."""
+    with contextlib.suppress(KeyError, IndexError, TypeError):
+        for part in parts[:-1]:
+            place = place[part]
+        if isinstance(place, list):
+            place[parts[-1]] = None
+        else:
+            del place[parts[-1]]

@@ -4,14 +4,19 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, joined
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import format_quantity
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts import Amounts, amounts_of, canonical
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import Fault, joined
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts import (
+    Amounts,
+    amounts_of,
+    canonical,
+    unit_faults,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import OF_CONTAINERS
 
 LIMIT_TYPES = {"container": "Container", "pod": "Pod", "volume_claim": "PersistentVolumeClaim"}
 LIMIT_FIELDS = {
@@ -22,7 +27,6 @@ LIMIT_FIELDS = {
     "max_limit_request_ratio": "maxLimitRequestRatio",
 }
 GUARANTEED = ("cpu", "memory")
-LIMITED = re.compile(r"cpu|memory|ephemeral-storage|hugepages-.+|[^/]+/[^/]+")
 
 
 def limits_of(
@@ -40,8 +44,12 @@ def limits_of(
             _demand_guaranteed(written, inner, faults)
         amounts = {field: amounts_of(values, f"{inner}.{field}", faults) for field, values in written.items()}
         for field, values in amounts.items():
+            if field != "max_limit_request_ratio":
+                # A minimum of 1 byte only demands that pods set the resource.
+                sizes = {name: value for name, value in values.items() if field != "min" or value != 1}
+                faults += unit_faults(written[field], sizes, f"{inner}.{field}")
             for name in values:
-                known = name == "storage" if kind == "volume_claim" else LIMITED.fullmatch(name)
+                known = name == "storage" if kind == "volume_claim" else OF_CONTAINERS.fullmatch(name)
                 if not known:
                     wanted = "storage" if kind == "volume_claim" else "cpu, memory, ephemeral-storage or a device"
                     faults.append(Fault(joined(f"{inner}.{field}", name), f"must be {wanted}, not {name!r}"))

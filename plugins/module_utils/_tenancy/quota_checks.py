@@ -10,14 +10,14 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
     add_quantities,
     format_quantity,
     parse_quantity,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts import ALIASES
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas import Item, Plan, State, quantities_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import ALIASES, node_resource
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import (
     LIMIT_RANGE_NAME,
     Document,
@@ -195,15 +195,6 @@ def node_of(thing: Mapping[str, Any]) -> Node | None:
     metadata = thing["metadata"]
     zone = metadata.get("labels", {}).get("topology.kubernetes.io/zone", "")
     return Node(metadata["name"], zone, quantities_of(thing.get("status", {}).get("allocatable", {})))
-
-
-def node_resource(quota_resource: str) -> str:
-    """Return the node resource that a quota resource uses, empty if there is none."""
-    name = ALIASES.get(quota_resource, quota_resource)
-    for prefix in ("requests.", "limits."):
-        if name.startswith(prefix) and name != "requests.storage":
-            return name[len(prefix) :]
-    return "pods" if name in ("pods", "count/pods") else ""
 
 
 def overcommit(document: Document, found: Iterable[Member], nodes: Sequence[Node]) -> list[dict[str, Any]]:

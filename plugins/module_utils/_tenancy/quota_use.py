@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quan
     format_quantity,
     parse_quantity,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts import ALIASES
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import ALIASES
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import TENANT_LABEL
 
 LEVELS = ("ok", "notice", "warning", "full")

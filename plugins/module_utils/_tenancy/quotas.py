@@ -14,14 +14,14 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any, NamedTuple
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
     add_quantities,
     parse_quantity,
     same_quantity,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts import ALIASES
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.disruption_budgets import Application, budgets
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import ALIASES
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenant_objects import (
     extra_kinds,
     namespace_object,

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
@@ -26,12 +26,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.disrupt
     Application,
     application_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import (
-    DocumentError,
-    Fault,
-    message,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import read_document, with_lines
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quota_order import Chain, Write
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas import Item, Live, Plan, State
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import (
@@ -40,8 +34,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants
     Document,
     Member,
     Object,
-    document_of,
-    faults_of,
 )
 
 # Objects have one or two kilobytes, so a thousand namespaces fit on one page.
@@ -62,23 +54,6 @@ PAUSE_SECONDS = 0.3
 NAMED = 5
 # For these kinds, only one name is ours.
 ONE_NAME = {"NetworkPolicy": POLICY_NAME, "ServiceAccount": "default"}
-
-
-def load_document(tenants: Mapping[str, Any] | None, file: str | None, schema: Mapping[str, Any]) -> Document:
-    """Return the document, given as data or as a file. Raises DocumentError with all faults, one line each."""
-    text = ""
-    source = "the tenants document"
-    if file:
-        source = f"tenants document {file}"
-        try:
-            text = Path(file).expanduser().read_text(encoding="utf-8")
-        except (OSError, UnicodeDecodeError) as error:
-            raise DocumentError(f"cannot read {source}: {error}") from error
-    raw = read_document(text, source) if file else tenants
-    faults = faults_of(raw, schema)
-    if faults:
-        raise DocumentError(message(with_lines(faults, text) if file else faults, source))
-    return document_of(raw)  # type: ignore[arg-type]
 
 
 def read_cluster(api: Api, document: Document) -> State:

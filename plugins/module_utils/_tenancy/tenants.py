@@ -5,34 +5,38 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, joined, path_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import TENANTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
+    LARGEST,
     format_quantity,
     parse_quantity,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts import (
-    ALIASES,
     Amounts,
+    alias_faults,
     amounts_of,
     canonical,
-    resource_faults,
+    quota_amounts,
+    unit_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import (
-    Fault,
-    checked,
-    joined,
-    path_of,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import FAULTS_SHOWN, checked
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.limits import (
     LIMIT_FIELDS,
     LIMIT_TYPES,
     limits_of,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import (
+    ALIASES,
+    overcommit_faults,
+    reserve_faults,
 )
 
 Object = dict[str, Any]
@@ -132,13 +136,27 @@ def faults_of(document: Any, schema: Mapping[str, Any]) -> list[Fault]:
     profiles = {
         name: _profile(name, raw, meaning) for name, raw in sound.get("profiles", {}).items() if isinstance(raw, dict)
     }
-    amounts_of(sound.get("reserve"), "reserve", meaning)
+    meaning += _capacity_faults(sound.get("reserve", {}), sound.get("overcommit", {}))
+    # A profile with faults exists all the same. Without a mapping of profiles, nobody can tell which do.
+    known = document.get("profiles") or {}
     tenants = {
-        name: _tenant(name, raw, set(document.get("profiles") or ()), meaning)
+        name: _tenant(name, raw, known if isinstance(known, dict) else None, meaning)
         for name, raw in sound.get("tenants", {}).items()
     }
     named, double = members(tenants.values(), profiles, None)
     return [*shape, *meaning, *double, *(budget_faults(tenants, named) if not shape else ())]
+
+
+def _capacity_faults(reserve: Mapping[str, Any], overcommit: Mapping[str, Any]) -> list[Fault]:
+    faults: list[Fault] = []
+    reserved, ratios = amounts_of(reserve, "reserve", faults), amounts_of(overcommit, "overcommit", [])
+    for name in reserve:
+        faults += reserve_faults(name, joined("reserve", name))
+    for name, ratio in ratios.items():
+        faults += overcommit_faults(name, joined("overcommit", name))
+        if not 0 < ratio <= LARGEST:
+            faults.append(Fault(joined("overcommit", name), "must be a number above 0, such as 1.5"))
+    return [*faults, *unit_faults(reserve, reserved, "reserve"), *alias_faults(overcommit, ratios, "overcommit")]
 
 
 def _profile(name: str, raw: Mapping[str, Any], faults: list[Fault]) -> Profile:
@@ -165,13 +183,7 @@ def _profile(name: str, raw: Mapping[str, Any], faults: list[Fault]) -> Profile:
 
 def _quota(raw: Mapping[str, Any], path: str, name: str, faults: list[Fault]) -> Quota:
     hard = raw.get("hard") or {}
-    for resource in hard:
-        faults += resource_faults(resource, joined(f"{path}.hard", resource))
-    amounts = amounts_of(hard, f"{path}.hard", faults)
-    for short, long in ALIASES.items():
-        if short in hard and long in hard and amounts[short] != amounts[long]:
-            problem = f"{short} {hard[short]} and {long} {hard[long]} differ, but mean the same"
-            faults.append(Fault(f"{path}.hard", problem, "Remove one of them."))
+    amounts = quota_amounts(hard, f"{path}.hard", faults)
     scopes = tuple(scope for scope in raw.get("scopes") or () if scope)
     classes = tuple(entry for entry in raw.get("priority_classes") or () if entry)
     for one, other in OPPOSITES:
@@ -206,9 +218,10 @@ def _fit_faults(path: str, quotas: Sequence[Quota], limits: Sequence[Mapping[str
                         )
 
 
-def _tenant(name: str, raw: Mapping[str, Any], profiles: set[str], faults: list[Fault]) -> Tenant:
+def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None, faults: list[Fault]) -> Tenant:
     path = path_of(["tenants", name])
     entries = []
+    unknown: set[str] = set()
     for number, item in enumerate(raw.get("namespaces") or ()):
         if item is None:
             continue
@@ -223,26 +236,30 @@ def _tenant(name: str, raw: Mapping[str, Any], profiles: set[str], faults: list[
             remedy = f"Set profile here or for the whole tenant ({path}.profile)."
             faults.append(Fault(f"{inner}.profile", "missing", remedy))
             continue
-        if profile not in profiles:
-            near = difflib.get_close_matches(profile, profiles, n=1, cutoff=0.6)
-            known = ", ".join(sorted(profiles))
-            remedy = f"Did you mean {near[0]}?" if near else f"The profiles are {known}." if known else "Add it."
-            where = f"{inner}.profile" if "profile" in entry else f"{path}.profile"
-            fault = Fault(where, f"profile {profile!r} does not exist", remedy)
-            if fault not in faults:
-                faults.append(fault)
+        where = f"{inner}.profile" if "profile" in entry else f"{path}.profile"
+        if profiles is not None and profile not in profiles and where not in unknown:
+            unknown.add(where)
+            # The search reads all profiles, so it is left out for faults that the message only counts.
+            remedy = _other_profile(profile, profiles) if len(faults) < FAULTS_SHOWN else ""
+            faults.append(Fault(where, f"profile {profile!r} does not exist", remedy))
         if entry.get("name") in SYSTEM_NAMESPACES:
             faults.append(Fault(inner, f"namespace {entry['name']} belongs to the cluster itself", "Remove it."))
         entries.append(Entry(entry.get("name", ""), entry.get("labels", {}), profile, inner))
-    budget = amounts_of(raw.get("budget"), f"{path}.budget", faults)
-    for resource in budget:
-        faults += resource_faults(resource, joined(f"{path}.budget", resource))
+    budget = quota_amounts(raw.get("budget") or {}, f"{path}.budget", faults)
     return Tenant(
         name,
         {ALIASES.get(key, key): value for key, value in budget.items()},
         bool(raw.get("create_namespaces")),
         tuple(entries),
     )
+
+
+def _other_profile(name: str, profiles: Collection[str]) -> str:
+    """Return the advice for a profile that does not exist."""
+    known = sorted(map(str, profiles))
+    if near := difflib.get_close_matches(name, known, n=1, cutoff=0.6):
+        return f"Did you mean {near[0]}?"
+    return f"The profiles are {shortened(', '.join(known))}." if known else "Add it."
 
 
 # Content
@@ -252,7 +269,7 @@ def document_of(raw: Mapping[str, Any]) -> Document:
     """Return the content of a valid document."""
     none: list[Fault] = []
     profiles = {name: _profile(name, profile, none) for name, profile in raw.get("profiles", {}).items()}
-    tenants = {name: _tenant(name, tenant, set(profiles), none) for name, tenant in raw["tenants"].items()}
+    tenants = {name: _tenant(name, tenant, profiles, none) for name, tenant in raw["tenants"].items()}
     overcommit = {ALIASES.get(name, name): parse_quantity(value) for name, value in raw.get("overcommit", {}).items()}
     return Document(tenants, profiles, amounts_of(raw.get("reserve"), "reserve", none), overcommit)
 

@@ -110,8 +110,8 @@ def test_all_faults_come_at_once_and_with_lines_from_a_file(one_namespace: ApiSe
     file.write_text("tenants: {}\ntenants: {}\n")
     assert "line 2: tenants: duplicate key (first in line 1)" in apply(one_namespace, tenants_file=str(file)).message
     file.write_text("tenants: {")
-    assert "is not valid YAML" in apply(one_namespace, tenants_file=str(file)).message
-    assert "cannot read" in apply(one_namespace, tenants_file=str(tmp_path / "none.yml")).message
+    assert "not valid YAML" in apply(one_namespace, tenants_file=str(file)).message
+    assert "the file does not exist" in apply(one_namespace, tenants_file=str(tmp_path / "none.yml")).message
 
 
 COUNTABLE = [
@@ -149,7 +149,7 @@ def test_what_a_quota_may_count_is_what_the_server_lets_it(
     api = api_server.api()
     metadata = {"namespace": namespace, "name": "q"}
     for name in [*COUNTABLE, *NOT_COUNTABLE]:
-        spec = {"hard": {name: "1"}, **({"scopes": scopes} if scopes else {})}
+        spec = {"hard": {name: "2097152"}, **({"scopes": scopes} if scopes else {})}
         thing = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": metadata, "spec": spec}
         try:
             api.apply(thing, "tests", dry_run=True, live={})

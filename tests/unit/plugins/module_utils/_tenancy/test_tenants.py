@@ -9,8 +9,6 @@ from fractions import Fraction
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import DocumentError, message
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import read_document, with_lines
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenant_objects import namespace_object, objects
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import (
     budget_faults,
@@ -128,22 +126,6 @@ def test_a_guaranteed_profile_wants_limits_equal_to_requests() -> None:
 def test_a_limit_range_is_as_the_api_would_fill_it_in() -> None:
     (container,) = document_of(GOOD).profiles["web"].limits
     assert container["default"] == container["defaultRequest"] == {"memory": "1Gi", "cpu": "2"}
-
-
-def test_lines_are_those_of_the_text() -> None:
-    text = "tenants:\n  a:\n    namespaces: [x]\n    budgt: {}\nprofiles: {p: {quotas: {q: {hard: {pods: -1}}}}}\n"
-    found = with_lines(faults_of(read_document(text, "f"), SCHEMA), text)
-    assert {(fault.path, fault.line) for fault in found} == {
-        ("tenants.a.budgt", 4),
-        ("tenants.a.namespaces[0].profile", 3),
-        ("profiles.p.quotas.q.hard.pods", 5),
-    }
-    assert message(found, "f").startswith("f has 3 faults; nothing was written.\n- line ")
-
-
-def test_a_key_twice_is_refused() -> None:
-    with pytest.raises(DocumentError, match=r"line 3: a\.b: duplicate key \(first in line 2\)"):
-        read_document("a:\n  b: 1\n  b: 2\n", "f")
 
 
 def test_namespaces_are_found_by_name_and_by_labels_and_once() -> None:
