@@ -22,12 +22,14 @@ from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.client_settings import (
+    credentials,
+    load_kubeconfig,
+)
 
 try:
     import urllib3
-    import yaml
-    from kubernetes import client, config
-    from kubernetes.config.config_exception import ConfigException
+    from kubernetes import client
 
     HAS_KUBERNETES = True
 except ImportError:
@@ -74,6 +76,7 @@ PROBE_SECONDS = 5.0
 BUSY = frozenset({429, 500, 502, 503, 504})
 APPLY = "application/apply-patch+yaml"
 JSON = "application/json"
+ANONYMOUS = "system:anonymous"
 METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 # Logs are text too, but the server does not offer them as such.
 TEXT = "text/plain, */*;q=0.1"
@@ -109,8 +112,10 @@ class Forbidden(ApiError):
         wanted = f"permission to {self.verb} {self.resource} {where}"
         # Other refusals, such as those of an admission plugin, are reported in the server's own words.
         reason = f"{self.user} lacks {wanted}: grant it with an RBAC role" if match else message
+        if self.user == ANONYMOUS:
+            reason = "the request had no credentials: check the user of the kubeconfig's context, and its exec plugin"
         super().__init__(request, reason, 403)
-        self.is_a_missing_right = match is not None
+        self.is_a_missing_right = match is not None and self.user != ANONYMOUS
 
 
 class Conflict(ApiError):
@@ -282,8 +287,9 @@ def secrets_in(options: Mapping[str, Any]) -> set[str]:
     """Return the secret values in a module's parameters: the credentials in a kubeconfig that was given as data."""
     kubeconfig = options.get("kubeconfig")
     users = kubeconfig.get("users") if isinstance(kubeconfig, Mapping) else None
-    parts = [user.get("user") or {} for user in users or ()]
-    return {part[name] for part in parts for name in ("token", "password", "client-key-data") if part.get(name)}
+    parts = [user.get("user") for user in users if isinstance(user, Mapping)] if isinstance(users, list) else []
+    names = ("token", "password", "client-key-data")
+    return {str(part[name]) for part in parts if isinstance(part, Mapping) for name in names if part.get(name)}
 
 
 def pause_before(attempt: int, retry_after: str | None, chance: float) -> float:
@@ -500,8 +506,7 @@ class Api:
 
     def _credentials(self) -> dict[str, str]:
         """Return the authentication headers; the client renews expiring tokens."""
-        settings = self._configuration.auth_settings()
-        return {entry["key"]: entry["value"] for entry in settings.values() if entry.get("in") == "header"}
+        return credentials(self._configuration)
 
 
 def _error(request: Request, status: int, body: Mapping[str, Any]) -> ApiError:
@@ -545,22 +550,15 @@ def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
     if route:
         configuration.proxy, configuration.no_proxy = None if route == DIRECT else route, None
     kubeconfig = given["kubeconfig"]
-    try:
-        if isinstance(kubeconfig, Mapping):
-            config.load_kube_config_from_dict(
-                dict(kubeconfig), context=given["context"], client_configuration=configuration, persist_config=False
-            )
-        elif kubeconfig or not (given["host"] and (given["api_key"] or given["client_cert"])):
-            _load_file(kubeconfig, given["context"], configuration)
-    except (ConfigException, OSError, yaml.YAMLError, KeyError, TypeError, ValueError) as error:
-        source = (
-            "the given kubeconfig" if isinstance(kubeconfig, Mapping) else f"kubeconfig {kubeconfig or '(default)'}"
-        )
-        raise PlainkubeError(f"{source}: cannot connect to the API with it: {' '.join(str(error).split())}") from error
+    has_credentials = bool(given["api_key"] or given["client_cert"])
+    if kubeconfig and not isinstance(kubeconfig, Mapping):
+        _require_file(str(kubeconfig))
+    if kubeconfig or not (given["host"] and has_credentials):
+        load_kubeconfig(configuration, kubeconfig, given["context"], has_credentials)
     if given["host"]:
         configuration.host = given["host"]
     if given["api_key"]:
-        configuration.api_key = {"authorization": f"Bearer {given['api_key']}"}
+        configuration.api_key = {"authorization": f"Bearer {given['api_key'].strip()}"}
         # The hook would put the kubeconfig's token back.
         configuration.refresh_api_key_hook = None
     for name, attribute in (("ca_cert", "ssl_ca_cert"), ("client_cert", "cert_file"), ("client_key", "key_file")):
@@ -570,21 +568,16 @@ def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
         configuration.proxy = given["proxy"]
     if given["validate_certs"] is not None:
         configuration.verify_ssl = str(given["validate_certs"]).lower() not in ("false", "no", "0", "off")
+    credentials(configuration)
     return configuration
 
 
-def _load_file(path: str | None, context: str | None, configuration: Any) -> None:
-    """Read the kubeconfig at path or in the default places; without one, use the pod's service account."""
-    if path:
-        path = str(Path(path).expanduser())
-        if not Path(path).is_file():
-            raise NoKubeconfig(
-                f"kubeconfig {path}: the file does not exist. The admin kubeconfig is in plainkube_state_dir on the "
-                "controller that ran site.yml. If the state is sealed, set plainkube_state_passphrase"
-            )
-    elif os.environ.get("KUBECONFIG"):
-        path = os.environ["KUBECONFIG"]
-    elif "KUBERNETES_SERVICE_HOST" in os.environ and not Path("~/.kube/config").expanduser().exists():
-        config.load_incluster_config(client_configuration=configuration)
-        return
-    config.load_kube_config(path, context=context, client_configuration=configuration, persist_config=False)
+def _require_file(kubeconfig: str) -> None:
+    if "\n" in kubeconfig.strip() or kubeconfig.startswith("{"):
+        raise PlainkubeError("kubeconfig must be a path or a mapping, not a file's text: use the filter from_yaml")
+    path = Path(kubeconfig).expanduser()
+    if not path.is_file():
+        raise NoKubeconfig(
+            f"kubeconfig {path}: the file does not exist. The admin kubeconfig is in plainkube_state_dir on the "
+            "controller that ran site.yml. If the state is sealed, set plainkube_state_passphrase"
+        )

@@ -17,10 +17,10 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder, write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, one_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
     INTERRUPTED,
     CertificateError,
@@ -404,8 +404,8 @@ def credentials(present: kubeconfig.Kubeconfig, authority: x509.Authority) -> Pr
 def read_kubeconfig(path: Path) -> kubeconfig.Kubeconfig | None:
     """Return the content of a kubeconfig that we created, or None for any other file."""
     try:
-        return kubeconfig.parse(yaml.safe_load(path.read_text(encoding="utf-8")))
-    except (yaml.YAMLError, UnicodeDecodeError):
+        return kubeconfig.parse(one_document(path.read_bytes(), str(path), names=True).data)
+    except FileError:
         return None
 
 

@@ -180,4 +180,4 @@ def test_a_way_in_that_is_none_is_said_so(api_server: ApiServer) -> None:
     assert before_the_cluster["changed"] is False and not any(before_the_cluster["counts"].values())
     assert "No cluster to compare with" in str(before_the_cluster["warnings"])
     (api_server.folder / "bad.conf").write_text("nothing: here\n")
-    assert "cannot connect to the API with it" in apply(api_server.folder / "bad.conf").message
+    assert "current-context: must be the name of a context" in apply(api_server.folder / "bad.conf").message

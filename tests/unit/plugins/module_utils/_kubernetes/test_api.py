@@ -247,7 +247,7 @@ def test_the_way_in_comes_from_parameters_and_the_environment(monkeypatch: pytes
     monkeypatch.delenv("K8S_AUTH_HOST")
     api = Api({"kubeconfig": kubeconfig, "context": "two"})
     assert (api._host, api._credentials()) == ("http://127.0.0.1:3", {"authorization": "Bearer token-two"})
-    with pytest.raises(PlainkubeError, match="cannot connect to the API with it"):
+    with pytest.raises(PlainkubeError, match=r"context 'three' does not exist\. The contexts are one, two"):
         Api({"kubeconfig": kubeconfig, "context": "three"})
     with pytest.raises(PlainkubeError, match=r"the file does not exist. .* in plainkube_state_dir"):
         Api({"kubeconfig": str(tmp_path / "none")})
