@@ -9,11 +9,12 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import manifests, objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet, Outcome
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,
@@ -26,6 +27,7 @@ ARGUMENTS: dict[str, Any] = {
     "components": {"type": "list", "elements": "str", "default": []},
     "templates": {"type": "list", "elements": "str", "default": []},
     "definitions": {"type": "list", "elements": "raw", "default": []},
+    "manifests": {"type": "list", "elements": "path", "default": []},
     "deadline": {"type": "int", "default": 0},
     "replaces": {"type": "str", "default": ""},
     "kubeconfig": {"type": "path"},
@@ -42,6 +44,8 @@ class ActionModule(ApiAction):
         things = [thing for name in templates + arguments["templates"] for thing in self._rendered(name, renderer)]
         for number, given in enumerate(arguments["definitions"], start=1):
             things += objects.read(given, f"Definition {number}") if isinstance(given, str) else [given]
+        paths = [self._find_needle("files", name) for name in arguments["manifests"]]
+        things += manifests.objects_in((path, content_of(self._loader, path, path)) for path in paths)
         wanted = objects.wanted(things, arguments["name"])
         kubeconfig = argument_or_variable(
             arguments["kubeconfig"], "cluster_admin_kubeconfig", "kubeconfig", self._templar, task_vars

@@ -43,6 +43,11 @@ options:
     type: list
     elements: raw
     default: []
+  manifests:
+    description: YAML or JSON files on the controller with additional objects. They are read as kubectl reads them.
+    type: list
+    elements: path
+    default: []
   deadline:
     description:
       - >-

@@ -78,7 +78,7 @@ class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[mi
 
 
 def read(text: str, source: str) -> list[Any]:
-    """Return the documents in a YAML text. Raises PlainkubeError."""
+    """Return the documents that a template has rendered. Users' files go to manifests.py. Raises PlainkubeError."""
     try:
         return [thing for thing in yaml.load_all(text, Loader=_Loader) if thing]
     except yaml.YAMLError as error:
@@ -93,8 +93,7 @@ def wanted(things: Iterable[Any], name: str) -> list[Object]:
     flat: list[Object] = []
     faults: list[str] = []
     for thing in things:
-        is_list = isinstance(thing, dict) and str(thing.get("kind")).endswith("List") and "items" in thing
-        flat += thing["items"] if is_list else [thing]
+        flat += (thing["items"] or []) if is_list(thing) else [thing]
     seen: set[Key] = set()
     for number, thing in enumerate(flat, start=1):
         if not _is_object(thing):
@@ -106,6 +105,11 @@ def wanted(things: Iterable[Any], name: str) -> list[Object]:
     if faults:
         raise PlainkubeError("; ".join(faults))
     return [_marked(thing, name) if name and thing["kind"] not in SHARED else thing for thing in flat]
+
+
+def is_list(thing: Any) -> bool:
+    """Return whether this is a List, or a list of one kind, with objects as its items."""
+    return isinstance(thing, dict) and str(thing.get("kind")).endswith("List") and "items" in thing
 
 
 def _is_object(thing: Any) -> bool:

@@ -3,7 +3,7 @@
 # manifest stay, because something else may manage the network by now.
 - name: Apply the manifests of your own network
   plainkube.cluster.objects:
-    definitions: "{{ query('ansible.builtin.file', *network_manifests) }}"
+    manifests: "{{ network_manifests }}"
   when:
     - network_manifests | length > 0
     - "'first_control_plane' in cluster_kinds"
