@@ -30,6 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.downl
     fetch_text,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import download as download_file
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import recorded_checksum
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
@@ -63,11 +64,7 @@ class Mirror:
     def checksum(self, artifact: Artifact) -> str:
         """Return the recorded SHA-256 of an artifact, empty if it is incomplete: the checksum is written last."""
         path = self.path(artifact)
-        with contextlib.suppress(OSError):
-            noted = checksum_in(_beside(path, ".sha256").read_text(), path.name)
-            if noted and path.is_file():
-                return noted
-        return ""
+        return (recorded_checksum(path) or "") if path.is_file() else ""
 
     def built(self, artifact: Artifact) -> str:
         """Return the source from which an artifact was built, empty if it was downloaded."""

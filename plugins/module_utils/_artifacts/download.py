@@ -23,6 +23,7 @@ CHUNK = 1 << 20
 # Several times the largest artifact: a server that never stops sending is not to fill the disk.
 LARGEST = 1 << 30
 _SMALL = 1 << 20
+TAGGED = re.compile(r"\s*SHA2?-?256 ?\((.+)\) ?= ?(\S+)\s*")
 CHECKSUM = re.compile(r"^[0-9a-f]{64}$")
 
 
@@ -126,18 +127,23 @@ def checksum_in(text: str, file: str) -> str | None:
     """Return the SHA-256 of file in the text of a published checksum file, or None.
 
     Publishers provide either the checksum alone, or lines in the format of sha256sum for one or all files of a release.
-    The GitHub API provides the digest of each file in the JSON description of a release.
+    Those of BSD and OpenSSL are accepted too. The GitHub API provides the digest of each file in the JSON description
+    of a release.
     """
     if text.lstrip().startswith("{"):
         return _digest_in_release(text, posixpath.basename(file))
-    lines = [line.split() for line in text.splitlines() if line.strip()]
+    lines = [
+        [tagged[2], tagged[1]] if (tagged := TAGGED.fullmatch(line)) else line.strip().split(None, 1)
+        for line in text.splitlines()
+        if line.strip()[:1] not in ("", "#")
+    ]
     if len(lines) == 1 and len(lines[0]) == 1 and CHECKSUM.match(lines[0][0].lower()):
         return lines[0][0].lower()
     for words in lines:
         if (
             len(words) == 2
             and CHECKSUM.match(words[0].lower())
-            and posixpath.basename(words[1].lstrip("*")) == posixpath.basename(file)
+            and posixpath.basename(words[1].lstrip("*").replace("\\", "/")) == posixpath.basename(file)
         ):
             return words[0].lower()
     return None
@@ -147,7 +153,7 @@ def _digest_in_release(text: str, name: str) -> str | None:
     try:
         assets = json.loads(text).get("assets", [])
         digests = [str(asset.get("digest")) for asset in assets if asset.get("name") == name]
-    except (ValueError, AttributeError):
+    except (ValueError, AttributeError, TypeError, RecursionError):
         return None
     algorithm, _separator, digest = "".join(digests[:1]).partition(":")
     return digest if algorithm == "sha256" and CHECKSUM.match(digest) else None

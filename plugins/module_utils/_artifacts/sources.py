@@ -8,7 +8,6 @@ the controller's own folder, or from the publisher if the host downloads directl
 
 from __future__ import annotations
 
-import contextlib
 import posixpath
 from collections.abc import Sequence
 from pathlib import Path
@@ -23,6 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.downl
     fetch_text,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, decoded, read_bytes
 
 PINNED = "pinned in the catalogue or the inventory"
 
@@ -112,6 +112,14 @@ def _from_folder(artifact: Artifact, folder: str) -> dict[str, Any]:
     return {"local": str(path), "origin": str(path), "advice": advice, **known}
 
 
+def recorded_checksum(path: Path) -> str | None:
+    """Return the SHA-256 in the file NAME.sha256 next to an artifact's file, None if there is none."""
+    try:
+        return checksum_in(decoded(read_bytes(f"{path}.sha256"), path.name), path.name)
+    except FileError:
+        return None
+
+
 def _known_sums(artifact: Artifact, folder: str) -> dict[str, Any]:
     """Return the checksums that the controller knows: the pinned one, and the one that tools/artifacts recorded.
 
@@ -121,10 +129,7 @@ def _known_sums(artifact: Artifact, folder: str) -> dict[str, Any]:
     path = Path(folder, artifact.mirror_path)
     note = path.with_name(path.name + ".sha256")
     built = path.with_name(path.name + ".built").is_file()
-    noted = None
-    if folder and (built or not sums):
-        with contextlib.suppress(OSError):
-            noted = checksum_in(note.read_text(encoding="utf-8", errors="replace"), path.name)
+    noted = recorded_checksum(path) if folder and (built or not sums) else None
     if noted:
         sums[noted] = f"recorded in {note} on the controller"
     return {"sums": sums, "built": [noted] if noted and built else []}
