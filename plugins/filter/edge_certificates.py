@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, read_bytes
 
 DOCUMENTATION = r"""
 name: edge_certificates
@@ -57,15 +58,11 @@ def edge_certificates(services: Sequence[Mapping[str, Any]], there: Sequence[str
 
 
 def _joined(*paths: str) -> str:
-    """Return the text of several files on the controller, each with a line break at its end."""
+    """Return the certificates and keys of several files on the controller, in the form that HAProxy loads."""
     try:
-        texts = [Path(path).expanduser().read_text(encoding="utf-8", errors="replace") for path in paths]
-    except OSError as error:
-        raise AnsibleFilterError(
-            f"Cannot read {error.filename} on the controller: {error.strerror}. "
-            "Correct the path of the certificate or key."
-        ) from error
-    return "".join(text if text.endswith("\n") else f"{text}\n" for text in texts)
+        return "".join(pem.rewritten(read_bytes(path), path) for path in paths)
+    except FileError as error:
+        raise AnsibleFilterError(f"Cannot use a certificate or key on the controller: {error}") from None
 
 
 class FilterModule:

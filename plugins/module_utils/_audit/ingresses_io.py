@@ -12,6 +12,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingress_objects, ingresses
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Forbidden
 
 try:
@@ -117,9 +119,25 @@ def certificate_in(data: Mapping[str, str]) -> ingress_objects.Certificate:
     try:
         certificate = x509.load_pem_x509_certificate(base64.b64decode(data["tls.crt"], validate=True))
         names = tuple(str(name) for name in _names_of(certificate))
+        if fault := _pem_fault(data, "tls.crt", "CERTIFICATE") or _pem_fault(data, "tls.key", "PRIVATE KEY"):
+            return ingress_objects.Certificate(fault=fault)
         return ingress_objects.Certificate(names, certificate.not_valid_after_utc)
     except (ValueError, TypeError, binascii.Error, UnsupportedAlgorithm, x509.DuplicateExtension):
         return ingress_objects.Certificate(fault="tls.crt has no valid certificate")
+
+
+def _pem_fault(data: Mapping[str, str], name: str, label: str) -> str:
+    """Return why a controller does not load all that a file of a secret has, empty if it does."""
+    content = base64.b64decode(data[name], validate=True)
+    try:
+        meant = [block for block in pem.blocks(content, name) if block.label.endswith(label)]
+    except FileError as error:
+        return f"{name}: {error.faults[0].problem}"
+    if not meant:
+        return f"{name} has no {label.lower()}"
+    if len(meant) > sum(found.endswith(label) for found in pem.strict_labels(content)):
+        return f"{name} has a byte order mark, indented lines or missing line breaks, which controllers cannot read"
+    return ""
 
 
 def _names_of(certificate: x509.Certificate) -> list[Any]:

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from datetime import datetime
-from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, read_bytes
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, Words
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import (
@@ -17,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import
     load_certificates,
     public_digest,
 )
+from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
 
@@ -63,35 +65,63 @@ def _edge_pairs(services: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
                 yield f"plainkube_edge_services[{number}].certificates[{place}]", pair
 
 
+def _blocks(path: str) -> list[pem.Block]:
+    """Return the blocks of a file, none if it is in the binary format DER. Raises FileError."""
+    content = read_bytes(path)
+    return [] if content[:1] == b"\x30" and b"-----BEGIN" not in content else pem.blocks(content, path)
+
+
+def _unusable(path: str, error: FileError) -> Words:
+    fault = error.faults[0]
+    where = f"line {fault.line}: " if fault.line else ""
+    return path, f"cannot be used: {where}{fault.problem}", fault.remedy or "Correct the path."
+
+
+def _chain(path: str) -> tuple[list[x509.Certificate], Words | None]:
+    """Return the certificates of a file, or what is wrong with it."""
+    try:
+        blocks = [block for block in _blocks(path) if block.label in ("CERTIFICATE", "X509 CERTIFICATE")]
+    except FileError as error:
+        return [], _unusable(path, error)
+    if not blocks:
+        remedy = "Use a PEM file that begins with the server's certificate; `openssl x509 -inform der` converts DER."
+        return [], (path, "does not begin with a PEM certificate", remedy)
+    chain = []
+    for block in blocks:
+        try:
+            (certificate,) = load_certificates(block.text.encode())
+            # cryptography parses these parts only when they are used.
+            common_name(certificate.subject)
+            certificate.public_key()
+        except (*UNREADABLE, KeyError):
+            return [], (path, f"has a damaged certificate in line {block.line}", pem.AGAIN)
+        chain.append(certificate)
+    return chain, None
+
+
+def _key(path: str) -> tuple[Any, Words | None]:
+    """Return the private key of a file, or what is wrong with it."""
+    try:
+        text = "".join(block.text for block in _blocks(path))
+        return serialization.load_pem_private_key(text.encode(), password=None), None
+    except FileError as error:
+        return None, _unusable(path, error)
+    except UNREADABLE:
+        return None, (path, "does not contain a private key in PEM format", "Use the file of the private key.")
+
+
 def pair_faults(certificate_path: str, key_path: str, now: datetime) -> Iterator[tuple[str, Words]]:
     """Yield what is wrong with a certificate file (the certificate and its chain) and its key, each with its option."""
-    try:
-        chain = load_certificates(Path(certificate_path).expanduser().read_bytes())
-    except OSError as error:
-        yield "certificate", (certificate_path, f"cannot be read: {error.strerror}", "Correct the path.")
-        chain = None
-    if chain == []:
-        remedy = "Use a PEM file that begins with the server's certificate; `openssl x509 -inform der` converts DER."
-        yield "certificate", (certificate_path, "does not begin with a PEM certificate", remedy)
-    key = None
-    try:
-        key = serialization.load_pem_private_key(Path(key_path).expanduser().read_bytes(), password=None)
-    except OSError as error:
-        yield "certificate_key", (key_path, f"cannot be read: {error.strerror}", "Correct the path.")
-    except UNREADABLE as error:
-        locked = isinstance(error, TypeError)
-        problem = "is protected by a password" if locked else "does not contain a private key in PEM format"
-        remedy = (
-            "Remove the password with `openssl pkey -in OLD -out NEW`."
-            if locked
-            else "Use the file of the private key."
-        )
-        yield "certificate_key", (key_path, problem, remedy)
+    (chain, of_chain), (key, of_key) = _chain(certificate_path), _key(key_path)
+    if of_chain:
+        yield "certificate", of_chain
+    if of_key:
+        yield "certificate_key", of_key
     if not chain:
         return
     leaf = chain[0]
     name = common_name(leaf.subject) or f"serial number {leaf.serial_number:x}"
-    if key and public_digest(leaf.public_key()) != public_digest(key.public_key()):  # type: ignore[arg-type]
+    if key and public_digest(leaf.public_key()) != public_digest(key.public_key()):
         problem = f"is not the key of certificate {name} in {certificate_path}"
         remedy = (
             "Use the key that the certificate was issued for. In a chain, the server's certificate must come first."

@@ -12,6 +12,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.plainkube.cluster.plugins.filter.edge_certificates import edge_certificates
 
 OLD, NEW = "/etc/plainkube/edge/certificates/old-1.pem", "/etc/haproxy/certificates/web-1.pem"
+CHAIN, KEY = (f"-----BEGIN {label}-----\neA==\n-----END {label}-----\n" for label in ("CERTIFICATE", "PRIVATE KEY"))
 
 
 def service(folder: Path) -> dict[str, Any]:
@@ -20,13 +21,13 @@ def service(folder: Path) -> dict[str, Any]:
 
 
 def test_a_pair_is_one_secret_file_and_others_go(tmp_path: Path) -> None:
-    (tmp_path / "site.pem").write_bytes(b"chain")
-    (tmp_path / "site.key").write_bytes(b"key\n")
+    (tmp_path / "site.pem").write_bytes(f"\ufeffsubject=shop\r\n  {CHAIN}".encode())
+    (tmp_path / "site.key").write_text(KEY.replace("\n", " "))
     wanted, old = edge_certificates([service(tmp_path)], [OLD, NEW])
-    assert wanted == {"path": NEW, "content": "chain\nkey\n", "mode": "0600", "secret": True}
+    assert wanted == {"path": NEW, "content": CHAIN + KEY, "mode": "0600", "secret": True}
     assert old == {"path": OLD, "state": "absent"}
 
 
 def test_a_file_that_cannot_be_read_is_named(tmp_path: Path) -> None:
-    with pytest.raises(AnsibleFilterError, match=r"Cannot read .*/site\.pem on the controller: No such file"):
+    with pytest.raises(AnsibleFilterError, match=r"on the controller: .*/site\.pem: the file does not exist"):
         edge_certificates([service(tmp_path)])

@@ -32,6 +32,8 @@ def files(tmp_path: Path) -> dict[str, str]:
         "key": x509.key_pem(made.key),
         "other": x509.key_pem(other.key),
         "locked": locked,
+        "cut": chain[:-100],
+        "damaged": chain[:-200] + chain[-135:],
         "der": made.certificate.public_bytes(serialization.Encoding.DER),
     }
     for name, content in contents.items():
@@ -54,8 +56,10 @@ def test_a_certificate_with_its_chain_and_key_is_sound(files: dict[str, str]) ->
         ("certificate", "other", "is not the key of certificate shop.example.org"),
         ("certificate", "certificate", "does not contain a private key"),
         ("certificate", "locked", "is protected by a password"),
-        ("certificate", "missing", "missing cannot be read: No such file"),
-        ("missing", "key", "missing cannot be read: No such file"),
+        ("certificate", "missing", "missing cannot be used: the file does not exist"),
+        ("missing", "key", "missing cannot be used: the file does not exist"),
+        ("cut", "key", "block 2 (CERTIFICATE) is cut off"),
+        ("damaged", "key", "damaged"),
         ("der", "key", "does not begin with a PEM certificate"),
         ("key", "key", "does not begin with a PEM certificate"),
     ],
@@ -84,7 +88,7 @@ def test_the_edge_s_certificates_are_judged_alike_and_once_for_hosts_that_share_
     faults = [str(fault) for fault in edge_faults(hosts, NOW)]
     place = "plainkube_edge_services[1].certificates[0]"
     assert faults[0].startswith(f"edge-1, edge-2: {place}.key: {files['other']} is not the key of certificate shop")
-    assert faults[1].startswith(f"edge-3: {place}.key: {files['missing']} cannot be read: No such file")
+    assert faults[1].startswith(f"edge-3: {place}.key: {files['missing']} cannot be used: the file does not exist")
     assert len(faults) == 2
     [late] = edge_faults({"edge-4": hosts["edge-4"]}, NOW + timedelta(days=31))
     assert "expired on" in str(late)

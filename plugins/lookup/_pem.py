@@ -1,0 +1,53 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lookup _pem: returns a user's certificates or key in the form that every server loads."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _pem
+short_description: "[INTERNAL] The certificates or the key in a file"
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal. Finds and decrypts a file as P(ansible.builtin.file#lookup) does, and returns its PEM blocks as OpenSSL
+    writes them, without the last line break.
+options:
+  _terms:
+    description: The paths of the files on the controller.
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show a certificate
+  ansible.builtin.debug:
+    msg: "{{ lookup('plainkube.cluster._pem', '/etc/ssl/shop.crt') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The text for each file.
+  type: list
+  elements: str
+"""
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
+
+
+class LookupModule(LookupBase):
+    """The lookup plugin."""
+
+    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        """Return the text for each file."""
+        paths = [self.find_file_in_search_path(variables, "files", term, ignore_missing=True) or term for term in terms]
+        try:
+            return [pem.rewritten(content_of(self._loader, path, path), path).rstrip() for path in paths]
+        except PlainkubeError as error:
+            raise AnsibleLookupError(str(error)) from None
