@@ -46,6 +46,13 @@ LONGEST_NUMBER = 400
 TAGGED_TYPES = {"int": (int,), "float": (int, float), "bool": (bool,), "null": (type(None),)}
 UNPRINTABLE = re.compile("[\0-\x08\x0b-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]")
 TEMPLATE = "If this is a template, render it first. If it is text, put it in quotes."
+HINTS = (
+    (r"\{[{%]", TEMPLATE),
+    (r"^ *\t", "Indent with spaces, not with tabs."),
+    ("\xa0", "Replace the no-break spaces (U+00A0) with spaces."),
+    (r"^ *```", "Remove the lines with ```."),
+    (r"^ *//", "Remove the comment: JSON has none, and those of YAML begin with #."),
+)
 
 
 def unquoted(text: str, names: bool) -> Any:
@@ -56,7 +63,7 @@ def unquoted(text: str, names: bool) -> Any:
         return WORDS[text]
     if text[0] not in "+-.0123456789" or len(text) > LONGEST_NUMBER:
         return text
-    digits = text if text[0] == "." else text.replace("_", "")
+    digits = text.replace("_", "") if text[0] != "." else re.sub(r"(?<=[0-9])_(?=[0-9])", "", text)
     if whole := INTEGER.fullmatch(digits):
         integer = int(digits, 8 if whole["octal"] else 0)
         if -(2**63) <= integer < 2**64:
@@ -110,12 +117,9 @@ class YamlReader(Reader):
         problem = f"not valid YAML: {getattr(error, 'problem', None) or 'invalid escape sequence'}"
         if numbers[-1] != numbers[0]:
             problem += f" {getattr(error, 'context', '')} that begins in line {numbers[-1]}"
-        line = "".join(self.text.split("\n", numbers[0])[numbers[0] - 1 : numbers[0]])
-        remedy = ""
-        if "{{" in line or "{%" in line:
-            remedy = TEMPLATE
-        elif re.match("[ ]*[\t\xa0]", line):
-            remedy = "Indent with spaces, not with tabs or no-break spaces."
+        # The parser often notices a mistake one line late.
+        near = self.text.split("\n", numbers[0])[max(numbers[0] - 2, 0) : numbers[0]]
+        remedy = next((hint for line in reversed(near) for sign, hint in HINTS if re.search(sign, line)), "")
         return BadSyntaxError(self.source, self.fault(numbers[0], problem, remedy))
 
     def _node(self, event: Any) -> Node:

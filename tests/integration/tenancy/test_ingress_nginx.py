@@ -7,6 +7,7 @@ The upstream CRDs are replaced by one small CRD in the same API group, served fr
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import json
 import subprocess
@@ -249,8 +250,10 @@ def test_a_setting_that_was_changed_with_kubectl_is_set_back(cluster: Cluster) -
 
 
 def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) -> None:
-    for name in ("tls.crt", "tls.key"):
-        (tmp_path / name).write_text(f"{name} of nobody")
+    blocks = {"tls.crt": "CERTIFICATE", "tls.key": "PRIVATE KEY"}
+    clean = {name: f"-----BEGIN {label}-----\nbm9ib2R5\n-----END {label}-----" for name, label in blocks.items()}
+    for name, text in clean.items():
+        (tmp_path / name).write_text(text.replace("\n", " "), "utf-8-sig")
     output = cluster.run(
         instance(
             "shop",
@@ -264,7 +267,9 @@ def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) ->
         ),
         ingress_nginx_config={"client-max-body-size": "8m", "http2": "False"},
     )
-    assert "tls.key of nobody" not in output
+    assert "bm9ib2R5" not in output
+    secret = cluster.get(f"/api/v1{IN_NAMESPACE}/secrets/shop-certificate")
+    assert {name: base64.b64decode(text).decode() for name, text in secret["data"].items()} == clean
     spec = cluster.daemon_set("shop")
     given = flags(spec)
     assert given["ingress-class"] == "shops"

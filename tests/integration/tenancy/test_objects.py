@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet
 from api_servers import CHECKOUT, ApiServer
@@ -139,6 +140,24 @@ def test_what_needs_others_comes_after_them_and_a_second_run_changes_nothing(pla
     assert "blue" in playbook.server.kubectl("-n", NAMESPACE, "get", "colours")
     for again in (second, checked):
         assert (again["changed"], again["unchanged"]) == (False, 5)
+
+
+def test_the_manifests_of_a_network_are_read_as_by_kubectl(playbook: Playbook) -> None:
+    head = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: net, namespace: {NAMESPACE}}}\n"
+    (playbook.folder / "home.json").write_text(json.dumps(HOME))
+    (playbook.folder / "net.yml").write_text(f"{head}data:\n  at: 12:30\n  last: |\n    {{{{ x }}}}\n", "utf-16")
+    (playbook.folder / "twice.yml").write_text(head * 2)
+    apply = yaml.safe_load((CHECKOUT / "roles/network/tasks/none.yml").read_text())[0]
+    applied, refused = playbook.run(
+        *(
+            {**apply, "vars": {"network_manifests": names, "cluster_kinds": ["first_control_plane"]}}
+            for names in (["net.yml", str(playbook.folder / "home.json")], ["twice.yml"])
+        )
+    )
+    assert len(applied["created"]) == 2
+    data = playbook.server.kubectl("-n", NAMESPACE, "get", "configmap", "net", "-o", "jsonpath={.data}")
+    assert json.loads(data) == {"at": "12:30", "last": "{{ x }}\n"}
+    assert "twice.yml: line 6: metadata: duplicate key" in refused["msg"]
 
 
 def test_a_run_leaves_no_key_in_the_temporary_folder(playbook: Playbook, monkeypatch: pytest.MonkeyPatch) -> None:
