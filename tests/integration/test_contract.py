@@ -180,7 +180,7 @@ def test_everything_wrong_with_an_ingress_and_an_edge_is_said_at_once(site: Site
         f'{instances}: plainkube_ingress_default_class "publik" is not the class of an instance (inside, public)',
         f"{instances}[0].certificate_key: {key} is not the key of certificate a in {certificate}",
         f"{shown}: services web and shop both listen on port 443",
-        f"{shown}[0].certificates[0].key: none cannot be read: No such file or directory",
+        f"{shown}[0].certificates[0].key: none cannot be used: the file does not exist",
         f"{shown}[0].certificates[0].certificate: a in {old_certificate} expired",
         f"{shown}[1].certificates[0].certificate: a in {old_certificate} expired",
     ]
