@@ -97,7 +97,8 @@ import json
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits, guard_rails
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit import guard_rails
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import HAS_JMESPATH, rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
@@ -151,11 +152,11 @@ def main() -> None:
     )
     module.no_log_values.update(secrets_in(module.params))
     options, check = module.params, module.check_mode
-    for name, there in (("kubernetes", HAS_KUBERNETES), ("jmespath", audits.HAS_JMESPATH)):
+    for name, there in (("kubernetes", HAS_KUBERNETES), ("jmespath", HAS_JMESPATH)):
         if not there:
             module.fail_json(msg=missing_required_lib(name))
     try:
-        rules = audits.rules_of(options["shipped_rules"] or [], options["rules"]).values()
+        rules = rules_of(options["shipped_rules"] or [], options["rules"]).values()
         wanted = guard_rails.policies_of(rules) if options["state"] == "present" else []
         api = Api(options)
         live = live_objects(api)

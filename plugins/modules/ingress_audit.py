@@ -210,6 +210,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     IN_FRONT,
     INGRESS_NGINX,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
@@ -272,7 +273,7 @@ def main() -> None:
             "in_front": {"type": "str", "choices": list(IN_FRONT), "default": IN_FRONT[0]},
             "configured_options": {"type": "list", "elements": "str", "default": []},
             "controllers": {"type": "list", "elements": "str", "default": [INGRESS_NGINX]},
-            "fail_on": {"type": "str", "choices": [*audits.SEVERITIES, audits.NEVER], "default": audits.NEVER},
+            "fail_on": {"type": "str", "choices": [*SEVERITIES, audits.NEVER], "default": audits.NEVER},
             "shipped_rules": {"type": "list", "elements": "dict"},
             "annotations": {"type": "dict"},
             "report_folder": {"type": "path"},

@@ -202,6 +202,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
     write,
     write_reports,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import baseline_of, compare, only_warn
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import waivers_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import HAS_JMESPATH, SEVERITIES, rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
@@ -218,8 +221,8 @@ class Run:
     def __init__(self, options: dict[str, Any]) -> None:
         """Check the options. Raises PlainkubeError."""
         self.options = options
-        self.rules = audits.rules_of(options["shipped_rules"] or [], options["rules"])
-        self.waivers = audits.waivers_of(options["exemptions"], self.rules)
+        self.rules = rules_of(options["shipped_rules"] or [], options["rules"])
+        self.waivers = waivers_of(options["exemptions"], self.rules)
         self.warnings: list[str] = []
         self.baseline = None
         if options["write_baseline"]:
@@ -236,10 +239,10 @@ class Run:
             name: thing["metadata"] for (_namespace, name), thing in cluster.kept.get("Namespace", {}).items()
         }
         audit = audits.evaluate(cluster.subjects(), self.rules, now, self.waivers, namespaces)
-        baseline = audits.baseline_of(audit.findings, self.rules) if self.options["write_baseline"] else self.baseline
+        baseline = baseline_of(audit.findings, self.rules) if self.options["write_baseline"] else self.baseline
         if baseline is not None:
-            audits.compare(audit, baseline)
-        self.warnings = audits.only_warn(audit, self.rules, baseline)
+            compare(audit, baseline)
+        self.warnings = only_warn(audit, self.rules, baseline)
         report = audit_reports.report_of(
             audit,
             self.rules,
@@ -254,7 +257,7 @@ class Run:
 def hold_baseline(run: Run, audit: audits.Audit, check_mode: bool) -> bool:
     """Write the baseline if it differs, and return whether it does."""
     path = run.options["baseline"]
-    text = json.dumps(audits.baseline_of(audit.findings, run.rules), indent=1) + "\n"
+    text = json.dumps(baseline_of(audit.findings, run.rules), indent=1) + "\n"
     if Path(path).is_file() and Path(path).read_text(encoding="utf-8") == text:
         return False
     if not check_mode:
@@ -288,7 +291,7 @@ def main() -> None:
             },
             "namespaces": {**TEXTS, "default": []},
             "exclude_namespaces": {**TEXTS, "default": []},
-            "fail_on": {"type": "str", "choices": [*audits.SEVERITIES, audits.NEVER], "default": "high"},
+            "fail_on": {"type": "str", "choices": [*SEVERITIES, audits.NEVER], "default": "high"},
             "baseline": {"type": "path"},
             "write_baseline": {"type": "bool", "default": False},
             "shipped_rules": {"type": "list", "elements": "dict"},
@@ -301,7 +304,7 @@ def main() -> None:
     paths = options["reports"] or {}
     for name, there in (
         ("kubernetes", HAS_KUBERNETES),
-        ("jmespath", audits.HAS_JMESPATH),
+        ("jmespath", HAS_JMESPATH),
         ("Jinja2", audit_reports.HAS_JINJA2 or not paths.get("html")),
     ):
         if not there:

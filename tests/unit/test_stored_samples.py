@@ -19,6 +19,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
     read_baseline,
     require_replaceable,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import compare, known_rules, only_warn
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import formats
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
@@ -347,21 +349,21 @@ def test_a_tenants_document_is_read_with_and_without_its_version(samples: Sample
 
 @every_release
 def test_an_audit_that_passed_with_its_baseline_and_own_rules_still_passes(samples: Samples) -> None:
-    rules = audits.rules_of(shipped_rules(), samples.json("audit/own-rules.json"))
+    rules = rules_of(shipped_rules(), samples.json("audit/own-rules.json"))
     cluster = Cluster(Scope(("shop",)))
     for thing in samples.json("audit/objects.json"):
         cluster.add(thing["kind"], thing)
     audit = audits.evaluate(cluster.subjects(), rules, samples.now)
     baseline = read_baseline(str(samples.path / "audit/baseline.json"))
 
-    audits.compare(audit, baseline)
-    audits.only_warn(audit, rules, baseline)
+    compare(audit, baseline)
+    only_warn(audit, rules, baseline)
 
     assert (audit.resolved, audits.breaches(audit.findings, "low")) == ([], [])
     assert "image-from-elsewhere" in {finding.rule for finding in audit.findings}
     # A new rule needs a higher number in `since` than all rules of the last release.
     its_own = {*samples.json("audit/built-in-rules.json"), "image-from-elsewhere"}
-    assert audits.known_rules(rules, baseline) == its_own
+    assert known_rules(rules, baseline) == its_own
     assert max(rules[name].since for name in its_own) < min(
         (rules[name].since for name in set(rules) - its_own), default=99
     )
@@ -372,6 +374,6 @@ def test_a_newer_baseline_is_neither_used_nor_replaced(samples: Samples) -> None
     require_replaceable(str(samples.path / "audit/baseline.json"))
     path = samples.change("audit/baseline.json", version=99)
     with pytest.raises(PlainkubeError, match=NEWER):
-        audits.compare(audits.Audit(), read_baseline(path))
+        compare(audits.Audit(), read_baseline(path))
     with pytest.raises(PlainkubeError, match=NEWER):
         require_replaceable(path)

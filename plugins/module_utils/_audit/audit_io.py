@@ -12,13 +12,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import (
-    AuditError,
-    Rule,
-    all_facts,
-    require_known_format,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import require_known_format
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, Rule, all_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
     CLUSTER_WIDE,
     HELM_LABELS,

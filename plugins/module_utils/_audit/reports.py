@@ -13,14 +13,13 @@ from typing import Any
 from xml.etree import ElementTree
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import (
-    SEVERITIES,
     Audit,
     Finding,
-    Rule,
     as_data,
     breaches,
     summary_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, Rule
 
 try:
     import jinja2

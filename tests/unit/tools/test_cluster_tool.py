@@ -16,7 +16,8 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import evaluate, rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import evaluate
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 

@@ -9,14 +9,14 @@ from dataclasses import replace
 
 import jsonschema
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import evaluate
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import (
     RULE_KEYS,
     SEVERITIES,
     Rule,
-    evaluate,
     rules_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
     FACTS,
     GROUPS,

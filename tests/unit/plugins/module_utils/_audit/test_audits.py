@@ -11,6 +11,16 @@ from xml.etree import ElementTree
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import (
+    baseline_of,
+    compare,
+    known_rules,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import (
+    Exemption,
+    exemptions_in,
+    waivers_of,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reports import (
     as_html,
@@ -18,6 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reports i
     failure_message,
     report_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, Rule, rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, Scope, kinds_to_read
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 from audit_examples import NOW, ROOT, whole
@@ -34,8 +45,8 @@ RULE = {
 }
 
 
-def rules(*changes: dict[str, Any]) -> dict[str, audits.Rule]:
-    return audits.rules_of([RULE], list(changes))
+def rules(*changes: dict[str, Any]) -> dict[str, Rule]:
+    return rules_of([RULE], list(changes))
 
 
 def cluster(*entries: dict[str, Any], scope: Scope | None = None) -> Cluster:
@@ -55,14 +66,14 @@ def audit(*entries: dict[str, Any], changes: tuple[dict[str, Any], ...] = (), **
 
 def test_a_change_names_only_what_differs_and_settings_are_merged() -> None:
     shipped = {**RULE, "settings": {"a": 1, "b": 2}}
-    merged = audits.rules_of([shipped], [{"id": "odd", "severity": "low", "settings": {"b": 3}}])["odd"]
+    merged = rules_of([shipped], [{"id": "odd", "severity": "low", "settings": {"b": 3}}])["odd"]
     assert (merged.severity, merged.title, merged.settings) == ("low", "Odd", {"a": 1, "b": 3})
 
 
 def test_a_rule_that_looks_in_another_way_loses_its_guard() -> None:
     shipped = {**RULE, "predicate": "runs_as_root", "guard": "[]"}
     del shipped["expression"]
-    merged = audits.rules_of([shipped], [{"id": "odd", "expression": "kind"}])["odd"]
+    merged = rules_of([shipped], [{"id": "odd", "expression": "kind"}])["odd"]
     assert (merged.predicate, merged.expression, merged.guard) == ("", "kind", "")
 
 
@@ -87,13 +98,13 @@ def test_a_rule_that_looks_in_another_way_loses_its_guard() -> None:
     ],
 )
 def test_faults_of_rules(change: Any, words: str) -> None:
-    with pytest.raises(audits.AuditError) as caught:
+    with pytest.raises(AuditError) as caught:
         rules(change)
     assert words in str(caught.value)
 
 
 def test_all_faults_are_told_at_once() -> None:
-    with pytest.raises(audits.AuditError) as caught:
+    with pytest.raises(AuditError) as caught:
         rules({"id": "odd", "titel": "x"}, {"id": "new", "title": "x"})
     assert "titel" in str(caught.value) and "rules[1].why" in str(caught.value)
 
@@ -113,7 +124,7 @@ def test_answers_that_mean_nothing_was_found(answer: str) -> None:
     ("expression", "words"), [("`5`", "the expression must return"), ("length(`5`)", "fails for Deployment shop")]
 )
 def test_an_expression_that_cannot_be_used_names_its_rule(expression: str, words: str) -> None:
-    with pytest.raises(audits.AuditError, match="rule odd") as caught:
+    with pytest.raises(AuditError, match="rule odd") as caught:
         audit({"kind": "Deployment"}, changes=({"id": "odd", "expression": expression},))
     assert words in str(caught.value)
 
@@ -150,20 +161,20 @@ def test_only_what_rules_ask_for_is_read() -> None:
     ],
 )
 def test_exemptions_by_annotation(text: str, until: str, reason: str, fault: str) -> None:
-    (exemption,) = audits.exemptions_in({"annotations": {"audit.plainkube.io/odd": text, "other": "x"}}, rules())
+    (exemption,) = exemptions_in({"annotations": {"audit.plainkube.io/odd": text, "other": "x"}}, rules())
     assert (exemption.until, exemption.reason) == (until, reason)
     assert exemption.fault.startswith(fault)
     assert exemption.holds(TODAY) is not bool(fault)
 
 
 def test_an_exemption_counts_on_its_last_day_and_no_longer() -> None:
-    exemption = audits.Exemption("odd", "2026-06-15", "why")
+    exemption = Exemption("odd", "2026-06-15", "why")
     assert exemption.holds(date(2026, 6, 15)) and not exemption.is_over(date(2026, 6, 15))
     assert exemption.is_over(date(2026, 6, 16)) and not exemption.holds(date(2026, 6, 16))
 
 
 def test_rules_about_exemptions_cannot_be_exempted_from() -> None:
-    (exemption,) = audits.exemptions_in(
+    (exemption,) = exemptions_in(
         {"annotations": {"audit.plainkube.io/exemption-expired": "until 2026-07-01: no"}}, ["exemption-expired"]
     )
     assert "cannot be exempted" in exemption.fault
@@ -181,13 +192,13 @@ def test_a_namespace_exempts_all_in_it_and_the_caller_what_fits() -> None:
         ({"namespaces": ["x*"]}, "new"),
         ({"names": ["even"]}, "new"),
     ):
-        waivers = audits.waivers_of([{"rules": ["odd"], "until": "2026-07-01", "reason": "why", **given}], rules())
+        waivers = waivers_of([{"rules": ["odd"], "until": "2026-07-01", "reason": "why", **given}], rules())
         assert [item.state for item in audit(dict(odd), waivers=waivers).findings] == [state]
 
 
 def test_faults_of_the_caller_s_exemptions_are_told_at_once() -> None:
-    with pytest.raises(audits.AuditError) as caught:
-        audits.waivers_of(
+    with pytest.raises(AuditError) as caught:
+        waivers_of(
             [
                 {"rules": ["odd", "even"], "until": "2026-07-01", "reason": " "},
                 {"rules": ["odd"], "until": "July", "reason": "why"},
@@ -210,23 +221,23 @@ def finding(name: str = "shop", *parts: str, rule: str = "odd", severity: str = 
 
 
 def test_a_baseline_knows_findings_by_the_stable_words_of_their_parts() -> None:
-    baseline = audits.baseline_of([finding("shop", "app (3 restarts)"), finding("gone")])
+    baseline = baseline_of([finding("shop", "app (3 restarts)"), finding("gone")])
     seen = audits.Audit([finding("shop", "app (7 restarts)"), finding("new")])
-    audits.compare(seen, baseline)
+    compare(seen, baseline)
     assert [item.state for item in seen.findings] == ["known", "new"]
     assert [entry["name"] for entry in seen.resolved] == ["gone"]
 
 
 def test_another_part_makes_a_known_finding_new() -> None:
     seen = audits.Audit([finding("shop", "app", "side")])
-    audits.compare(seen, audits.baseline_of([finding("shop", "app")]))
+    compare(seen, baseline_of([finding("shop", "app")]))
     assert seen.findings[0].state == "new"
 
 
 @pytest.mark.parametrize("baseline", [None, [], {}, {"version": 1, "findings": [{"rule": "odd"}]}])
 def test_a_baseline_that_is_none_is_refused(baseline: Any) -> None:
-    with pytest.raises(audits.AuditError, match="again with write_baseline"):
-        audits.compare(audits.Audit(), baseline)
+    with pytest.raises(AuditError, match="again with write_baseline"):
+        compare(audits.Audit(), baseline)
 
 
 @pytest.mark.parametrize(
@@ -243,7 +254,7 @@ def test_a_baseline_that_is_none_is_refused(baseline: Any) -> None:
 )
 def test_only_built_in_rules_can_be_newer_than_a_baseline(baseline: Any, changes: list, known: str) -> None:
     later = [{**RULE, "id": name, "since": since} for name, since in (("second", 2), ("other", 2), ("third", 3))]
-    assert audits.known_rules(audits.rules_of([RULE, *later], changes), baseline) == set(known.split())
+    assert known_rules(rules_of([RULE, *later], changes), baseline) == set(known.split())
 
 
 @pytest.mark.parametrize(("fail_on", "count"), [("critical", 0), ("high", 1), ("medium", 2), ("low", 2), ("never", 0)])
@@ -254,7 +265,7 @@ def test_the_threshold(fail_on: str, count: int) -> None:
 
 
 def test_an_audit_of_nothing_is_no_success() -> None:
-    with pytest.raises(audits.AuditError, match=r"nothing was audited: the cluster has no workloads \(3 Service"):
+    with pytest.raises(AuditError, match=r"nothing was audited: the cluster has no workloads \(3 Service"):
         audits.require_something({"Node": 2, "Service": 3}, True)
     audits.require_something({"Pod": 1}, True)
 

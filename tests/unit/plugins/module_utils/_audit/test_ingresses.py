@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingresses
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import SEVERITIES
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_corrections import changes_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
     CHECKS,
@@ -24,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses_io import certificate_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES
 from audit_examples import ROOT
 from ingress_examples import ANNOTATIONS, NOW, RULES, Object, found, ingress, looked_at, parts_of, rules_found
 
