@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import csv
-import io
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 from xml.etree import ElementTree
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.report_text import csv_text, xml_text
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas import (
     Item,
     Live,
@@ -54,11 +53,8 @@ def _as_text(values: Mapping[Path, Any]) -> str:
 
 def csv_report(table: Sequence[Mapping[str, str]]) -> str:
     """Return the table as CSV."""
-    stream = io.StringIO()
-    writer = csv.DictWriter(stream, ["outcome", "tenant", "kind", "namespace", "name", "reason"], lineterminator="\n")
-    writer.writeheader()
-    writer.writerows(table)
-    return stream.getvalue()
+    columns = ("outcome", "tenant", "kind", "namespace", "name", "reason")
+    return csv_text([columns, *([row[name] for name in columns] for row in table)])
 
 
 def junit_report(table: Sequence[Mapping[str, str]]) -> str:
@@ -72,4 +68,4 @@ def junit_report(table: Sequence[Mapping[str, str]]) -> str:
         case = ElementTree.SubElement(suite, "testcase", classname=row["tenant"] or "none", name=name)
         if row["outcome"] == "refused":
             ElementTree.SubElement(case, "failure", message=row["reason"])
-    return ElementTree.tostring(suite, encoding="unicode", xml_declaration=True) + "\n"
+    return xml_text(suite)
