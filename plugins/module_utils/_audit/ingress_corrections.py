@@ -23,7 +23,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_h
     session_cookie_shared,
     site_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_moves import meanings, redirected_first
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_moves import (
+    meanings,
+    redirected_first,
+    switches_misread,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
     NGINX,
     TO_F5,
@@ -192,7 +196,7 @@ def _own_annotations(row: str, ingress: Ingress, value: str) -> dict[str, str]:
 
 def annotations_for(ingress: Ingress, given: Circumstances) -> dict[str, str]:
     """Return the annotations that preserve an Ingress's behaviour."""
-    found: dict[str, str] = {}
+    found = dict.fromkeys(switches_misread(ingress, given), "true")
     for meaning in meanings(ingress, given).values():
         found.update(meaning.correct)
     denied = ingress.nginx.get("denylist-source-range", "")

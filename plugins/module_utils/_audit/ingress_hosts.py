@@ -27,12 +27,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     once,
     route_name,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import Path, Site, in_order
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import Path, Site
 
 
 def neighbours(ingress: Ingress, host: str, given: Circumstances) -> list[Ingress]:
     """Return the other Ingresses that have rules for a host and would migrate together with this one."""
-    return [other for other in given.neighbours.get((ingress.served_by, host), ()) if other.key != ingress.key]
+    there = given.hosts.get((ingress.served_by, host))
+    return [other for other in (there.ingresses if there else ()) if other.key != ingress.key]
 
 
 @check_for(TO_TRAEFIK)
@@ -61,8 +62,8 @@ def plain_http_served(ingress: Ingress, given: Circumstances) -> list[str]:
     return once(
         f"{host}: its certificate comes from {other.namespace}/{other.name}"
         for host in ingress.hosts
-        for other in neighbours(ingress, host, given)
-        if host and any(host in (entry.get("hosts") or ()) for entry in other.spec.get("tls") or ())
+        for other in given.hosts[ingress.served_by, host].with_certificate
+        if host
     )
 
 
@@ -83,19 +84,14 @@ def redirects_lost(ingress: Ingress, given: Circumstances) -> list[tuple[Path, s
     found = []
     root = ingress.nginx.get("app-root", "")
     for host in ingress.hosts if (root or ingress.redirect) and not ingress.is_canary else ():
-        there = [other for other in given.neighbours[ingress.served_by, host] if not other.is_canary]
-        roots = [(other, path) for other in there for name, path in other.paths() if name == host and _is_root(path)]
+        there = given.hosts[ingress.served_by, host]
+        roots = there.roots
         if root and not any(other.nginx.get("app-root") == root for other, _path in roots):
             found.append((Path(host, "/", True, ingress.key, ""), root))
-        is_first = in_order(there)[0] is ingress and host and not ingress.spec.get("defaultBackend")
+        is_first = there.first is ingress and host and not ingress.spec.get("defaultBackend")
         if ingress.redirect and is_first and all(path.get("pathType") == "Exact" for _other, path in roots):
             found.append((Path(host, "/", False, ingress.key, ""), ingress.redirect))
     return found
-
-
-def _is_root(path: Mapping[str, object]) -> bool:
-    """Return whether a path is /, or an expression for everything."""
-    return path.get("path", "") in ("", "/", "/.*", "/(.*)")
 
 
 @check_for(TO_TRAEFIK)
@@ -104,13 +100,13 @@ def slash_not_appended(ingress: Ingress, given: Circumstances) -> list[str]:
     parts = []
     for host, path in () if ingress.is_canary else ingress.paths():
         without = (path.get("path") or "/")[:-1]
-        there = given.neighbours[ingress.served_by, host]
+        there = given.hosts[ingress.served_by, host]
         if (
             without
             and path["path"].endswith("/")
             and path.get("pathType") != "Exact"
-            and not any(other.is_expressive for other in there)
-            and not any((name, item.get("path")) == (host, without) for other in there for name, item in other.paths())
+            and not there.is_expressive
+            and without not in there.paths
         ):
             parts.append(f"{host}{without}")
     return once(parts)
@@ -119,17 +115,13 @@ def slash_not_appended(ingress: Ingress, given: Circumstances) -> list[str]:
 @check_for(TO_TRAEFIK)
 def session_cookie_shared(ingress: Ingress, given: Circumstances) -> list[str]:
     """ingress-nginx limits a session cookie to the path of its Ingress, Traefik sets it for the whole host."""
-
-    def cookie(of: Ingress) -> tuple[str, str]:
-        return of.nginx.get("session-cookie-name") or "INGRESSCOOKIE", of.nginx.get("session-cookie-path") or "/"
-
     if not ingress.moves or ingress.nginx.get("affinity") != "cookie":
         return []
     return once(
-        f"{host or '*'}: {cookie(ingress)[0]}, also set by {other.namespace}/{other.name}"
+        f"{host or '*'}: {ingress.cookie[0]}, also set by {other.namespace}/{other.name}"
         for host in ingress.hosts
-        for other in neighbours(ingress, host, given)
-        if other.nginx.get("affinity") == "cookie" and not other.is_canary and cookie(other) == cookie(ingress)
+        for other in given.hosts[ingress.served_by, host].by_cookie.get(ingress.cookie, ())
+        if other.key != ingress.key
     )
 
 

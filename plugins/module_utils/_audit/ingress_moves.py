@@ -14,6 +14,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
     F5,
     NGINX,
+    SHORT_BOOLEANS,
     TO_F5,
     TO_TRAEFIK,
     TRAEFIK,
@@ -151,7 +152,19 @@ def protection_lost(ingress: Ingress, given: Circumstances) -> list[str]:
 
 @check_for(TO_TRAEFIK)
 def annotation_changed(ingress: Ingress, given: Circumstances) -> list[str]:
-    return _parts(ingress, given, ("changed",), False) + _rewrites(ingress) + _redirects(ingress, given)
+    switches = [f'{name} (Traefik reads its value as false; write "true")' for name in switches_misread(ingress, given)]
+    return _parts(ingress, given, ("changed",), False) + switches + _rewrites(ingress) + _redirects(ingress, given)
+
+
+def switches_misread(ingress: Ingress, given: Circumstances) -> list[str]:
+    """Return the switches that are on for ingress-nginx and off for Traefik, which only knows the word true."""
+    return [
+        name
+        for name, meaning in meanings(ingress, given).items()
+        if meaning.support not in ("ignored", "unneeded", "unknown")
+        and ingress.says(name)
+        and ingress.annotations[ingress.prefix + name] in SHORT_BOOLEANS
+    ]
 
 
 @check
@@ -211,7 +224,7 @@ def _redirects(ingress: Ingress, given: Circumstances) -> list[str]:
         f"redirect to {ingress.redirect} (the text after {expression} is appended; write the path as {expression}.* "
         "with pathType ImplementationSpecific)"
         for host, expression in (_with_rest(ingress) if ingress.moves and ingress.redirect else ())
-        if any(other.is_expressive for other in given.neighbours[ingress.served_by, host])
+        if given.hosts[ingress.served_by, host].is_expressive
     )
 
 

@@ -12,6 +12,7 @@ from functools import cached_property, wraps
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_differences import Difference
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import in_order
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 
 Object = dict[str, Any]
@@ -41,6 +42,38 @@ TO_TRAEFIK, TO_F5 = DESTINATIONS = ("traefik", "nginx")
 PROGRAM = "/nginx-ingress-controller"
 # The characters that Traefik keeps from namespaces and names in its route names.
 NAME_PART = re.compile(r"[A-Za-z0-9]+")
+# The annotations that ingress-nginx reads with Go's ParseBool, and its short forms of true and false.
+SWITCHES = frozenset(
+    {
+        "auth-always-set-cookie",
+        "auth-keepalive-share-vars",
+        "auth-tls-pass-certificate-to-upstream",
+        "canary",
+        "cors-allow-credentials",
+        "disable-proxy-intercept-errors",
+        "enable-access-log",
+        "enable-cors",
+        "enable-global-auth",
+        "enable-modsecurity",
+        "enable-opentelemetry",
+        "enable-owasp-core-rules",
+        "enable-rewrite-log",
+        "force-ssl-redirect",
+        "from-to-www-redirect",
+        "http2-push-preload",
+        "preserve-trailing-slash",
+        "service-upstream",
+        "session-cookie-change-on-failure",
+        "session-cookie-conditional-samesite-none",
+        "session-cookie-secure",
+        "ssl-passthrough",
+        "ssl-prefer-server-ciphers",
+        "ssl-redirect",
+        "use-port-in-redirects",
+        "use-regex",
+    }
+)
+SHORT_BOOLEANS = {**dict.fromkeys(("1", "t", "T"), "true"), **dict.fromkeys(("0", "f", "F"), "false")}
 
 
 @dataclass(frozen=True)
@@ -105,9 +138,10 @@ class Ingress:
 
     @cached_property
     def nginx(self) -> dict[str, str]:
-        """The ingress-nginx annotations with an effect, without their prefix."""
+        """The ingress-nginx annotations with an effect, without their prefix. A switch "1" is "true" here."""
         length = len(self.prefix)
-        return {key[length:]: value for key, value in self.annotations.items() if key.startswith(self.prefix)}
+        given = {key[length:]: value for key, value in self.annotations.items() if key.startswith(self.prefix)}
+        return {name: SHORT_BOOLEANS.get(value, value) if name in SWITCHES else value for name, value in given.items()}
 
     def says(self, name: str) -> bool:
         """Return whether an ingress-nginx annotation is "true"."""
@@ -143,6 +177,11 @@ class Ingress:
         """Whether it makes regular expressions of all paths of its hosts."""
         return self.says("use-regex") or bool(self.nginx.get("rewrite-target"))
 
+    @property
+    def cookie(self) -> tuple[str, str]:
+        """Name and path of its session cookie in Traefik."""
+        return self.nginx.get("session-cookie-name") or "INGRESSCOOKIE", self.nginx.get("session-cookie-path") or "/"
+
     def paths(self) -> Iterator[tuple[str, Object]]:
         """Yield every path with its host."""
         for rule in self.spec.get("rules") or ():
@@ -163,6 +202,57 @@ class Ingress:
         if self.spec.get("defaultBackend"):
             backends.append(self.spec["defaultBackend"])
         yield from (backend["service"] for backend in backends if backend.get("service"))
+
+
+@dataclass(frozen=True)
+class Host:
+    """The Ingresses of a controller with rules for a host. What each of them asks about the others is computed once."""
+
+    name: str
+    ingresses: list[Ingress]
+
+    @cached_property
+    def is_expressive(self) -> bool:
+        """Whether all its paths are regular expressions."""
+        return any(ingress.is_expressive for ingress in self.ingresses)
+
+    @cached_property
+    def paths(self) -> set[str | None]:
+        """The paths, as they are written."""
+        return {path.get("path") for item in self.ingresses for host, path in item.paths() if host == self.name}
+
+    @cached_property
+    def first(self) -> Ingress:
+        """The Ingress that configures what no path matches. The host must have one that is not a canary."""
+        return in_order(ingress for ingress in self.ingresses if not ingress.is_canary)[0]
+
+    @cached_property
+    def roots(self) -> list[tuple[Ingress, Object]]:
+        """The paths that are /, or an expression for everything, without those of canaries."""
+        return [
+            (ingress, path)
+            for ingress in self.ingresses
+            for host, path in (() if ingress.is_canary else ingress.paths())
+            if host == self.name and path.get("path", "") in ("", "/", "/.*", "/(.*)")
+        ]
+
+    @cached_property
+    def with_certificate(self) -> list[Ingress]:
+        """The Ingresses that have the host in a tls entry."""
+        return [
+            ingress
+            for ingress in self.ingresses
+            if any(self.name in (entry.get("hosts") or ()) for entry in ingress.spec.get("tls") or ())
+        ]
+
+    @cached_property
+    def by_cookie(self) -> Mapping[tuple[str, str], list[Ingress]]:
+        """The Ingresses that set a session cookie, by its name and path."""
+        found: dict[tuple[str, str], list[Ingress]] = {}
+        for ingress in self.ingresses:
+            if ingress.nginx.get("affinity") == "cookie" and not ingress.is_canary:
+                found.setdefault(ingress.cookie, []).append(ingress)
+        return found
 
 
 @dataclass(frozen=True)
@@ -207,13 +297,13 @@ class Circumstances:
         return places
 
     @cached_property
-    def neighbours(self) -> Mapping[tuple[str, str], list[Ingress]]:
-        """The Ingresses with rules for a host, by controller and host."""
-        neighbours: dict[tuple[str, str], list[Ingress]] = {}
+    def hosts(self) -> Mapping[tuple[str, str], Host]:
+        """The hosts, by controller and name."""
+        found: dict[tuple[str, str], list[Ingress]] = {}
         for ingress in self.ingresses:
             for host in ingress.hosts:
-                neighbours.setdefault((ingress.served_by, host), []).append(ingress)
-        return neighbours
+                found.setdefault((ingress.served_by, host), []).append(ingress)
+        return {key: Host(key[1], ingresses) for key, ingresses in found.items()}
 
 
 Check = Callable[[Ingress, Circumstances], "list[str]"]

@@ -34,6 +34,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_r
     wildcard_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patterns import (
+    ByStart,
     TooCostlyError,
     compiled,
     not_in_go,
@@ -107,6 +108,10 @@ class Table:
         for ingress in ingresses:
             for route in routes_of(ingress):
                 self._by_host.setdefault(route.path.host, []).append(route)
+        self._by_start = {
+            host: ByStart(("" if route.matcher == EXPRESSION else route.path.path.rstrip("/"), route) for route in own)
+            for host, own in self._by_host.items()
+        }
 
     def samples(self) -> Iterator[tuple[str, str]]:
         """Yield host and path of requests for each route, and next to and below it. Short paths come first."""
@@ -120,8 +125,8 @@ class Table:
 
     def matching(self, host: str, path: str, strict: bool) -> list[Route]:
         """Return the routes that match a request. Raises TooCostlyError."""
-        routes = (route for name in (host, wildcard_of(host), "") for route in self._by_host.get(name, ()))
-        return [route for route in routes if route.matches(path, strict)]
+        tables = (self._by_start[name] for name in (host, wildcard_of(host), "") if name in self._by_start)
+        return [route for table in tables for route in table.candidates(path) if route.matches(path, strict)]
 
 
 def winners(routes: Sequence[Route], strict: bool) -> tuple[Route, ...]:

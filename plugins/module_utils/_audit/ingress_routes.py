@@ -15,7 +15,12 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Protocol, TypeVar
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patterns import compiled, not_in_go
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patterns import (
+    ByStart,
+    compiled,
+    not_in_go,
+    start_of,
+)
 
 Key = tuple[str, str]
 
@@ -113,7 +118,7 @@ class _Server:
         self.locations.append(location)
 
     @cached_property
-    def _table(self) -> tuple[list[tuple[str, Path | None]], dict[str, Path | None], dict[str, Path | None]]:
+    def _table(self) -> tuple[ByStart[tuple[str, Path | None]], dict[str, Path | None], dict[str, Path | None]]:
         """Return expressions in order, exact paths, and prefixes (updateServerLocations, buildLocation)."""
         ordered = sorted(self.locations, key=lambda location: location.path, reverse=True)
         ordered.sort(key=lambda location: len(location.path), reverse=True)
@@ -128,17 +133,18 @@ class _Server:
                 places.append((location.path, True, location.answer))
         if not all(location.plain for location in self.locations):
             # A single rewrite or expression on a host turns all its paths into expressions, including exact ones.
-            return [(place, answer) for place, _exact, answer in places], {}, {}
+            return ByStart((start_of(place), (place, answer)) for place, _exact, answer in places), {}, {}
         tables: tuple[dict[str, Path | None], dict[str, Path | None]] = ({}, {})
         for place, is_exact, answer in places:
             tables[not is_exact].setdefault(place, answer)
-        return [], *tables
+        return ByStart(()), *tables
 
     def answer(self, path: str) -> Path | None:
         """Return who answers. Raises TooCostlyError if an expression is too expensive to try."""
         expressions, exact, prefixes = self._table
         if expressions:
-            return next((answer for pattern, answer in expressions if compiled(pattern, path).search(path)), None)
+            tried = expressions.candidates(path)
+            return next((answer for pattern, answer in tried if compiled(pattern, path).search(path)), None)
         if path in exact:
             return exact[path]
         # NGINX redirects to the path with a slash.
@@ -199,13 +205,18 @@ class _Routes:
     prefixes: dict[str, list[_Route]] = field(default_factory=dict)
     expressions: list[tuple[str, _Route]] = field(default_factory=list)
 
+    @cached_property
+    def _by_start(self) -> ByStart[tuple[str, _Route]]:
+        ordered = sorted(self.expressions, key=lambda item: item[1].priority, reverse=True)
+        return ByStart((start_of(item[0]), item) for item in ordered)
+
     def matching(self, path: str) -> Iterator[_Route]:
         """Yield the matching routes; of those with expressions, only the ones that can win."""
         yield from self.exact.get(path, ())
         for place in (path, *(folder.rstrip("/") for folder in _folders(path))):
             yield from self.prefixes.get(place, ())
         best = None
-        for pattern, route in self.expressions:
+        for pattern, route in self._by_start.candidates(path):
             if best is not None and route.priority < best:
                 return
             if compiled(pattern, path).search(path):
@@ -259,8 +270,6 @@ class Traefik:
                 for host in site.hosts:
                     default = Path(host, "", False, site.default.owner, site.default.service)
                     self._add(default, aliases, False)
-        for routes in self._hosts.values():
-            routes.expressions.sort(key=lambda item: item[1].priority, reverse=True)
 
     def _add(self, path: Path, aliases: Sequence[str], is_expression: bool) -> None:
         is_expression = is_expression and not path.exact and bool(path.path)

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
+from typing import Generic, TypeVar
 
 # Features of NGINX' regular expressions that Go's, which Traefik uses, lack.
 NOT_IN_GO = (
@@ -31,6 +32,10 @@ ATOM = re.compile(r"\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|[^()|*+?{[]|\{(?!\d)", flags=
 GROUP = re.compile(r"\((?:\?(?::|P?<\w+>|[a-z]*:))?")
 # The example for each character class.
 CLASSES = {"d": "1", "w": "a", "s": " ", "S": "a", "D": "a", "W": "-", "b": "", "B": "", "A": "", "z": "", "Z": ""}
+# Plain characters at the beginning of an expression, except for one that a quantifier makes optional.
+PLAIN_START = re.compile(r"(?:[A-Za-z0-9/_-](?![*?{]))*")
+
+Item = TypeVar("Item")
 
 
 class TooCostlyError(ValueError):
@@ -61,6 +66,35 @@ def compiled(pattern: str, path: str) -> re.Pattern[str]:
     if places * part.choices * math.comb(len(path) + part.repeats, part.repeats) > MOST_WAYS:
         raise TooCostlyError(pattern)
     return expression
+
+
+def start_of(pattern: str) -> str:
+    """Return a text with which every path begins that an expression matches."""
+    depth = 0
+    for sign in re.findall(f"{ATOM.pattern}|[()|]", pattern, flags=re.DOTALL):
+        depth += {"(": 1, ")": -1}.get(sign, 0)
+        if sign == "|" and depth <= 0:
+            return ""
+    start = PLAIN_START.match(pattern)
+    return start[0] if start else ""
+
+
+class ByStart(Generic[Item]):
+    """Paths or expressions by their plain beginning, so that a request is not tried on all those of a host."""
+
+    def __init__(self, items: Iterable[tuple[str, Item]]) -> None:
+        self._items: dict[str, list[tuple[int, Item]]] = {}
+        for number, (start, item) in enumerate(items):
+            self._items.setdefault(start.lower(), []).append((number, item))
+        self._lengths = set(map(len, self._items))
+
+    def __bool__(self) -> bool:
+        return bool(self._items)
+
+    def candidates(self, path: str) -> list[Item]:
+        """Return the items with whose beginning a path begins, in any case, in their order."""
+        starts = {path.lower()[:length] for length in self._lengths}
+        return [item for _number, item in sorted(entry for start in starts for entry in self._items.get(start, ()))]
 
 
 def examples(pattern: str) -> Iterator[str]:

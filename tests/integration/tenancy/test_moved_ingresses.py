@@ -85,6 +85,8 @@ CASES = [
         "client-certificate-not-asked",
         tls=True,
     ),
+    # annotations/parser/main.go, parseBool: strconv.ParseBool also takes 1 and t for true.
+    Case("switch-one", {"one": {"force_ssl_redirect": "1"}}, (200, "one"), "annotation-changed"),
     # nginx.tmpl, CORS: "*" is returned verbatim, and browsers reject it for requests with credentials.
     Case(
         "cors",
