@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import SELECTIONS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.shipped_data import ShippedDataAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import report_template, shipped_rules
 
@@ -15,3 +16,15 @@ class ActionModule(ShippedDataAction):
 
     def shipped(self) -> dict[str, Any]:
         return {"shipped_rules": shipped_rules(), "report_template": report_template()}
+
+    def run_module(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if isinstance(arguments.get("exemptions"), list):
+            arguments = {**arguments, "exemptions": [_with_empty_lists(entry) for entry in arguments["exemptions"]]}
+        return super().run_module(arguments, task_vars)
+
+
+def _with_empty_lists(entry: Any) -> Any:
+    """Return an exemption with [] for `names:` without a value. A module cannot tell that from a missing key."""
+    if not isinstance(entry, dict):
+        return entry
+    return {key: [] if key in SELECTIONS and value in (None, "") else value for key, value in entry.items()}

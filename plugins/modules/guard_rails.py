@@ -98,7 +98,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import guard_rails
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import HAS_JMESPATH, rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import HAS_JMESPATH
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,

@@ -204,8 +204,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import baseline_of, compare, only_warn
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import waivers_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import HAS_JMESPATH, SEVERITIES, rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import HAS_JMESPATH
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,

@@ -21,7 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import compare, known_rules, only_warn
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import formats
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header

@@ -13,13 +13,13 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import require_known_format
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, Rule, all_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLUSTER_WIDE, Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule, all_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
-    CLUSTER_WIDE,
     HELM_LABELS,
     Cluster,
-    Scope,
     kinds_meant,
     kinds_to_read,
 )

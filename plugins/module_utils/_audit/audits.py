@@ -10,27 +10,17 @@ from datetime import date, datetime
 from fnmatch import fnmatchcase
 from typing import Any, Callable
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import (
     Exemption,
     Waiver,
     exemptions_in,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import Expression, ExpressionError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import WORKLOADS, Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, AuditError, Rule
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
-    CLUSTER_WIDE,
-    SUBJECT_KINDS,
-    kinds_meant,
-)
-
-try:
-    import jmespath
-    from jmespath.exceptions import JMESPathError
-
-    HAS_JMESPATH = True
-except ImportError:
-    HAS_JMESPATH = False
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLUSTER_WIDE, WORKLOADS, Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, Rule
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import SUBJECT_KINDS, kinds_meant
 
 NEVER = "never"
 STATES = ("new", "known", "exempt")
@@ -129,15 +119,14 @@ def _eye(rule: Rule, now: datetime) -> Callable[[Object], list[str] | None]:
     if rule.predicate:
         function = PREDICATES[rule.predicate].function
         return lambda subject: _parts(rule, function(subject, rule.settings, now))
-    compiled = jmespath.compile(rule.expression)
+    compiled = Expression(rule.expression)
 
     def search(subject: Object) -> list[str] | None:
         try:
             return _parts(rule, compiled.search({**subject, "settings": rule.settings}))
-        except JMESPathError as error:
+        except ExpressionError as error:
             raise AuditError(
-                f"rule {rule.id}: the expression fails for {subject['kind']} {subject['metadata']['name']}: "
-                f"{' '.join(str(error).split())}"
+                f"rule {rule.id}: the expression fails for {subject['kind']} {subject['metadata']['name']}: {error}"
             ) from error
 
     return search

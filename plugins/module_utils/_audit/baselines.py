@@ -9,8 +9,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit, Finding
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, Rule
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BASELINE
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 

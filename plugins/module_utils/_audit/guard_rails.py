@@ -13,9 +13,10 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import EXEMPTION_PREFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import WORKLOADS
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, Rule
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import kinds_meant
 
 Object = dict[str, Any]

@@ -18,6 +18,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingress_moves, reports
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit, Finding, breaches
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_corrections import (
     changes_for,
     command_for,
@@ -43,7 +44,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_path_types import path_findings
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, AuditError, Rule
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, Rule
 
 # From worst to best: the outcome of migrating an Ingress unchanged.
 CHANGE, CHECK, READY = "change", "check", "ready"

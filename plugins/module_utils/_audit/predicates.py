@@ -14,29 +14,46 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import WORKLOADS
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rule_settings import (
+    AT_LEAST_ONE,
+    COUNT,
+    HOURS,
+    MAPPING,
+    PATHS,
+    RBAC_WORDS,
+    TEXTS,
+    WORDS,
+    Setting,
+    some_of,
+)
+
 Object = dict[str, Any]
 Settings = Mapping[str, Any]
 Function = Callable[[Object, Settings, datetime], "list[str]"]
+BINDINGS = ("RoleBinding", "ClusterRoleBinding")
 
 
 @dataclass(frozen=True)
 class Predicate:
-    """A check, and the facts that it needs."""
+    """A check, the facts and settings that it needs, and the kinds that it can check (empty for all)."""
 
     function: Function
     facts: tuple[str, ...]
     meaning: str
+    kinds: tuple[str, ...]
+    settings: Mapping[str, Setting]
 
 
 PREDICATES: dict[str, Predicate] = {}
 
 
-def predicate(*facts: str) -> Callable[[Function], Function]:
+def predicate(*facts: str, of: tuple[str, ...] = WORKLOADS, **settings: Setting) -> Callable[[Function], Function]:
     """Register a function under its name."""
 
     def note(function: Function) -> Function:
         meaning = (function.__doc__ or "").partition("\n")[0]
-        PREDICATES[function.__name__] = Predicate(function, facts, meaning)
+        PREDICATES[function.__name__] = Predicate(function, facts, meaning, of, settings)
         return function
 
     return note
@@ -45,7 +62,7 @@ def predicate(*facts: str) -> Callable[[Function], Function]:
 # --- Restarts ---------------------------------------------------------------------------------------------------------
 
 
-@predicate("restarts")
+@predicate("restarts", window_hours=HOURS, restarts=AT_LEAST_ONE)
 def restarts_often(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Containers whose pods together restarted at least settings.restarts times within settings.window_hours.
 
@@ -76,7 +93,7 @@ def _within(entry: Object, window: timedelta, now: datetime) -> float:
     return max(1.0, float(entry["count"]) * share)
 
 
-@predicate("restarts")
+@predicate("restarts", window_hours=HOURS)
 def oom_killed(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Containers that the kernel killed for lack of memory within settings.window_hours.
 
@@ -126,7 +143,7 @@ def image_tag_floating(subject: Object, settings: Settings, now: datetime) -> li
     ]
 
 
-@predicate()
+@predicate(paths=WORDS)
 def probe_on_dependencies(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """HTTP readiness or liveness probes on one of settings.paths, with any query."""
     parts = []
@@ -163,7 +180,7 @@ def _patience(probe: Object) -> int:
 # --- Disruption -------------------------------------------------------------------------------------------------------
 
 
-@predicate("covered", "workloads")
+@predicate("covered", "workloads", of=("PodDisruptionBudget",))
 def pdb_blocks(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """PodDisruptionBudgets that never allow an eviction, by their values or by the number of replicas that they
     cover."""
@@ -194,12 +211,15 @@ def update_stops_service(subject: Object, settings: Settings, now: datetime) -> 
         return ["Recreate"]
     unavailable = (strategy.get("rollingUpdate") or {}).get("maxUnavailable")
     replicas = subject["facts"]["replicas"]
-    if unavailable == "100%" or (isinstance(unavailable, int) and unavailable >= max(replicas, 1) and unavailable > 0):
+    if replicas is None:
+        # A DaemonSet in a manifest: the number of its nodes is not known.
+        return ["maxUnavailable 100%"] if unavailable == "100%" else []
+    if unavailable == "100%" or (isinstance(unavailable, int) and unavailable >= max(replicas, 1)):
         return [f"maxUnavailable {unavailable} (of {replicas} replicas)"]
     return []
 
 
-@predicate()
+@predicate(of=(), revisions=COUNT, jobs=COUNT)
 def history_without_end(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Controllers that keep more than settings.revisions revisions, and CronJobs that keep more than settings.jobs
     jobs."""
@@ -208,18 +228,18 @@ def history_without_end(subject: Object, settings: Settings, now: datetime) -> l
         "successfulJobsHistoryLimit": settings["jobs"],
         "failedJobsHistoryLimit": settings["jobs"],
     }
-    spec = subject["spec"]
+    spec = subject.get("spec") or {}
     return [f"{key} {spec[key]}" for key, limit in limits.items() if spec.get(key, 0) > limit]
 
 
-@predicate()
+@predicate(of=(), labels=WORDS)
 def labels_missing(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Objects without one of the labels in settings.labels."""
     labels = subject["metadata"].get("labels") or {}
     return [label for label in settings["labels"] if label not in labels]
 
 
-@predicate("exposed")
+@predicate("exposed", images=WORDS)
 def dashboard_exposed(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Workloads exposed outside the cluster whose image name contains one of settings.images."""
     names = [
@@ -243,7 +263,7 @@ def runs_as_root(subject: Object, settings: Settings, now: datetime) -> list[str
     return parts
 
 
-@predicate()
+@predicate(allowed=WORDS)
 def capabilities_added(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Containers with added capabilities that are not in settings.allowed."""
     parts = []
@@ -255,7 +275,7 @@ def capabilities_added(subject: Object, settings: Settings, now: datetime) -> li
     return parts
 
 
-@predicate()
+@predicate(sockets=PATHS)
 def runtime_socket(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Volumes with one of settings.sockets, or with a folder of the host that contains it."""
     parts = []
@@ -266,9 +286,9 @@ def runtime_socket(subject: Object, settings: Settings, now: datetime) -> list[s
     return parts
 
 
-@predicate()
+@predicate(endings=WORDS)
 def secret_in_manifest(subject: Object, settings: Settings, now: datetime) -> list[str]:
-    """Environment variables with a literal value whose name ends in one of settings.endings.
+    """Environment variables with a literal value whose name ends in one of settings.endings, in any case.
 
     The value is never shown. Paths and references to other variables are not secrets.
     """
@@ -276,13 +296,13 @@ def secret_in_manifest(subject: Object, settings: Settings, now: datetime) -> li
         f"{container['name']}: {variable['name']}"
         for container in subject["containers"]
         for variable in container.get("env") or ()
-        if variable["name"].upper().endswith(tuple(settings["endings"]))
+        if variable["name"].upper().endswith(tuple(ending.upper() for ending in settings["endings"]))
         and not variable.get("value", "").startswith(("/", "$("))
         and variable.get("value")
     ]
 
 
-@predicate()
+@predicate(privileges=some_of("escalation", "capabilities", "seccomp"))
 def privileges_kept(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Containers that keep one of settings.privileges: escalation, capabilities, seccomp."""
     whole_pod = subject["pod"]["spec"].get("securityContext") or {}
@@ -304,7 +324,7 @@ def privileges_kept(subject: Object, settings: Settings, now: datetime) -> list[
 # --- RBAC -------------------------------------------------------------------------------------------------------------
 
 
-@predicate("system")
+@predicate("system", of=("Role", "ClusterRole", *BINDINGS), sensitive=RBAC_WORDS)
 def rbac_wildcard(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Roles that allow something on all resources, or all verbs on one of settings.sensitive."""
     if subject["facts"]["system"]:
@@ -321,7 +341,7 @@ def rbac_wildcard(subject: Object, settings: Settings, now: datetime) -> list[st
     return list(dict.fromkeys(parts))
 
 
-@predicate("system", "granted")
+@predicate("system", "granted", of=BINDINGS, subjects=TEXTS)
 def rbac_cluster_admin(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Subjects bound to cluster-admin, or to a role with the same permissions, except for settings.subjects."""
     if subject["facts"]["system"]:
@@ -336,7 +356,7 @@ def rbac_cluster_admin(subject: Object, settings: Settings, now: datetime) -> li
     return [who for who in _bound(subject) if who not in settings["subjects"]]
 
 
-@predicate("system", "granted")
+@predicate("system", "granted", of=BINDINGS, groups=RBAC_WORDS, resources=RBAC_WORDS, verbs=RBAC_WORDS)
 def rbac_grants(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Subjects of bindings whose role allows one of settings.verbs on one of settings.resources."""
     if subject["facts"]["system"]:
@@ -363,7 +383,7 @@ def _bound(binding: Object) -> list[str]:
 # --- The cluster ------------------------------------------------------------------------------------------------------
 
 
-@predicate("api_versions", "deprecated_requests")
+@predicate("api_versions", "deprecated_requests", of=(), gone=MAPPING)
 def api_deprecated(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Objects whose manifest uses one of settings.gone, and requests that the API server counted as deprecated."""
     versions = subject["facts"]["api_versions"]
@@ -380,13 +400,13 @@ def api_deprecated(subject: Object, settings: Settings, now: datetime) -> list[s
 # --- Exemptions -------------------------------------------------------------------------------------------------------
 
 
-@predicate("exemptions")
+@predicate("exemptions", of=())
 def exemption_expired(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Objects with an exemption whose last day has passed."""
     return [f"{entry['rule']} until {entry['until']}" for entry in subject["facts"]["exemptions"] if entry["over"]]
 
 
-@predicate("exemptions")
+@predicate("exemptions", of=())
 def exemption_not_valid(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Objects with an exemption that lacks its date or reason, or whose rule does not exist."""
     return [f"{entry['rule']}: {entry['fault']}" for entry in subject["facts"]["exemptions"] if entry["fault"]]

@@ -16,6 +16,7 @@ Object = dict[str, Any]
 # Kinds that create pods. "Pod" stands for pods without one of the other owners. Pods of an unknown controller are
 # grouped under its kind and name.
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod")
+CLUSTER_WIDE = frozenset({"Namespace", "Node", "ClusterRole", "ClusterRoleBinding", "StorageClass", "Cluster"})
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 ZONE = "topology.kubernetes.io/zone"
 
@@ -152,3 +153,10 @@ def spreads_pods(spec: Object, labels: Mapping[str, str]) -> bool:
         *(entry["podAffinityTerm"] for entry in preferred),
     ]
     return any(selects(term.get("labelSelector"), labels) for term in terms)
+
+
+def plural(kind: str) -> str:
+    """Return the plural of a kind's name."""
+    if kind.endswith("y"):
+        return kind[:-1] + "ies"
+    return kind + ("es" if kind.endswith("s") else "s")

@@ -19,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits im
     breaches,
     summary_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import plural
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, Rule
 
 try:
@@ -126,7 +127,7 @@ def _compiled(template: str) -> Any:
         autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters["thousands"] = lambda number: f"{number:,}"
-    environment.filters["plural"] = _plural
+    environment.filters["plural"] = plural
     return environment.from_string(template)
 
 
@@ -164,13 +165,6 @@ def failure_message(findings: Iterable[Finding], fail_on: str, most: int = 20) -
     rest = [f"and {len(listed) - most} more; see the reports"] if len(listed) > most else []
     count = "1 new finding is" if len(listed) == 1 else f"{len(listed)} new findings are"
     return "\n".join([f"{count} {fail_on} or worse:", *lines, *rest])
-
-
-def _plural(kind: str) -> str:
-    """Return the plural of a kind's name."""
-    if kind.endswith("y"):
-        return kind[:-1] + "ies"
-    return kind + ("es" if kind.endswith("s") else "s")
 
 
 def _xml(text: str) -> str:

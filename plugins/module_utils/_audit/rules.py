@@ -9,27 +9,21 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import Expression, ExpressionError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rule_settings import like
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
     FACTS,
     GROUPS,
     SUBJECT_KINDS,
+    kinds_meant,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-
-try:
-    import jmespath
-    from jmespath.exceptions import JMESPathError
-
-    HAS_JMESPATH = True
-except ImportError:
-    HAS_JMESPATH = False
 
 # From most to least urgent.
 SEVERITIES = ("critical", "high", "medium", "low")
 RULE_ID = re.compile(r"[a-z][a-z0-9]*(-[a-z0-9]+)*")
-NOT_OF_A_PATH = re.compile(r"!\s*[\w\"]+\s*[.\[]")
 # Key: its type, and whether a rule must have it.
 RULE_KEYS: dict[str, tuple[type, bool]] = {
     "id": (str, True),
@@ -48,10 +42,6 @@ RULE_KEYS: dict[str, tuple[type, bool]] = {
     "since": (int, False),
 }
 TYPE_WORDS = {str: "text", list: "a list of texts", dict: "a mapping", bool: "true or false", int: "a whole number"}
-
-
-class AuditError(PlainkubeError):
-    """Rules, exemptions or a baseline are invalid."""
 
 
 @dataclass(frozen=True)
@@ -79,12 +69,7 @@ class Rule:
         """The facts that the rule uses."""
         if self.predicate:
             return frozenset(PREDICATES[self.predicate].facts)
-        return frozenset(facts_named(self.expression))
-
-
-def facts_named(expression: str) -> list[str]:
-    """Return the facts in a JMESPath expression."""
-    return re.findall(r"\bfacts\.(\w+)", expression)
+        return frozenset(Expression(self.expression).keys_of("facts"))
 
 
 def rules_of(shipped: Sequence[Any], changes: Sequence[Any]) -> dict[str, Rule]:
@@ -99,43 +84,40 @@ def rules_of(shipped: Sequence[Any], changes: Sequence[Any]) -> dict[str, Rule]:
         for number, entry in enumerate(entries):
             where = f"{origin}[{number}]"
             found = _entry_faults(where, entry)
+            if not found:
+                merged[entry["id"]], found = _merged(where, merged.get(entry["id"]), entry)
             faults += found
-            if found:
-                continue
-            name = entry["id"]
-            if name in merged:
-                settings = {**merged[name].get("settings", {}), **entry.get("settings", {})}
-                faults += [
-                    f"{where}.settings.{key}: rule {name} has no such setting; use one of "
-                    f"{', '.join(merged[name].get('settings', {})) or 'none'}"
-                    for key in entry.get("settings", {})
-                    if key not in merged[name].get("settings", {})
-                    and "predicate" not in entry
-                    and "expression" not in entry
-                ]
-                # A new way to search replaces the old one, and the guard that matched the old one. The rule is then
-                # the user's own, which is never newer than a baseline.
-                kept = {
-                    key: value
-                    for key, value in merged[name].items()
-                    if key not in ("expression", "predicate", "guard", "since")
-                    or not {"expression", "predicate"} & set(entry)
-                }
-                merged[name] = {**kept, **entry, "settings": settings}
-            else:
-                faults += [
-                    f"{where}.{key}: required, because {name} is not a built-in rule"
-                    for key, (_kind, required) in RULE_KEYS.items()
-                    if required and key not in entry
-                ]
-                merged[name] = dict(entry)
-    if faults:
-        raise AuditError("; ".join(faults))
-    for name, entry in merged.items():
-        faults += _rule_faults(name, entry)
+    faults = faults or [f"rule {name}: {fault}" for name, entry in merged.items() for fault in _rule_faults(entry)]
     if faults:
         raise AuditError("; ".join(faults))
     return {name: _rule(entry) for name, entry in merged.items()}
+
+
+def _merged(where: str, old: Object | None, entry: Object) -> tuple[Object, list[str]]:
+    """Return a rule with an entry applied to it, and what is wrong with the entry."""
+    name, faults = entry["id"], []
+    if old is None:
+        needed = [key for key, (_kind, required) in RULE_KEYS.items() if required and key not in entry]
+        faults = [f"{where}.{key}: required, because {name} is not a built-in rule" for key in needed]
+    kept = dict(old or {})
+    settings = dict(kept.get("settings", {}))
+    is_own = old is None or bool({"expression", "predicate"} & set(entry))
+    if is_own:
+        # A new way to search replaces the old one, and the guard that matched the old one. The rule is then the
+        # user's own, which is never newer than a baseline.
+        kept = {key: value for key, value in kept.items() if key not in ("expression", "predicate", "guard", "since")}
+    rule = {**kept, **entry}
+    wanted = {} if is_own else {key: like(value) for key, value in settings.items()}
+    if rule.get("predicate") in PREDICATES:
+        wanted.update(PREDICATES[rule["predicate"]].settings)
+    for key, given in entry.get("settings", {}).items():
+        settings[key] = wanted[key].read(given) if key in wanted else given
+        if key not in wanted and not is_own:
+            choices = ", ".join(wanted) or "none"
+            faults.append(f"{where}.settings.{key}: rule {name} has no such setting; use one of {choices}")
+        elif key in wanted and not wanted[key].accepts(settings[key]):
+            faults.append(f"{where}.settings.{key}: must be {wanted[key].wanted}, not {given!r}")
+    return {**rule, "settings": settings}, faults
 
 
 def _rule(entry: Object) -> Rule:
@@ -157,40 +139,63 @@ def _entry_faults(where: str, entry: Any) -> list[str]:
             continue
         wanted = RULE_KEYS[key][0]
         texts = not isinstance(value, list) or all(isinstance(item, str) for item in value)
-        if not isinstance(value, wanted) or not texts:
+        if not isinstance(value, wanted) or not texts or (wanted is int and isinstance(value, bool)):
             faults.append(f"{where}.{key}: must be {TYPE_WORDS[wanted]}, not {value!r}")
     return faults
 
 
-def _rule_faults(name: str, entry: Mapping[str, Any]) -> list[str]:
-    """Return what is wrong with the values of a complete rule."""
-    faults = []
+def _rule_faults(entry: Mapping[str, Any]) -> Iterator[str]:
+    """Yield what is wrong with the values of a complete rule."""
     if entry["severity"] not in SEVERITIES:
-        faults.append(f"rule {name}: severity {entry['severity']!r} is unknown; use one of {', '.join(SEVERITIES)}")
+        yield f"severity {entry['severity']!r} is unknown; use one of {', '.join(SEVERITIES)}"
     known = (*SUBJECT_KINDS, *GROUPS)
     unknown = [kind for kind in entry["kinds"] if kind not in known]
     if unknown or not entry["kinds"]:
-        faults.append(f"rule {name}: kinds has {', '.join(unknown) or 'no entry'}; use some of {', '.join(known)}")
+        yield f"kinds has {', '.join(unknown) or 'no entry'}; use some of {', '.join(known)}"
+    kinds = [kind for kind in kinds_meant(entry["kinds"]) if kind in known]
     ways = [key for key in ("expression", "predicate") if entry.get(key)]
     if len(ways) != 1:
-        faults.append(f"rule {name}: needs an expression or a predicate, but has {' and '.join(ways) or 'neither'}")
-    if entry.get("predicate") and entry["predicate"] not in PREDICATES:
-        faults.append(
-            f"rule {name}: predicate {entry['predicate']!r} is unknown; use one of {', '.join(sorted(PREDICATES))}"
-        )
+        yield f"needs an expression or a predicate, but has {' and '.join(ways) or 'neither'}"
+    if entry.get("predicate"):
+        yield from _predicate_faults(entry["predicate"], kinds, entry["settings"])
     if entry.get("expression"):
-        try:
-            jmespath.compile(entry["expression"])
-        except JMESPathError as error:
-            faults.append(f"rule {name}: the expression is invalid: {' '.join(str(error).split())}")
-        if NOT_OF_A_PATH.search(entry["expression"]):
-            faults.append(
-                f"rule {name}: JMESPath reads !a.b as (!a).b, which is never true: write !(a.b) in the expression"
-            )
-        strange = [fact for fact in facts_named(entry["expression"]) if fact not in FACTS]
-        if strange:
-            faults.append(f"rule {name}: facts.{', facts.'.join(strange)} is unknown; use one of {', '.join(FACTS)}")
-    return faults
+        yield from _expression_faults(entry["expression"], kinds, entry["settings"])
+
+
+def _predicate_faults(name: str, kinds: Sequence[str], settings: Mapping[str, Any]) -> Iterator[str]:
+    if name not in PREDICATES:
+        yield f"predicate {name!r} is unknown; use one of {', '.join(sorted(PREDICATES))}"
+        return
+    predicate = PREDICATES[name]
+    if others := [kind for kind in kinds if predicate.kinds and kind not in predicate.kinds]:
+        yield f"predicate {name} cannot check {', '.join(others)}; in kinds, use some of {', '.join(predicate.kinds)}"
+    for key, setting in predicate.settings.items():
+        if not setting.accepts(settings.get(key)):
+            yield f"predicate {name} needs settings.{key}: {setting.wanted}"
+
+
+def _expression_faults(text: str, kinds: Sequence[str], settings: Mapping[str, Any]) -> Iterator[str]:
+    try:
+        expression = Expression(text)
+    except ExpressionError as error:
+        yield f"the expression is invalid: {error}"
+        return
+    yield from expression.mistakes()
+    for name in expression.keys_of("facts"):
+        if name not in FACTS:
+            yield f"facts.{name} is unknown; use one of {', '.join(FACTS)}"
+        elif kinds and not set(kinds) & set(FACTS[name].of):
+            yield f"facts.{name} only exists for {', '.join(FACTS[name].of)}; change the expression or kinds"
+    # With ||, an expression can have a default for a setting that is not there.
+    for name in expression.keys_of("settings") if "||" not in text else ():
+        if name not in settings:
+            yield f"the expression uses settings.{name}, but the rule has no such setting; add it"
+
+
+def require_enabled(rules: Iterable[Rule]) -> None:
+    """Raise AuditError if all rules are disabled."""
+    if not any(rule.enabled for rule in rules):
+        raise AuditError("nothing would be audited: all rules are disabled; enable at least one")
 
 
 def all_facts(rules: Iterable[Rule]) -> Iterator[str]:

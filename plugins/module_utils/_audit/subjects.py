@@ -8,10 +8,11 @@ I/O.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from fnmatch import fnmatchcase
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.label_index import LabelIndex
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import (
     WORKLOADS,
     Object,
@@ -25,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reduction
     reduced_node,
     spreads_pods,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
 
 Key = tuple[str, str, str]
 
@@ -55,7 +56,6 @@ READ_ORDER = (
     "StorageClass",
     "Secret",
 )
-CLUSTER_WIDE = frozenset({"Namespace", "Node", "ClusterRole", "ClusterRoleBinding", "StorageClass", "Cluster"})
 # Subjects that are not objects of the API: all revisions of a Helm release, and the cluster itself.
 MADE_UP = {"HelmRelease": ("Secret",), "Cluster": ()}
 # The kinds that a rule may name.
@@ -176,35 +176,6 @@ def kinds_to_read(kinds: Iterable[str], facts: Iterable[str]) -> tuple[str, ...]
         # A pod is assigned to its owner, and its containers depend on LimitRanges and Services.
         wanted.update((*WORKLOADS, "LimitRange", "Service"))
     return tuple(kind for kind in READ_ORDER if kind in wanted)
-
-
-@dataclass(frozen=True)
-class Scope:
-    """The namespaces of an audit. Without patterns, all; with the exceptions."""
-
-    namespaces: tuple[str, ...] = ()
-    left_out: tuple[str, ...] = ()
-
-    @property
-    def is_whole_cluster(self) -> bool:
-        """Whether objects without a namespace are included."""
-        return not self.namespaces
-
-    @property
-    def names(self) -> tuple[str, ...]:
-        """The namespaces, if all of them are given without patterns."""
-        if any(letter in pattern for pattern in self.namespaces for letter in "*?["):
-            return ()
-        return tuple(name for name in dict.fromkeys(self.namespaces) if self.holds(name))
-
-    def looks_at(self, kind: str) -> bool:
-        """Return whether objects of a kind are audited themselves, and not only read for others."""
-        return self.is_whole_cluster or kind == "Namespace" or kind not in CLUSTER_WIDE
-
-    def holds(self, namespace: str) -> bool:
-        """Return whether a namespace is included."""
-        chosen = not self.namespaces or any(fnmatchcase(namespace, pattern) for pattern in self.namespaces)
-        return chosen and not any(fnmatchcase(namespace, pattern) for pattern in self.left_out)
 
 
 @dataclass
@@ -353,7 +324,7 @@ class Cluster:
         spec = template.get("spec", {})
         labels = template.get("metadata", {}).get("labels", {})
         pods = self.pods.get((kind, namespace, name), Pods())
-        services = related.services_of(namespace, labels)
+        services = related.services.get((kind, namespace, name), [])
         places = {node: self.nodes.get(node, {}) for node in pods.nodes}
         facts.update(
             replicas=self.replicas(kind, thing, pods),
@@ -364,7 +335,7 @@ class Cluster:
             cluster_nodes=related.open_nodes,
             cluster_zones=related.open_zones,
             restarts=pods.restarts,
-            budgets=related.budgets_of(namespace, labels),
+            budgets=related.budgets.get((kind, namespace, name), []),
             autoscalers=[scaler["metadata"]["name"] for scaler in related.autoscalers_of(kind, namespace, name)],
             manifest_sets_replicas=thing["manifest_sets_replicas"],
             spreads=spreads_pods(spec, labels),
@@ -407,8 +378,6 @@ class _Related:
     """Indexes of the data: which object selects which."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self._budgets = _by_namespace(cluster.kept.get("PodDisruptionBudget", {}))
-        self._services = _by_namespace(cluster.kept.get("Service", {}))
         self._limit_ranges = _by_namespace(cluster.kept.get("LimitRange", {}))
         self._quotas = _by_namespace(cluster.kept.get("ResourceQuota", {}))
         self._policies = _by_namespace(cluster.kept.get("NetworkPolicy", {}))
@@ -420,7 +389,8 @@ class _Related:
         for (namespace, name), ingress in cluster.kept.get("Ingress", {}).items():
             for service in _backends(ingress["spec"]):
                 self._ingresses.setdefault((namespace, service), []).append(name)
-        self._workloads: dict[str, list[tuple[Object, int]]] = {}
+        self._workloads: dict[str, LabelIndex[Key]] = defaultdict(LabelIndex)
+        self._fewest: dict[Key, int] = {}
         for kind, things in cluster.kept.items():
             for (namespace, name), thing in things.items():
                 template = pod_template(kind, thing)
@@ -429,8 +399,18 @@ class _Related:
                 pods = cluster.pods.get((kind, namespace, name), Pods())
                 labels = template.get("metadata", {}).get("labels", {})
                 least = [scaler["spec"].get("minReplicas", 1) for scaler in self.autoscalers_of(kind, namespace, name)]
-                fewest = min(least, default=cluster.replicas(kind, thing, pods))
-                self._workloads.setdefault(namespace, []).append((labels, fewest))
+                self._fewest[kind, namespace, name] = min(least, default=cluster.replicas(kind, thing, pods) or 0)
+                self._workloads[namespace].add(labels, (kind, namespace, name))
+        # By workload.
+        self.services: dict[Key, list[Object]] = {}
+        self.budgets: dict[Key, list[str]] = {}
+        for (namespace, _name), service in cluster.kept.get("Service", {}).items():
+            wanted = service["spec"].get("selector")
+            for key in self._workloads[namespace].selected({"matchLabels": wanted} if wanted else None):
+                self.services.setdefault(key, []).append(service)
+        for (namespace, name), budget in cluster.kept.get("PodDisruptionBudget", {}).items():
+            for key in self._workloads[namespace].selected(budget["spec"].get("selector")):
+                self.budgets.setdefault(key, []).append(name)
         usable = [node for node in cluster.nodes.values() if node["open"]]
         self.open_nodes = len(usable)
         self.open_zones = len({node["zone"] for node in usable} - {""})
@@ -439,20 +419,6 @@ class _Related:
     def autoscalers_of(self, kind: str, namespace: str, name: str) -> list[Object]:
         return self._autoscalers.get((kind, namespace, name), [])
 
-    def services_of(self, namespace: str, labels: Mapping[str, str]) -> list[Object]:
-        return [
-            service
-            for service in self._services.get(namespace, ())
-            if service["spec"].get("selector") and service["spec"]["selector"].items() <= labels.items()
-        ]
-
-    def budgets_of(self, namespace: str, labels: Mapping[str, str]) -> list[str]:
-        return [
-            budget["metadata"]["name"]
-            for budget in self._budgets.get(namespace, ())
-            if selects(budget["spec"].get("selector"), labels)
-        ]
-
     def ingresses_of(self, namespace: str, services: Iterable[Object]) -> list[str]:
         names = [
             name for service in services for name in self._ingresses.get((namespace, service["metadata"]["name"]), ())
@@ -460,27 +426,23 @@ class _Related:
         return list(dict.fromkeys(names))
 
     def covered(self, namespace: str, budget: Object) -> Object:
-        found = [
-            replicas
-            for labels, replicas in self._workloads.get(namespace, ())
-            if selects(budget["spec"].get("selector"), labels)
-        ]
+        found = [self._fewest[key] for key in self._workloads[namespace].selected(budget["spec"].get("selector"))]
         return {"workloads": len(found), "covered": sum(found)}
 
     def of_namespace(self, name: str) -> Object:
         def names(index: Mapping[str, list[Object]]) -> list[str]:
             return [thing["metadata"]["name"] for thing in index.get(name, ())]
 
-        pods = [labels for labels, _replicas in self._workloads.get(name, ())]
+        pods = self._workloads[name]
         policies = [
             policy
             for policy in self._policies.get(name, ())
-            if not pods or any(selects(policy["spec"].get("podSelector"), labels) for labels in pods)
+            if not pods or any(pods.selected(policy["spec"].get("podSelector")))
         ]
         # The API server fills in policyTypes.
         covered = {direction for policy in policies for direction in policy["spec"].get("policyTypes", ())}
         return {
-            "workloads": len(self._workloads.get(name, ())),
+            "workloads": len(pods),
             "quotas": names(self._quotas),
             "limit_ranges": names(self._limit_ranges),
             "network_policies": [policy["metadata"]["name"] for policy in policies],

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines
     compare,
     known_rules,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import (
     Exemption,
     exemptions_in,
@@ -28,8 +29,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reports i
     failure_message,
     report_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, Rule, rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, Scope, kinds_to_read
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule, rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, kinds_to_read
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 from audit_examples import NOW, ROOT, whole
 
@@ -206,9 +208,9 @@ def test_faults_of_the_caller_s_exemptions_are_told_at_once() -> None:
             rules(),
         )
     for words in (
-        "exemptions[0]: odd: no reason",
-        "exemptions[0]: even: there is no such rule",
-        "exemptions[1]: odd: no date",
+        "exemptions[0].reason: it is empty",
+        "exemptions[0].rules: even: there is no such rule",
+        "exemptions[1].until: July is not YYYY-MM-DD",
     ):
         assert words in str(caught.value)
 

@@ -6,8 +6,9 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.guard_rails import holds, plan, policies_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError, rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 
 RULES = rules_of(shipped_rules(), [])

@@ -9,9 +9,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingresses
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import Instance, instance_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reports import as_html
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import AuditError
 from ingress_examples import ANNOTATIONS, DATA, NOW, RULES, Object, found, ingress, looked_at, parts_of, rules_found
 
 
