@@ -18,6 +18,10 @@ options:
       junit:
         description: JUnit XML report, for CI. Findings are failed test cases.
         type: path
+      sarif:
+        description: SARIF 2.1.0 report, for code scanning and editors.
+        type: path
+        version_added: 0.4.0
       html:
         description: HTML report, a self-contained page.
         type: path

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import place_words
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
 
 DOCUMENTATION = r"""
@@ -52,7 +53,8 @@ def finding_lines(findings: Sequence[Mapping[str, Any]]) -> list[str]:
 def _line(finding: Mapping[str, Any]) -> str:
     name = "/".join(filter(None, [finding["namespace"], finding["name"]]))
     parts = f" ({'; '.join(finding['parts'])})" if finding["parts"] else ""
-    return f"{finding['severity']}: {finding['kind']} {name}: {finding['rule']}{parts}"
+    place = f" in {place_words(finding)}" if finding.get("file") else ""
+    return f"{finding['severity']}: {finding['kind']} {name}{place}: {finding['rule']}{parts}"
 
 
 class FilterModule:

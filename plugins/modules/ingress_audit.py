@@ -14,15 +14,19 @@ description:
   - Describes the annotations of ingress-nginx in Traefik's provider C(kubernetesIngressNGINX). The sources for each are
     in C(plugins/data/ingress-annotations.yml).
   - Fails if a finding is as severe as O(fail_on). Reports are written before that.
+  - Also fails if one of O(namespaces) does not exist, and with O(fail_on) or O(manifests) if there is no Ingress.
+  - With O(manifests), it reads files instead of a cluster.
   - Changes nothing in the cluster. Runs where the API can be reached, by default on the controller.
 version_added: 0.3.0
 author:
   - Plainkube contributors (@plainkube)
 extends_documentation_fragment:
   - plainkube.cluster.api_access
+  - plainkube.cluster.audit_manifests
   - plainkube.cluster.audit_reports
 requirements:
   - cryptography (Python), to read certificates
+  - PyYAML (Python), for manifests
   - Jinja2 (Python), for the HTML report
 attributes:
   check_mode:
@@ -163,6 +167,9 @@ findings:
     namespace: {description: Its namespace. Empty for cluster-wide objects., type: str}
     name: {description: Its name., type: str}
     parts: {description: The details with what to do., type: list}
+    file: {description: The manifest with the object. Empty for a cluster., type: str}
+    line: {description: The line at which the object begins. Null for a cluster., type: int}
+    source: {description: The template of the object according to Helm or kustomize., type: str}
 ingresses:
   description: Every Ingress.
   returned: success
@@ -188,29 +195,46 @@ ingresses:
         - With these changes, clients notice no difference after the migration. They have no effect before.
       type: str
     corrections: {description: Commands that make the same changes in the cluster., type: list}
+skipped:
+  description: Skipped rules, each with C(rule), C(reason) and C(objects), which is empty if it applies to all.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.4.0
 requests:
   description: Number of requests to the API.
   returned: always
   type: int
 """
 
+from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits, ingresses, ingresses_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit import (
+    audits,
+    ingress_manifests,
+    ingresses,
+    ingresses_io,
+    manifests_io,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
     require_template,
     write_pages,
     write_reports,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
     DESTINATIONS,
     IN_FRONT,
     INGRESS_NGINX,
+    Found,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.manifests import Manifests
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope, scope_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
@@ -221,15 +245,59 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 
 # A namespace, and the content of its page.
 Page = tuple[str, dict[str, Any]]
+OPTIONS = {
+    **ARGUMENTS,
+    **audit_reports.ARGUMENTS,
+    **manifests_io.ARGUMENTS,
+    "namespaces": {"type": "list", "elements": "str", "default": []},
+    "secrets": {"type": "str", "choices": list(ingresses_io.SECRETS), "default": ingresses_io.CERTIFICATES},
+    "expiry_days": {"type": "int", "default": 21},
+    "allow_snippets": {"type": "bool", "default": False},
+    "allow_cross_namespace": {"type": "bool", "default": False},
+    "destination": {"type": "str", "choices": list(DESTINATIONS), "default": DESTINATIONS[0]},
+    "compare": {"type": "bool", "default": False},
+    "in_front": {"type": "str", "choices": list(IN_FRONT), "default": IN_FRONT[0]},
+    "configured_options": {"type": "list", "elements": "str", "default": []},
+    "controllers": {"type": "list", "elements": "str", "default": [INGRESS_NGINX]},
+    "fail_on": {"type": "str", "choices": [*SEVERITIES, audits.NEVER], "default": audits.NEVER},
+    "shipped_rules": {"type": "list", "elements": "dict"},
+    "annotations": {"type": "dict"},
+    "report_folder": {"type": "path"},
+}
 
 
-def gather(options: dict[str, Any], api: Api, now: datetime) -> tuple[audits.Audit, dict[str, Any], list[Page]]:
-    """Read the cluster and check it. Returns the findings, everything for the reports, and the same for each namespace.
+@dataclass
+class Source:
+    """What was read from a cluster or from manifests."""
+
+    found: Found
+    warnings: list[str]
+    requests: int = 0
+    manifests: Manifests | None = None
+
+
+def read(options: dict[str, Any], scope: Scope) -> Source:
+    """Read the manifests, or else the cluster. Raises PlainkubeError."""
+    if options["manifests"]:
+        files = manifests_io.read_manifests(
+            options["manifests"], ingress_manifests.KINDS, options["manifests_namespace"]
+        )
+        warnings = files.warnings + scope.require_found(files.namespaces, "the manifests")
+        return Source(ingress_manifests.found_in(files, options["secrets"]), warnings, manifests=files)
+    api = Api(options)
+    found = ingresses_io.read_cluster(api, options["secrets"])
+    warnings = ingresses_io.require_namespaces(api, found, scope, options["fail_on"] != audits.NEVER)
+    return Source(found, warnings, api.requests)
+
+
+def gather(
+    options: dict[str, Any], source: Source, scope: Scope, now: datetime
+) -> tuple[audits.Audit, dict[str, Any], list[Page]]:
+    """Check the Ingresses. Returns the findings, everything for the reports, and the same for each namespace.
 
     Raises PlainkubeError.
     """
-    rules = ingresses.rules_of(options["shipped_rules"] or [])
-    found = ingresses_io.read_cluster(api, options["secrets"])
+    rules, found = ingresses.rules_of(options["shipped_rules"] or []), source.found
     given = ingresses.circumstances(
         found,
         options["annotations"] or {},
@@ -242,14 +310,24 @@ def gather(options: dict[str, Any], api: Api, now: datetime) -> tuple[audits.Aud
         configured_options=options["configured_options"],
         controllers=options["controllers"],
     )
-    audit, rows = ingresses.evaluate(given, rules, options["namespaces"])
+    audit, rows = ingresses.evaluate(given, rules, scope.namespaces)
+    # A report about a cluster may be empty, but a gate must have checked something.
+    if not rows and (source.manifests or options["fail_on"] != audits.NEVER):
+        where = (
+            "the selected namespaces" if scope.namespaces else "the manifests" if source.manifests else "the cluster"
+        )
+        raise AuditError(f"nothing was audited: there is no Ingress in {where}; check that you audit the right place")
+    audit.warnings += source.warnings
+    if source.manifests:
+        source.manifests.locate(audit.findings)
     if options["compare"]:
         (other,) = set(DESTINATIONS) - {options["destination"]}
-        _audit, others = ingresses.evaluate(ingresses.moved_to(other, given), rules, options["namespaces"])
+        _audit, others = ingresses.evaluate(ingresses.moved_to(other, given), rules, scope.namespaces)
         rows = ingresses.side_by_side({options["destination"]: rows, other: others})
 
     said = {"now": now, "fail_on": options["fail_on"]}
-    name, kinds = options["cluster_name"], {"IngressClass": len(found.classes), "Service": len(found.services)}
+    name = options["cluster_name"]
+    kinds = {"IngressClass": len(found.classes) - len(found.assumed_classes), "Service": len(found.services)}
     pages = [
         (namespace, ingresses.report_of(f"{name}: {namespace}", part, rules, own, **said))
         for namespace, part, own in (ingresses.by_namespace(audit, rows, given) if options["report_folder"] else ())
@@ -259,33 +337,13 @@ def gather(options: dict[str, Any], api: Api, now: datetime) -> tuple[audits.Aud
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec={
-            **ARGUMENTS,
-            **audit_reports.ARGUMENTS,
-            "namespaces": {"type": "list", "elements": "str", "default": []},
-            "secrets": {"type": "str", "choices": list(ingresses_io.SECRETS), "default": ingresses_io.CERTIFICATES},
-            "expiry_days": {"type": "int", "default": 21},
-            "allow_snippets": {"type": "bool", "default": False},
-            "allow_cross_namespace": {"type": "bool", "default": False},
-            "destination": {"type": "str", "choices": list(DESTINATIONS), "default": DESTINATIONS[0]},
-            "compare": {"type": "bool", "default": False},
-            "in_front": {"type": "str", "choices": list(IN_FRONT), "default": IN_FRONT[0]},
-            "configured_options": {"type": "list", "elements": "str", "default": []},
-            "controllers": {"type": "list", "elements": "str", "default": [INGRESS_NGINX]},
-            "fail_on": {"type": "str", "choices": [*SEVERITIES, audits.NEVER], "default": audits.NEVER},
-            "shipped_rules": {"type": "list", "elements": "dict"},
-            "annotations": {"type": "dict"},
-            "report_folder": {"type": "path"},
-        },
-        supports_check_mode=True,
-    )
+    module = AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True)
     module.no_log_values.update(secrets_in(module.params))
     options = module.params
     paths, folder = options["reports"] or {}, options["report_folder"]
     pages_wanted = paths.get("html") or folder
     for name, there in (
-        ("kubernetes", HAS_KUBERNETES),
+        ("kubernetes", HAS_KUBERNETES or options["manifests"]),
         ("cryptography", ingresses_io.HAS_CRYPTOGRAPHY or options["secrets"] != ingresses_io.CERTIFICATES),
         ("Jinja2", audit_reports.HAS_JINJA2 or not pages_wanted),
     ):
@@ -293,22 +351,25 @@ def main() -> None:
             module.fail_json(msg=missing_required_lib(name))
     try:
         require_template({"html": pages_wanted}, options["report_template"])
-        api = Api(options)
-        audit, report, pages = gather(options, api, datetime.now(timezone.utc))
+        scope = scope_of(options["namespaces"])
+        source = read(options, scope)
+        audit, report, pages = gather(options, source, scope, datetime.now(timezone.utc))
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])
             if folder:
                 write_pages(folder, pages, options["report_template"])
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
+    for warning in (*audit.warnings, *audit_reports.skipped_warning(report)):
+        module.warn(warning)
     counts = {entry["rule"]: entry["new"] for entry in report["summary"]["by_rule"] if entry["new"]}
-    said = {"changed": False, "requests": api.requests, "summary": {**report["moves"], "by_rule": counts}}
+    said = {"changed": False, "requests": source.requests, "summary": {**report["moves"], "by_rule": counts}}
     severe = audits.breaches(audit.findings, options["fail_on"])
     if severe:
         module.fail_json(msg=audit_reports.failure_message(severe, options["fail_on"]), **said)
-    keys = ("rule", "severity", "kind", "namespace", "name", "parts")
+    keys = ("rule", "severity", "kind", "namespace", "name", "parts", "file", "line", "source")
     findings = [{key: finding[key] for key in keys} for finding in report["findings"]]
-    module.exit_json(findings=findings, ingresses=report["ingresses"], **said)
+    module.exit_json(findings=findings, ingresses=report["ingresses"], skipped=report["skipped"], **said)
 
 
 if __name__ == "__main__":

@@ -6,23 +6,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: workload_audit
-short_description: Audit the workloads of a cluster
+short_description: Audit the workloads of a cluster, or their manifests
 description:
   - Reads the cluster once, with one paged list for each kind that a rule needs, and reports every object that breaks a
-    rule, grouped by its owner.
+    rule, grouped by its owner. With O(manifests), it reads files instead.
   - Rules are data. You can change and disable the built-in rules, and add your own. Objects and namespaces can be
     exempted with annotations or O(exemptions), always with a reason and a last day.
-  - Fails if a new finding is at least as severe as O(fail_on), or if the cluster has no workloads. Reports are written
-    before that.
+  - Fails if a new finding is at least as severe as O(fail_on). Reports are written before that.
+  - Also fails if there is nothing to audit, or if one of O(namespaces) does not exist.
   - Changes nothing in the cluster. Runs where the API can be reached, by default on the controller.
 version_added: 0.2.0
 author:
   - Plainkube contributors (@plainkube)
 extends_documentation_fragment:
   - plainkube.cluster.api_access
+  - plainkube.cluster.audit_manifests
   - plainkube.cluster.audit_reports
 requirements:
   - jmespath (Python)
+  - PyYAML (Python), for manifests
   - Jinja2 (Python), for the HTML report
 attributes:
   check_mode:
@@ -42,6 +44,7 @@ options:
   exemptions:
     description:
       - Exemptions for objects that cannot be annotated. An expired exemption no longer applies, and is a finding.
+      - An exemption that matches no finding is a warning. An empty list in an exemption is an error.
     type: list
     elements: dict
     default: []
@@ -137,6 +140,15 @@ EXAMPLES = r"""
       junit: audit.xml
   delegate_to: localhost
   vars: {ansible_become: false}
+
+- name: Audit the output of helm template
+  plainkube.cluster.workload_audit:
+    manifests: [rendered.yaml]
+    manifests_namespace: shop
+    reports:
+      sarif: audit.sarif
+  delegate_to: localhost
+  vars: {ansible_become: false}
 """
 
 RETURN = r"""
@@ -175,38 +187,49 @@ findings:
     state: {description: "V(new), V(known) or V(exempt).", type: str}
     until: {description: The last day of an exemption., type: str}
     reason: {description: The reason of an exemption. Also set if the rule only warns., type: str}
+    file: {description: The manifest with the object. Empty for a cluster., type: str}
+    line: {description: The line at which the object begins. Null for a cluster., type: int}
+    source: {description: The template of the object according to Helm or kustomize., type: str}
 resolved:
   description: Entries in the baseline that no longer exist.
   returned: success
   type: list
   elements: dict
+skipped:
+  description: Skipped rules, each with C(rule), C(reason) and C(objects), which is empty if it applies to all.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.4.0
 requests:
   description: Number of requests to the API.
   returned: always
   type: int
 """
 
-import json
 from datetime import datetime, timezone
-from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits, manifests_io, workload_manifests
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
+    hold_baseline,
     read_baseline,
     read_cluster,
     require_replaceable,
     require_template,
-    write,
     write_reports,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import baseline_of, compare, only_warn
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import waivers_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import idle_waivers, waivers_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import HAS_JMESPATH
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import (
+    SEVERITIES,
+    require_enabled,
+    rules_of,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import scope_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
@@ -223,47 +246,60 @@ class Run:
         """Check the options. Raises PlainkubeError."""
         self.options = options
         self.rules = rules_of(options["shipped_rules"] or [], options["rules"])
+        require_enabled(self.rules.values())
         self.waivers = waivers_of(options["exemptions"], self.rules)
-        self.warnings: list[str] = []
+        self.scope = scope_of(options["namespaces"], options["exclude_namespaces"])
         self.baseline = None
         if options["write_baseline"]:
             require_replaceable(options["baseline"])
         elif options["baseline"]:
             self.baseline = read_baseline(options["baseline"])
-        self.scope = Scope(tuple(options["namespaces"]), tuple(options["exclude_namespaces"]))
+        self.looked_at: dict[str, int] = {}
+        self.not_audited: dict[str, int] = {}
+        self.requests = 0
 
-    def gather(self, api: Api, now: datetime) -> tuple[audits.Audit, dict[str, Any]]:
-        """Read the cluster and check it against the rules. Returns the findings, and everything for the reports."""
+    def of_cluster(self, now: datetime) -> audits.Audit:
+        """Read the cluster and check it against the rules."""
+        api = Api(self.options)
         cluster = read_cluster(api, self.rules.values(), self.scope)
+        self.looked_at, self.requests = cluster.looked_at, api.requests
+        warnings = self.scope.require_found(cluster.all_namespaces, "the cluster")
         audits.require_something(cluster.looked_at, self.scope.is_whole_cluster)
-        namespaces = {
-            name: thing["metadata"] for (_namespace, name), thing in cluster.kept.get("Namespace", {}).items()
-        }
-        audit = audits.evaluate(cluster.subjects(), self.rules, now, self.waivers, namespaces)
+        audit = audits.evaluate(cluster.subjects(), self.rules, now, self.waivers, cluster.namespaces)
+        audit.warnings += warnings
+        return audit
+
+    def of_manifests(self, now: datetime) -> audits.Audit:
+        """Read the manifests and check them against the rules."""
+        options = self.options
+        found = manifests_io.read_manifests(
+            options["manifests"], workload_manifests.KINDS, options["manifests_namespace"]
+        )
+        warnings = found.warnings + self.scope.require_found(found.namespaces, "the manifests")
+        audit, self.looked_at = workload_manifests.audit_manifests(found, self.rules, self.scope, now, self.waivers)
+        self.not_audited = found.others
+        audit.warnings += warnings
+        return audit
+
+    def gather(self, now: datetime) -> tuple[audits.Audit, dict[str, Any]]:
+        """Return the findings, and everything for the reports."""
+        audit = self.of_manifests(now) if self.options["manifests"] else self.of_cluster(now)
+        audits.require_checked(audit, self.looked_at, self.not_audited)
         baseline = baseline_of(audit.findings, self.rules) if self.options["write_baseline"] else self.baseline
         if baseline is not None:
             compare(audit, baseline)
-        self.warnings = only_warn(audit, self.rules, baseline)
+        audit.warnings += only_warn(audit, self.rules, baseline)
+        audit.warnings += idle_waivers(self.waivers, audit.used, audit.checked, self.scope, now.date())
         report = audit_reports.report_of(
             audit,
             self.rules,
             cluster=self.options["cluster_name"],
             now=now,
-            looked_at=cluster.looked_at,
+            looked_at=self.looked_at,
             fail_on=self.options["fail_on"],
+            not_audited=self.not_audited,
         )
         return audit, report
-
-
-def hold_baseline(run: Run, audit: audits.Audit, check_mode: bool) -> bool:
-    """Write the baseline if it differs, and return whether it does."""
-    path = run.options["baseline"]
-    text = json.dumps(baseline_of(audit.findings, run.rules), indent=1) + "\n"
-    if Path(path).is_file() and Path(path).read_text(encoding="utf-8") == text:
-        return False
-    if not check_mode:
-        write(path, text)
-    return True
 
 
 TEXTS = {"type": "list", "elements": "str"}
@@ -275,36 +311,31 @@ EXEMPTION = {
     "namespaces": TEXTS,
     "names": TEXTS,
 }
+OPTIONS = {
+    **ARGUMENTS,
+    **audit_reports.ARGUMENTS,
+    **manifests_io.ARGUMENTS,
+    "rules": {"type": "list", "elements": "dict", "default": []},
+    "exemptions": {"type": "list", "elements": "dict", "default": [], "options": EXEMPTION},
+    "namespaces": {**TEXTS, "default": []},
+    "exclude_namespaces": {**TEXTS, "default": []},
+    "fail_on": {"type": "str", "choices": [*SEVERITIES, audits.NEVER], "default": "high"},
+    "baseline": {"type": "path"},
+    "write_baseline": {"type": "bool", "default": False},
+    "shipped_rules": {"type": "list", "elements": "dict"},
+}
 
 
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
-        argument_spec={
-            **ARGUMENTS,
-            **audit_reports.ARGUMENTS,
-            "rules": {"type": "list", "elements": "dict", "default": []},
-            "exemptions": {
-                "type": "list",
-                "elements": "dict",
-                "default": [],
-                "options": EXEMPTION,
-            },
-            "namespaces": {**TEXTS, "default": []},
-            "exclude_namespaces": {**TEXTS, "default": []},
-            "fail_on": {"type": "str", "choices": [*SEVERITIES, audits.NEVER], "default": "high"},
-            "baseline": {"type": "path"},
-            "write_baseline": {"type": "bool", "default": False},
-            "shipped_rules": {"type": "list", "elements": "dict"},
-        },
-        required_if=[("write_baseline", True, ["baseline"])],
-        supports_check_mode=True,
+        argument_spec=OPTIONS, required_if=[("write_baseline", True, ["baseline"])], supports_check_mode=True
     )
     module.no_log_values.update(secrets_in(module.params))
     options = module.params
     paths = options["reports"] or {}
     for name, there in (
-        ("kubernetes", HAS_KUBERNETES),
+        ("kubernetes", HAS_KUBERNETES or options["manifests"]),
         ("jmespath", HAS_JMESPATH),
         ("Jinja2", audit_reports.HAS_JINJA2 or not paths.get("html")),
     ):
@@ -313,14 +344,15 @@ def main() -> None:
     try:
         require_template(paths, options["report_template"])
         run = Run(options)
-        api = Api(options)
-        audit, report = run.gather(api, datetime.now(timezone.utc))
-        changed = options["write_baseline"] and hold_baseline(run, audit, module.check_mode)
+        audit, report = run.gather(datetime.now(timezone.utc))
+        changed = options["write_baseline"] and hold_baseline(
+            options["baseline"], baseline_of(audit.findings, run.rules), module.check_mode
+        )
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
-    for warning in run.warnings:
+    for warning in (*audit.warnings, *audit_reports.skipped_warning(report)):
         module.warn(warning)
     summary, severe = report["summary"], audits.breaches(audit.findings, options["fail_on"])
     if severe:
@@ -328,14 +360,14 @@ def main() -> None:
         module.fail_json(
             msg=audit_reports.failure_message(severe, options["fail_on"]),
             changed=changed,
-            requests=api.requests,
+            requests=run.requests,
             looked_at=report["looked_at"],
             summary={key: value for key, value in summary.items() if not isinstance(value, list)},
         )
     module.exit_json(
         changed=changed,
-        requests=api.requests,
-        **{key: report[key] for key in ("looked_at", "summary", "findings", "resolved")},
+        requests=run.requests,
+        **{key: report[key] for key in ("looked_at", "summary", "findings", "resolved", "skipped")},
     )
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -14,8 +15,10 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import require_known_format
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.manifest_shapes import TEXT, faults_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLUSTER_WIDE, Object
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule, all_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.sarif import sarif_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
     HELM_LABELS,
@@ -25,6 +28,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects 
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
+    FileError,
+    one_document,
+    read_bytes,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
     Api,
@@ -41,6 +49,10 @@ FOLDER_MODE = 0o700
 NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 # The number of rules that a message names; further ones are counted.
 SHOWN_RULES = 5
+BASELINE_SHAPE = {
+    "rules": [TEXT],
+    "findings!": [{"rule!": TEXT, "kind!": TEXT, "namespace!": TEXT, "name!": TEXT, "parts!": [TEXT]}],
+}
 
 
 def read_cluster(api: Api, rules: Iterable[Rule], scope: Scope) -> Cluster:
@@ -149,18 +161,30 @@ def deprecated_requests(metrics: str) -> list[dict[str, str]]:
 
 def require_replaceable(path: str) -> None:
     """Raise AuditError if a baseline from a newer release is at this path. A damaged one may be replaced."""
-    with contextlib.suppress(OSError, ValueError):
-        require_known_format(json.loads(Path(path).read_text(encoding="utf-8")), f"baseline {path}")
+    with contextlib.suppress(FileError):
+        require_known_format(one_document(read_bytes(path), path).data, f"baseline {path}")
 
 
 def read_baseline(path: str) -> Any:
-    """Return a baseline file's content. Raises AuditError."""
-    try:
-        return json.loads(Path(path).read_text(encoding="utf-8"))
-    except FileNotFoundError as error:
-        raise AuditError(f"baseline {path}: the file does not exist; create it with write_baseline") from error
-    except (OSError, ValueError) as error:
-        raise AuditError(f"cannot read baseline {path}: {error}") from error
+    """Return a baseline file's content. Raises PlainkubeError."""
+    source = f"baseline {path}"
+    if not os.path.lexists(path):
+        raise AuditError(f"{source}: the file does not exist; create it with write_baseline")
+    document = one_document(read_bytes(path, source), source)
+    require_known_format(document.data, source)
+    for where, problem in faults_in(document.data, BASELINE_SHAPE):
+        raise document.error(where, problem, "Correct it, or write the file again with write_baseline.")
+    return document.data
+
+
+def hold_baseline(path: str, baseline: Object, check_mode: bool) -> bool:
+    """Write a baseline unless the file has this content, and return whether it differs. Raises PlainkubeError."""
+    with contextlib.suppress(FileError):
+        if one_document(read_bytes(path), path).data == baseline:
+            return False
+    if not check_mode:
+        write(path, json.dumps(baseline, indent=1) + "\n")
+    return True
 
 
 def require_template(paths: Mapping[str, str], template: str | None) -> None:
@@ -174,6 +198,7 @@ def write_reports(paths: Mapping[str, str], report: Mapping[str, Any], template:
     texts: dict[str, Callable[[], str]] = {
         "json": lambda: audit_reports.as_json(report),
         "junit": lambda: audit_reports.as_junit(report),
+        "sarif": lambda: audit_reports.as_json(sarif_of(report, Path.cwd())),
         "html": lambda: audit_reports.as_html(report, template or ""),
     }
     for name, text in texts.items():
@@ -196,6 +221,6 @@ def write_pages(folder: str, reports: Iterable[tuple[str, Mapping[str, Any]]], t
 def write(path: str, text: str) -> None:
     """Write one file. Raises PlainkubeError."""
     try:
-        write_atomically(path, text.encode(), FILE_MODE)
+        write_atomically(path, text.encode(errors="replace"), FILE_MODE)
     except OSError as error:
         raise PlainkubeError(f"cannot write {path}: {error}") from error

@@ -24,6 +24,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects 
 
 NEVER = "never"
 STATES = ("new", "known", "exempt")
+NEEDS_CLUSTER = "it needs a cluster"
+# The number of objects that a message names; further ones are counted.
+SHOWN_OBJECTS = 5
 
 
 @dataclass
@@ -42,6 +45,10 @@ class Finding:
     # Only for exempt findings. Those of a rule that only warns have a reason too.
     until: str = ""
     reason: str = ""
+    # Only for manifests. source: the template from which the file was rendered, if it says so.
+    file: str = ""
+    line: int | None = None
+    source: str = ""
 
     @property
     def object(self) -> tuple[str, str, str, str]:
@@ -55,6 +62,14 @@ class Finding:
 
 
 @dataclass
+class Skipped:
+    """Why a rule was not checked: for some objects, or at all if it names none."""
+
+    reason: str
+    objects: list[str] = field(default_factory=list)
+
+
+@dataclass
 class Audit:
     """The result of an audit."""
 
@@ -63,6 +78,34 @@ class Audit:
     checked: dict[str, int] = field(default_factory=dict)
     # Findings in the baseline that no longer exist.
     resolved: list[Object] = field(default_factory=list)
+    skipped: dict[str, Skipped] = field(default_factory=dict)
+    # The exemptions from the options that cover a finding.
+    used: set[Waiver] = field(default_factory=set)
+    warnings: list[str] = field(default_factory=list)
+
+    def skip(self, rule: str, reason: str, kind: str, namespace: str, name: str) -> None:
+        """Note that a rule was not checked for one object."""
+        self.skipped.setdefault(rule, Skipped(reason)).objects.append(object_name(kind, namespace, name))
+
+
+def object_name(kind: str, namespace: str, name: str) -> str:
+    """Return an object as messages name it."""
+    return f"{kind} {namespace}/{name}" if namespace and kind != "Namespace" else f"{kind} {name}"
+
+
+def place_words(found: Mapping[str, Any]) -> str:
+    """Return file and line of a finding for messages, empty for one in a cluster."""
+    if not found.get("file"):
+        return ""
+    return f"{found['file']}:{found['line']}" + (f", from {found['source']}" if found["source"] else "")
+
+
+def skipped_words(entry: Mapping[str, Any]) -> str:
+    """Return for what and why a rule in a report was skipped."""
+    objects = entry["objects"]
+    rest = f" and {len(objects) - SHOWN_OBJECTS} more" if len(objects) > SHOWN_OBJECTS else ""
+    named = f" for {', '.join(objects[:SHOWN_OBJECTS])}{rest}" if objects else ""
+    return f"skipped{named}: {entry['reason']}"
 
 
 def evaluate(
@@ -75,7 +118,7 @@ def evaluate(
     """Check every subject against every enabled rule.
 
     namespaces: the metadata of each namespace, whose exemptions apply to everything in it. Raises AuditError for a rule
-    that cannot be evaluated.
+    that cannot be evaluated. A subject can have "unknown": the facts that it lacks, each with the reason.
     """
     enabled = [rule for rule in rules.values() if rule.enabled]
     by_kind: dict[str, list[tuple[Rule, Callable[[Object], list[str] | None]]]] = {kind: [] for kind in SUBJECT_KINDS}
@@ -85,6 +128,7 @@ def evaluate(
             by_kind[kind].append((rule, eye))
     given = {name: exemptions_in(metadata, rules) for name, metadata in (namespaces or {}).items()}
     audit = Audit(checked={rule.id: 0 for rule in enabled})
+    facts = {rule.id: rule.facts for rule in enabled}
     today = now.date()
     for subject in subjects:
         kind = subject["kind"]
@@ -99,14 +143,18 @@ def evaluate(
         for rule, eye in by_kind.get(kind, by_kind["Pod"]):
             if any(fnmatchcase(within, pattern) for pattern in rule.not_in_namespaces):
                 continue
+            if unknown := [why for fact, why in subject.get("unknown", {}).items() if fact in facts[rule.id]]:
+                audit.skip(rule.id, unknown[0], kind, within, name)
+                continue
             audit.checked[rule.id] += 1
             parts = eye(subject)
             if parts is None:
                 continue
             finding = Finding(rule.id, rule.severity, kind, within, name, parts, subject["facts"].get("replicas"))
             reasons = [*own, *given.get(within, ())] if kind != "Cluster" else []
-            reasons += [waiver.exemption for waiver in waivers if waiver.covers(kind, within, name)]
-            _exempt(finding, reasons, today)
+            covering = [item for item in waivers if item.exemption.rule == rule.id and item.covers(kind, within, name)]
+            audit.used.update(covering)
+            _exempt(finding, [*reasons, *(waiver.exemption for waiver in covering)], today)
             audit.findings.append(finding)
     audit.findings.sort(
         key=lambda item: (SEVERITIES.index(item.severity), item.rule, item.namespace, item.kind, item.name)
@@ -212,6 +260,16 @@ def require_something(looked_at: Mapping[str, int], whole_cluster: bool) -> None
         raise AuditError(
             f"nothing was audited: {where} ({seen or 'nothing else either'}); check that this is the right cluster, "
             "and the spelling of the namespaces"
+        )
+
+
+def require_checked(audit: Audit, looked_at: Mapping[str, int], others: Mapping[str, int]) -> None:
+    """Raise AuditError if no rule checked any object. others: the objects of kinds that are not audited."""
+    if not any(audit.checked.values()):
+        seen = ", ".join(f"{count} {kind}" for kind, count in {**others, **looked_at}.items())
+        raise AuditError(
+            f"nothing was audited: no enabled rule applies to these objects ({seen or 'none in these namespaces'}); "
+            "check the objects, the namespaces, and kinds and not_in_namespaces of the rules"
         )
 
 

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit, Finding
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit, Finding, object_name
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule
@@ -60,7 +60,12 @@ def compare(audit: Audit, baseline: Any) -> None:
         found.add(finding.object)
         if finding.state == "new" and finding.object in known and finding.stable_parts <= known[finding.object][1]:
             finding.state = "known"
-    audit.resolved = [entry for key, (entry, _parts) in known.items() if key not in found]
+    audit.resolved = [entry for key, (entry, _parts) in known.items() if key not in found and not _skipped(audit, *key)]
+
+
+def _skipped(audit: Audit, rule: str, kind: str, namespace: str, name: str) -> bool:
+    skipped = audit.skipped.get(rule)
+    return skipped is not None and (not skipped.objects or object_name(kind, namespace, name) in skipped.objects)
 
 
 def known_rules(rules: Mapping[str, Rule], baseline: Mapping[str, Any] | None) -> set[str]:

@@ -103,7 +103,7 @@ class Instance:
 
 @dataclass
 class Found:
-    """What was read from a cluster. secrets and certificates are None if they were not to be read."""
+    """What was read from a cluster or from manifests. secrets and certificates are None if they were not to be read."""
 
     ingresses: list[Object] = field(default_factory=list)
     classes: dict[str, Object] = field(default_factory=dict)
@@ -112,6 +112,12 @@ class Found:
     secrets: set[Key] | None = None
     certificates: dict[Key, Certificate] | None = None
     instances: list[Instance] = field(default_factory=list)
+    # The rest is for manifests. The rules that cannot be checked, with the reason.
+    skipped: dict[str, str] = field(default_factory=dict)
+    # The same for rules that cannot be checked for some Ingresses, with these.
+    skipped_for: dict[str, tuple[str, set[Key]]] = field(default_factory=dict)
+    # Those of the classes that are only known by their name.
+    assumed_classes: set[str] = field(default_factory=set)
 
 
 @dataclass(frozen=True)

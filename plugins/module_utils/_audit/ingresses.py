@@ -17,7 +17,7 @@ from types import MappingProxyType
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingress_moves, reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit, Finding, breaches
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit, Finding, Skipped, breaches
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_corrections import (
     changes_for,
@@ -51,6 +51,12 @@ CHANGE, CHECK, READY = "change", "check", "ready"
 VERDICTS = (CHANGE, CHECK, READY)
 # Findings about a controller or its class that concern the clients of all its Ingresses.
 FOR_ALL = ("class-of-second-instance", "option-protects", "option-differs", "defaults-differ")
+CERTIFICATE_RULES = (
+    "certificate-not-valid",
+    "certificate-expired",
+    "certificate-expires",
+    "certificate-for-other-hosts",
+)
 
 
 # --- Controllers ------------------------------------------------------------------------------------------------------
@@ -250,16 +256,23 @@ def evaluate(
     namespaces: patterns for the namespaces to include, by default all.
     """
     patterns = list(namespaces)
-    audit = IngressAudit(checked=dict.fromkeys(rules, 0))
+    skipped = {rule: Skipped(reason) for rule, reason in given.found.skipped.items() if rule in rules}
+    audit = IngressAudit(checked={rule: 0 for rule in rules if rule not in skipped}, skipped=skipped)
     rows = []
 
     def note(rule: str, kind: str, namespace: str, name: str, parts: list[str]) -> None:
+        if rule in given.found.skipped:
+            return
+        reason, keys = given.found.skipped_for.get(rule, ("", ()))
+        if (namespace, name) in keys and (not parts or rule not in CERTIFICATE_RULES):
+            audit.skip(rule, reason, kind, namespace, name)
+            return
         audit.checked[rule] += 1
         if parts:
             audit.findings.append(Finding(rule, rules[rule].severity, kind, namespace, name, parts))
 
     defaults = default_classes(given.found.classes)
-    for name in sorted(given.found.classes):
+    for name in sorted(set(given.found.classes) - given.found.assumed_classes):
         others = [other for other in defaults if other != name]
         beside = [f"in addition to {', '.join(others)}"] if name in defaults and others else []
         note("class-defaults", "IngressClass", "", name, beside)
@@ -403,9 +416,17 @@ def by_namespace(
     for ingress in given.ingresses:
         controllers.setdefault(ingress.namespace, set()).add(ingress.served_by)
     for namespace, own in listed.items():
-        checked = {rule: len(own) if rule in CHECKS else audit.checked[rule] for rule in (*CHECKS, *FOR_ALL)}
+        rules = [rule for rule in (*CHECKS, *FOR_ALL) if rule in audit.checked]
+        checked = {rule: len(own) if rule in CHECKS else audit.checked[rule] for rule in rules}
+        # A page names no Ingresses of other teams.
+        skipped = {
+            rule: Skipped(entry.reason, names)
+            for rule, entry in audit.skipped.items()
+            if (names := [name for name in entry.objects if name.startswith(f"Ingress {namespace}/")])
+            or not entry.objects
+        }
         about = [finding for name in sorted(controllers[namespace]) for finding in audit.for_all[name]]
-        yield namespace, Audit([*about, *findings.get(namespace, [])], checked=checked), own
+        yield namespace, Audit([*about, *findings.get(namespace, [])], checked=checked, skipped=skipped), own
 
 
 def service_kept(thing: Mapping[str, Any]) -> Object:

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingress_objects, ingresses
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope, is_pattern
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Forbidden
@@ -75,6 +76,30 @@ def read_cluster(api: Api, secrets: str) -> ingress_objects.Found:
     if missing:
         raise AuditError("; ".join(missing) + "; docs/ingress-migration.md has a ClusterRole with all permissions")
     return found
+
+
+def require_namespaces(api: Api, found: ingress_objects.Found, scope: Scope, is_gate: bool) -> list[str]:
+    """Raise AuditError for chosen namespaces that do not exist, and return warnings. Raises ApiErrors.
+
+    The API is only asked for those in which nothing was found, because the permission for that is optional.
+    """
+    existing = {
+        namespace for namespace, _name in (*map(key_of, found.ingresses), *found.services, *(found.secrets or ()))
+    }
+    warnings = []
+    for name in scope.namespaces:
+        if name in existing or is_pattern(name):
+            continue
+        try:
+            if api.get(RESOURCES["Namespace"].path(name=name)) is None:
+                continue
+        except Forbidden as error:
+            words = f"namespaces: nothing was found in {name}, and it may not exist: {error}"
+            if is_gate:
+                raise AuditError(f"{words}. Correct the name, or grant this permission") from error
+            warnings.append(f"{words}.")
+        existing.add(name)
+    return warnings + scope.require_found(existing, "the cluster")
 
 
 def _with_options(api: Api, instance: ingress_objects.Instance) -> ingress_objects.Instance:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 from functools import lru_cache
@@ -17,10 +16,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits im
     Finding,
     as_data,
     breaches,
+    object_name,
+    place_words,
+    skipped_words,
     summary_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import plural
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, Rule
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.report_text import xml_text
 
 try:
     import jinja2
@@ -30,15 +34,13 @@ except ImportError:
     HAS_JINJA2 = False
 
 Object = dict[str, Any]
-FORMATS = ("json", "junit", "html")
+FORMATS = ("json", "junit", "sarif", "html")
 # Documented by the fragment audit_reports.
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "reports": {"type": "dict", "options": {name: {"type": "path"} for name in FORMATS}},
     "cluster_name": {"type": "str", "default": "Kubernetes cluster"},
     "report_template": {"type": "str"},
 }
-# Characters that XML 1.0 cannot represent.
-NOT_XML = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 
 def report_of(
@@ -49,8 +51,9 @@ def report_of(
     now: datetime,
     looked_at: Mapping[str, int],
     fail_on: str,
+    not_audited: Mapping[str, int] | None = None,
 ) -> Object:
-    """Return everything in a report as plain data."""
+    """Return everything in a report as plain data. not_audited: the objects of other kinds in manifests."""
     return {
         "cluster": cluster,
         "time": now.strftime("%Y-%m-%dT%H:%M:%SZ"),
@@ -60,6 +63,12 @@ def report_of(
         "summary": summary_of(audit, rules),
         "findings": as_data(audit.findings),
         "resolved": audit.resolved,
+        "skipped": [
+            {"rule": name, "title": rules[name].title, "reason": entry.reason, "objects": entry.objects}
+            for name, entry in audit.skipped.items()
+        ],
+        "warnings": audit.warnings,
+        "not_audited": dict(not_audited or {}),
         "rules": {
             name: {key: getattr(rules[name], key) for key in ("title", "why", "severity", "fix", "leaves_alone")}
             for name in audit.checked
@@ -74,51 +83,44 @@ def as_json(report: Mapping[str, Any]) -> str:
 
 def as_junit(report: Mapping[str, Any]) -> str:
     """Return a report for CI: a suite for each rule, a failed case for each new finding, a skipped case for other
-    findings.
+    findings and for a rule that was skipped.
 
-    A rule without findings has one passed case.
+    Any other rule has one passed case.
     """
-    cases: dict[str, list[ElementTree.Element]] = {name: [] for name in report["rules"]}
-    failures = skipped = 0
+    cases: dict[str, list[ElementTree.Element]] = {entry["rule"]: [] for entry in report["summary"]["by_rule"]}
     for found in report["findings"]:
-        rule = report["rules"][found["rule"]]
-        case = ElementTree.Element("testcase", classname=found["rule"], name=_xml(object_title(found)))
-        if found["state"] == "new":
-            failures += 1
-            text = "\n".join((*found["parts"], f"Why: {rule['why']}", f"What to do: {rule['fix']}"))
-            failure = ElementTree.SubElement(
-                case, "failure", type=found["severity"], message=_xml(f"{rule['title']}: {', '.join(found['parts'])}")
-            )
-            failure.text = _xml(text)
-        else:
-            skipped += 1
-            words = found["reason"] or "in the baseline"
-            if found["state"] == "exempt":
-                words = f"exempt until {found['until']}: {found['reason']}"
-            ElementTree.SubElement(case, "skipped", message=_xml(words))
-        cases[found["rule"]].append(case)
-    root = ElementTree.Element("testsuites", name=_xml(f"audit of {report['cluster']}"))
-    total = 0
+        cases[found["rule"]].append(_case(found, report["rules"][found["rule"]]))
+    for entry in report["skipped"]:
+        case = ElementTree.Element("testcase", classname=entry["rule"], name=entry["title"])
+        ElementTree.SubElement(case, "skipped", message=skipped_words(entry))
+        cases.setdefault(entry["rule"], []).append(case)
     for entry in report["summary"]["by_rule"]:
-        name = entry["rule"]
-        if not cases[name]:
+        if not cases[entry["rule"]]:
             words = f"{entry['title']}: no finding in {entry['checked']} objects"
-            cases[name].append(ElementTree.Element("testcase", classname=name, name=words))
-        total += len(cases[name])
-        suite = ElementTree.SubElement(
-            root,
-            "testsuite",
-            name=name,
-            timestamp=report["time"].rstrip("Z"),
-            tests=str(len(cases[name])),
-            failures=str(entry["new"]),
-            skipped=str(entry["known"] + entry["exempt"]),
-            errors="0",
-        )
-        suite.extend(cases[name])
-    root.attrib.update(tests=str(total), failures=str(failures), skipped=str(skipped), errors="0")
-    ElementTree.indent(root, " ")
-    return '<?xml version="1.0" encoding="UTF-8"?>\n' + ElementTree.tostring(root, encoding="unicode") + "\n"
+            cases[entry["rule"]].append(ElementTree.Element("testcase", classname=entry["rule"], name=words))
+    root = ElementTree.Element("testsuites", name=f"audit of {report['cluster']}")
+    for name, own in cases.items():
+        ElementTree.SubElement(root, "testsuite", name=name, timestamp=report["time"].rstrip("Z")).extend(own)
+    for group in (root, *root):
+        for count, tag in (("tests", "testcase"), ("failures", "failure"), ("skipped", "skipped"), ("errors", "error")):
+            group.set(count, str(len(list(group.iter(tag)))))
+    return xml_text(root)
+
+
+def _case(found: Mapping[str, Any], rule: Mapping[str, str]) -> ElementTree.Element:
+    """Return the test case for a finding."""
+    case = ElementTree.Element("testcase", classname=found["rule"], name=object_title(found))
+    if found["file"]:
+        case.attrib.update(file=found["file"], line=str(found["line"]))
+    if found["state"] == "new":
+        message = f"{rule['title']}: {', '.join(found['parts'])}"
+        lines = (place_words(found), *found["parts"], f"Why: {rule['why']}", f"What to do: {rule['fix']}")
+        failure = ElementTree.SubElement(case, "failure", type=found["severity"], message=message)
+        failure.text = "\n".join(filter(None, lines))
+    else:
+        until = f"exempt until {found['until']}: " if found["state"] == "exempt" else ""
+        ElementTree.SubElement(case, "skipped", message=until + (found["reason"] or "in the baseline"))
+    return case
 
 
 @lru_cache(maxsize=1)
@@ -128,6 +130,7 @@ def _compiled(template: str) -> Any:
     )
     environment.filters["thousands"] = lambda number: f"{number:,}"
     environment.filters["plural"] = plural
+    environment.filters.update(place_words=place_words, skipped_words=skipped_words)
     return environment.from_string(template)
 
 
@@ -149,9 +152,8 @@ def as_html(report: Mapping[str, Any], template: str) -> str:
 
 def object_title(found: Mapping[str, Any]) -> str:
     """Return the object of a finding for messages, with its number of pods."""
-    within = f"{found['namespace']}/" if found["namespace"] and found["kind"] != "Namespace" else ""
     replicas = f" x{found['replicas']}" if (found["replicas"] or 0) > 1 else ""
-    return f"{found['kind']} {within}{found['name']}{replicas}"
+    return object_name(found["kind"], found["namespace"], found["name"]) + replicas
 
 
 def failure_message(findings: Iterable[Finding], fail_on: str, most: int = 20) -> str:
@@ -160,12 +162,15 @@ def failure_message(findings: Iterable[Finding], fail_on: str, most: int = 20) -
     lines = [
         f"{entry.severity}: {entry.rule}: {object_title(vars(entry))}"
         + (f": {', '.join(entry.parts)}" * bool(entry.parts))
+        + (f" ({place_words(vars(entry))})" * bool(entry.file))
         for entry in listed[:most]
     ]
     rest = [f"and {len(listed) - most} more; see the reports"] if len(listed) > most else []
     count = "1 new finding is" if len(listed) == 1 else f"{len(listed)} new findings are"
-    return "\n".join([f"{count} {fail_on} or worse:", *lines, *rest])
+    return printable("\n".join([f"{count} {fail_on} or worse:", *lines, *rest]))
 
 
-def _xml(text: str) -> str:
-    return NOT_XML.sub("\ufffd", text)
+def skipped_warning(report: Mapping[str, Any]) -> list[str]:
+    """Return a warning that names the skipped rules, if there are any."""
+    names = [entry["rule"] + " (for some objects)" * bool(entry["objects"]) for entry in report["skipped"]]
+    return [f"These rules need a cluster, and were skipped: {', '.join(names)}."] if names else []

@@ -85,12 +85,14 @@ BOOTSTRAPPING = "kubernetes.io/bootstrapping"
 class Fact:
     """Information about a subject that a rule can use in addition to the object itself.
 
-    of: the kinds of subjects that have it. reads: the kinds that must be read from the API for it.
+    of: the kinds of subjects that have it. reads: the kinds that must be read from the API for it. live: only
+    a cluster has it, manifests do not.
     """
 
     meaning: str
     of: tuple[str, ...]
     reads: tuple[str, ...] = ()
+    live: bool = False
 
 
 FACTS: dict[str, Fact] = {
@@ -99,16 +101,17 @@ FACTS: dict[str, Fact] = {
     ),
     "exemptions": Fact("the exemptions in the object's annotations, with their validity", SUBJECT_KINDS),
     "replicas": Fact("the desired number of pods", WORKLOADS, ("Pod",)),
-    "running": Fact("how many of its pods are on a node and have not ended", WORKLOADS, ("Pod",)),
-    "ready": Fact("how many of its pods are ready", WORKLOADS, ("Pod",)),
-    "nodes": Fact("the nodes of its pods, with the number of pods on each", WORKLOADS, ("Pod",)),
-    "zones": Fact("the zones of these nodes", WORKLOADS, ("Pod", "Node")),
-    "cluster_nodes": Fact("how many nodes accept pods without a toleration", WORKLOADS, ("Node",)),
-    "cluster_zones": Fact("how many zones these nodes are in", WORKLOADS, ("Node",)),
+    "running": Fact("how many of its pods are on a node and have not ended", WORKLOADS, ("Pod",), live=True),
+    "ready": Fact("how many of its pods are ready", WORKLOADS, ("Pod",), live=True),
+    "nodes": Fact("the nodes of its pods, with the number of pods on each", WORKLOADS, ("Pod",), live=True),
+    "zones": Fact("the zones of these nodes", WORKLOADS, ("Pod", "Node"), live=True),
+    "cluster_nodes": Fact("how many nodes accept pods without a toleration", WORKLOADS, ("Node",), live=True),
+    "cluster_zones": Fact("how many zones these nodes are in", WORKLOADS, ("Node",), live=True),
     "restarts": Fact(
         "container, pod, count, last (time), reason and since (the pod's start) for each container that restarted",
         WORKLOADS,
         ("Pod",),
+        live=True,
     ),
     "budgets": Fact("the PodDisruptionBudgets that cover its pods", WORKLOADS, ("PodDisruptionBudget",)),
     "autoscalers": Fact("the HorizontalPodAutoscalers that scale it", WORKLOADS, ("HorizontalPodAutoscaler",)),
@@ -121,7 +124,7 @@ FACTS: dict[str, Fact] = {
     ),
     "service_account": Fact("the name of its service account", WORKLOADS),
     "mounts_token": Fact("whether that account's token is mounted", WORKLOADS, ("ServiceAccount",)),
-    "ready_endpoints": Fact("how many endpoints of the Service are ready", ("Service",), ("EndpointSlice",)),
+    "ready_endpoints": Fact("how many endpoints of the Service are ready", ("Service",), ("EndpointSlice",), live=True),
     "workloads": Fact(
         "how many workloads the namespace has, or the budget covers", ("Namespace", "PodDisruptionBudget"), WORKLOADS
     ),
@@ -149,13 +152,16 @@ FACTS: dict[str, Fact] = {
     "granted": Fact(
         "the rules of the role that is bound", ("RoleBinding", "ClusterRoleBinding"), ("Role", "ClusterRole")
     ),
-    "revisions": Fact("how many revisions of the release Helm keeps", ("HelmRelease",), ("Secret",)),
-    "storage_classes": Fact("the names of all StorageClasses", ("Cluster",), ("StorageClass",)),
-    "default_storage_classes": Fact("the names of the default StorageClasses", ("Cluster",), ("StorageClass",)),
+    "revisions": Fact("how many revisions of the release Helm keeps", ("HelmRelease",), ("Secret",), live=True),
+    "storage_classes": Fact("the names of all StorageClasses", ("Cluster",), ("StorageClass",), live=True),
+    "default_storage_classes": Fact(
+        "the names of the default StorageClasses", ("Cluster",), ("StorageClass",), live=True
+    ),
     "deprecated_requests": Fact(
         "group, version, resource and removal release of each deprecated API that clients have requested since the "
         "API server started",
         ("Cluster",),
+        live=True,
     ),
 }
 
@@ -201,11 +207,20 @@ class Cluster:
     ready_endpoints: dict[tuple[str, str], int] = field(default_factory=dict)
     releases: dict[tuple[str, str], int] = field(default_factory=dict)
     deprecated_requests: list[Object] = field(default_factory=list)
+    # With those that are not audited.
+    all_namespaces: set[str] = field(default_factory=set)
+
+    @property
+    def namespaces(self) -> dict[str, Object]:
+        """The metadata of the audited namespaces, by name."""
+        return {name: thing["metadata"] for (_none, name), thing in self.kept.get("Namespace", {}).items()}
 
     def add(self, kind: str, thing: Object) -> None:
         """Keep the data that rules need from an object, and count it."""
         metadata = thing["metadata"]
         namespace = metadata["name"] if kind == "Namespace" else metadata.get("namespace", "")
+        if kind == "Namespace":
+            self.all_namespaces.add(namespace)
         if namespace and not self.scope.holds(namespace):
             return
         self.looked_at[kind] = self.looked_at.get(kind, 0) + 1
@@ -399,7 +414,7 @@ class _Related:
                 pods = cluster.pods.get((kind, namespace, name), Pods())
                 labels = template.get("metadata", {}).get("labels", {})
                 least = [scaler["spec"].get("minReplicas", 1) for scaler in self.autoscalers_of(kind, namespace, name)]
-                self._fewest[kind, namespace, name] = min(least, default=cluster.replicas(kind, thing, pods) or 0)
+                self._fewest[kind, namespace, name] = min(least, default=cluster.replicas(kind, thing, pods))
                 self._workloads[namespace].add(labels, (kind, namespace, name))
         # By workload.
         self.services: dict[Key, list[Object]] = {}

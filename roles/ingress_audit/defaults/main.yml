@@ -1,7 +1,9 @@
 ---
 # The audit of Ingresses. Documented in meta/argument_specs.yml.
 ingress_audit_kubeconfig: "{{ cluster_admin_kubeconfig }}"
-ingress_audit_cluster_name: "{{ plainkube_cluster_name }}"
+ingress_audit_manifests: []
+ingress_audit_manifests_namespace: default
+ingress_audit_cluster_name: "{{ 'Manifests' if ingress_audit_manifests else plainkube_cluster_name }}"
 ingress_audit_namespaces: []
 ingress_audit_secrets: certificates
 ingress_audit_expiry_days: 21
@@ -20,4 +22,5 @@ ingress_audit_fail_on: never
 ingress_audit_report_html: ""
 ingress_audit_report_json: ""
 ingress_audit_report_junit: ""
+ingress_audit_report_sarif: ""
 ingress_audit_report_folder: ""

@@ -9,6 +9,15 @@ argument_specs:
       ingress_audit_kubeconfig:
         type: path
         description: Kubeconfig file on the controller. It can be for any cluster.
+      ingress_audit_manifests:
+        type: list
+        elements: str
+        description: Files and folders on the controller with manifests to audit instead of a cluster, such as the saved output of Helm or kustomize.
+        default: []
+      ingress_audit_manifests_namespace:
+        type: str
+        description: Namespace of the objects in O(ingress_audit_manifests) that name none.
+        default: default
       ingress_audit_cluster_name:
         type: str
         description: Name of the cluster in reports.
@@ -83,6 +92,10 @@ argument_specs:
       ingress_audit_report_junit:
         type: str
         description: File for a JUnit XML report, for CI. Empty for none.
+        default: ""
+      ingress_audit_report_sarif:
+        type: str
+        description: File for a SARIF report, for code scanning and editors. Empty for none.
         default: ""
       ingress_audit_report_folder:
         type: str

@@ -4,7 +4,9 @@
 
 - name: Audit every Ingress
   plainkube.cluster.ingress_audit:
-    kubeconfig: "{{ ingress_audit_kubeconfig }}"
+    kubeconfig: "{{ omit if ingress_audit_manifests else ingress_audit_kubeconfig }}"
+    manifests: "{{ ingress_audit_manifests }}"
+    manifests_namespace: "{{ ingress_audit_manifests_namespace }}"
     cluster_name: "{{ ingress_audit_cluster_name }}"
     namespaces: "{{ ingress_audit_namespaces }}"
     secrets: "{{ ingress_audit_secrets }}"
@@ -21,6 +23,7 @@
       html: "{{ ingress_audit_report_html or omit }}"
       json: "{{ ingress_audit_report_json or omit }}"
       junit: "{{ ingress_audit_report_junit or omit }}"
+      sarif: "{{ ingress_audit_report_sarif or omit }}"
     report_folder: "{{ ingress_audit_report_folder or omit }}"
   delegate_to: localhost
   run_once: true

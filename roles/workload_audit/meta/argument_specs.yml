@@ -9,6 +9,15 @@ argument_specs:
       workload_audit_kubeconfig:
         type: path
         description: Kubeconfig file on the controller. It can be for any cluster.
+      workload_audit_manifests:
+        type: list
+        elements: str
+        description: Files and folders on the controller with manifests to audit instead of a cluster, such as the saved output of Helm or kustomize.
+        default: []
+      workload_audit_manifests_namespace:
+        type: str
+        description: Namespace of the objects in O(workload_audit_manifests) that name none.
+        default: default
       workload_audit_cluster_name:
         type: str
         description: Name of the cluster in reports.
@@ -56,4 +65,8 @@ argument_specs:
       workload_audit_report_junit:
         type: str
         description: File for a JUnit XML report, for CI. Empty for none.
+        default: ""
+      workload_audit_report_sarif:
+        type: str
+        description: File for a SARIF report, for code scanning and editors. Empty for none.
         default: ""

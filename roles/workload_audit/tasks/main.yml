@@ -8,7 +8,9 @@
 
 - name: Audit every workload
   plainkube.cluster.workload_audit:
-    kubeconfig: "{{ workload_audit_kubeconfig }}"
+    kubeconfig: "{{ omit if workload_audit_manifests else workload_audit_kubeconfig }}"
+    manifests: "{{ workload_audit_manifests }}"
+    manifests_namespace: "{{ workload_audit_manifests_namespace }}"
     cluster_name: "{{ workload_audit_cluster_name }}"
     rules: "{{ workload_audit_rules }}"
     exemptions: "{{ workload_audit_exemptions }}"
@@ -21,6 +23,7 @@
       html: "{{ workload_audit_report_html or omit }}"
       json: "{{ workload_audit_report_json or omit }}"
       junit: "{{ workload_audit_report_junit or omit }}"
+      sarif: "{{ workload_audit_report_sarif or omit }}"
   delegate_to: localhost
   run_once: true
   register: __workload_audit_result
