@@ -2,18 +2,20 @@
 # Lists the Ingresses, their problems, and what a migration to Traefik would change: ansible-playbook playbooks/audit_ingress.yml \
 #   -e ingress_audit_report_html=ingresses.html
 # It only connects to the API, not to the hosts, and changes nothing in the cluster. For the next steps see docs/ingress-migration.md.
+# With ingress_audit_manifests, it reads files instead, and needs neither a cluster nor an inventory.
 - name: Check that there are hosts and tasks
   ansible.builtin.import_playbook: included/require_work.yml
   vars:
     __cluster_needed_group: "{{ '' if ingress_audit_manifests | default([]) else 'all' }}"
 
 - name: Audit Ingresses
-  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  hosts: "{{ query('plainkube.cluster._hosts') if groups.all else 'localhost' }}"
   strategy: linear
   gather_facts: false
   order: sorted
   tasks:
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
+      when: not (ingress_audit_manifests | default([]))
     - name: Audit every Ingress
       ansible.builtin.import_role: {name: plainkube.cluster.ingress_audit, public: true}

@@ -2,18 +2,20 @@
 # Checks the workloads in the cluster against the audit's rules:
 #   ansible-playbook playbooks/audit_workloads.yml -e workload_audit_report_html=audit.html
 # It only connects to the API, not to the hosts, and changes nothing in the cluster. It fails if a new finding is as severe as workload_audit_fail_on.
+# With workload_audit_manifests, it reads files instead, and needs neither a cluster nor an inventory.
 - name: Check that there are hosts and tasks
   ansible.builtin.import_playbook: included/require_work.yml
   vars:
     __cluster_needed_group: "{{ '' if workload_audit_manifests | default([]) else 'all' }}"
 
 - name: Audit the workloads
-  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  hosts: "{{ query('plainkube.cluster._hosts') if groups.all else 'localhost' }}"
   strategy: linear
   gather_facts: false
   order: sorted
   tasks:
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
+      when: not (workload_audit_manifests | default([]))
     - name: Audit every workload
       ansible.builtin.import_role: {name: plainkube.cluster.workload_audit, public: true}

@@ -195,7 +195,7 @@ ingresses:
         - With these changes, clients notice no difference after the migration. They have no effect before.
       type: str
     corrections: {description: Commands that make the same changes in the cluster., type: list}
-skipped:
+skipped_rules:
   description: Skipped rules, each with C(rule), C(reason) and C(objects), which is empty if it applies to all.
   returned: success
   type: list
@@ -369,7 +369,7 @@ def main() -> None:
         module.fail_json(msg=audit_reports.failure_message(severe, options["fail_on"]), **said)
     keys = ("rule", "severity", "kind", "namespace", "name", "parts", "file", "line", "source")
     findings = [{key: finding[key] for key in keys} for finding in report["findings"]]
-    module.exit_json(findings=findings, ingresses=report["ingresses"], skipped=report["skipped"], **said)
+    module.exit_json(findings=findings, ingresses=report["ingresses"], skipped_rules=report["skipped"], **said)
 
 
 if __name__ == "__main__":

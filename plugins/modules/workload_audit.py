@@ -195,7 +195,7 @@ resolved:
   returned: success
   type: list
   elements: dict
-skipped:
+skipped_rules:
   description: Skipped rules, each with C(rule), C(reason) and C(objects), which is empty if it applies to all.
   returned: success
   type: list
@@ -367,7 +367,8 @@ def main() -> None:
     module.exit_json(
         changed=changed,
         requests=run.requests,
-        **{key: report[key] for key in ("looked_at", "summary", "findings", "resolved", "skipped")},
+        **{key: report[key] for key in ("looked_at", "summary", "findings", "resolved")},
+        skipped_rules=report["skipped"],
     )
 
 

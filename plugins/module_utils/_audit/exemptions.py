@@ -118,7 +118,7 @@ def _waiver_faults(lists: Mapping[str, Sequence[str]], until: str, reason: str, 
         yield "reason: it is empty; say why the rule does not apply"
     for key in SELECTIONS:
         if key in lists and not lists[key]:
-            yield f"{key}: the list is empty; name the {key}, or remove the key to exempt all"
+            yield f"{key}: the list is empty; list what is exempt, or remove the key to exempt all {key}"
     choices = (*SUBJECT_KINDS, *GROUPS)
     for kind in lists.get("kinds", ()):
         # Any other kind may be that of a controller whose pods the audit checks.

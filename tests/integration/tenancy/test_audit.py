@@ -210,11 +210,12 @@ def test_each_kind_is_listed_once(clean_server: ApiServer, fault_proxy: FaultPro
     assert len(set(paths)) == len(paths)
 
 
-def test_nothing_to_look_at_is_a_failure(namespace: str, audit: Audit) -> None:
-    answer = audit("no-such-namespace")
-    assert answer.code == 1
-    assert "nothing was audited" in answer.message
-    assert audit(namespace).code == 1
+def test_nothing_to_look_at_is_a_failure(api_server: ApiServer, namespace: str, audit: Audit) -> None:
+    answer = audit(namespace)
+    assert answer.code == 1 and "nothing was audited" in answer.message
+    make(api_server, [team(namespace)])
+    answer = audit(namespace, " no-such-namespace")
+    assert answer.code == 1 and "no namespace no-such-namespace in the cluster" in answer.message
 
 
 # --- Exit codes, exemptions, baseline ---------------------------------------------------------------------------------

@@ -241,6 +241,21 @@ def test_a_thousand_ingresses_take_a_few_requests(
     assert few.result["summary"]["ingresses"] == 100
 
 
+def test_a_gate_that_checked_nothing_fails(
+    classes: ApiServer, make_namespaces: Callable[..., list[str]], audit: Audit
+) -> None:
+    namespace, empty = make_namespaces(2)
+    make(classes, [service(namespace), ingress(namespace)])
+    assert audit(namespaces=[namespace, f" {empty}"], fail_on="low").code == 0
+    assert "no namespace nowhere in the cluster" in audit(namespaces=[namespace, "nowhere"]).message
+    assert audit(namespaces=[empty]).code == 0
+    assert "nothing was audited" in audit(namespaces=[empty], fail_on="high").message
+    lists = [{"apiGroups": ["*"], "resources": ["*"], "verbs": ["list"]}]
+    limited = {"kubeconfig": str(classes.kubeconfig_for(f"lister-{empty}", lists)), "namespaces": [namespace, empty]}
+    assert "it may not exist" in str(audit(**limited).result["warnings"])
+    assert "it may not exist" in audit(**limited, fail_on="high").message
+
+
 def test_it_fails_as_it_is_told_and_writes_reports_before(
     classes: ApiServer, namespace: str, audit: Audit, tmp_path: Path
 ) -> None:
