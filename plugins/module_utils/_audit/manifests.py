@@ -144,7 +144,7 @@ class Manifests:
             if (kind, metadata.get("namespace", ""), f"{metadata['generateName']}{number}") not in self.objects:
                 metadata["name"] = f"{metadata['generateName']}{number}"
         if kind == "Namespace" or "namespace" in metadata:
-            self.namespaces.add(metadata.get("namespace", metadata["name"]))
+            self.namespaces.add(metadata.get("namespace") or metadata["name"])
         return kind, metadata.get("namespace", ""), metadata["name"]
 
 

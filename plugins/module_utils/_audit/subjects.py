@@ -419,10 +419,10 @@ class _Related:
         # By workload.
         self.services: dict[Key, list[Object]] = {}
         self.budgets: dict[Key, list[str]] = {}
-        for (namespace, _name), service in cluster.kept.get("Service", {}).items():
-            wanted = service["spec"].get("selector")
+        for (namespace, _name), thing in cluster.kept.get("Service", {}).items():
+            wanted = thing["spec"].get("selector")
             for key in self._workloads[namespace].selected({"matchLabels": wanted} if wanted else None):
-                self.services.setdefault(key, []).append(service)
+                self.services.setdefault(key, []).append(thing)
         for (namespace, name), budget in cluster.kept.get("PodDisruptionBudget", {}).items():
             for key in self._workloads[namespace].selected(budget["spec"].get("selector")):
                 self.budgets.setdefault(key, []).append(name)

@@ -133,37 +133,24 @@ def permissions(rules):
 
 
 @pytest.mark.parametrize(
-    ("playbook", "role", "inputs", "code", "words"),
+    ("playbook", "role", "code", "words"),
     [
-        (
-            "audit_workloads",
-            "workload_audit",
-            {},
-            2,
-            "high: memory-limit-missing: Deployment shop/shop: app (in/a.yml:1)",
-        ),
-        ("audit_ingress", "ingress_audit", {}, 0, "Ingress shop/web in in/a.yml:3: protection-lost"),
-        (
-            "audit_workloads",
-            "workload_audit",
-            {"exemptions": [{"rules": ["privileged"], "names": None, "until": "2999-01-01", "reason": "Tape."}]},
-            2,
-            "exemptions[0].names: the list is empty",
-        ),
+        ("audit_workloads", "workload_audit", 2, "high: memory-limit-missing: Deployment shop/shop: app (in/a.yml:1)"),
+        ("audit_ingress", "ingress_audit", 0, "Ingress shop/web in in/a.yml:3: protection-lost"),
     ],
 )
-def test_the_playbooks_need_no_inventory(tmp_path, playbook, role, inputs, code, words):
+def test_the_playbooks_need_no_inventory(tmp_path, playbook, role, code, words):
     notes = {"nginx.ingress.kubernetes.io/enable-modsecurity": "true"}
     things = [{"kind": "Deployment"}, {"kind": "Ingress", "name": "web", "annotations": notes, "spec": {}}]
     (tmp_path / "in").mkdir()
     (tmp_path / "in/a.yml").write_text("\n---\n".join(json.dumps(whole(thing, "")) for thing in things))
-    variables = {"manifests_namespace": "shop", "report_sarif": "audit.sarif", **inputs}
+    variables = {"manifests_namespace": "shop", "report_sarif": "audit.sarif"}
     command = [str(Path(sys.executable).parent / "ansible-playbook"), f"plainkube.cluster.{playbook}"]
     command += ["-e", f"{role}_manifests=in", "-e", json.dumps({f"{role}_{key}": variables[key] for key in variables})]
     (tmp_path / "ansible.cfg").write_text(f"[defaults]\ncollections_path = {ROOT / 'collections'}\n")
     environment = {**os.environ, "ANSIBLE_CONFIG": str(tmp_path / "ansible.cfg")}
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == code and words in done.stdout, done.stdout + done.stderr
-    if not inputs:
-        assert "need a cluster, and were skipped" in done.stdout + done.stderr
-        assert '"uri": "in/a.yml"' in (tmp_path / "audit.sarif").read_text()
+    assert "skipping: [localhost]" not in done.stdout.partition("Audit every")[2]
+    assert "need a cluster, and were skipped" in done.stdout + done.stderr
+    assert '"uri": "in/a.yml"' in (tmp_path / "audit.sarif").read_text()

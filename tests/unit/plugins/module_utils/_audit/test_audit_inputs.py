@@ -8,6 +8,7 @@ import codecs
 import json
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.action.workload_audit import ActionModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
     hold_baseline,
     read_baseline,
@@ -20,6 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope, scope_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiModuleAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
 from audit_examples import NOW, whole
 
@@ -106,6 +108,12 @@ def test_an_exemption_that_names_nothing_is_refused(entry, words):
     with pytest.raises(AuditError) as caught:
         waivers_of([{**WAIVER, **entry}], RULES)
     assert words in str(caught.value)
+
+
+def test_names_without_a_value_reach_the_module_as_an_empty_list(monkeypatch):
+    monkeypatch.setattr(ApiModuleAction, "run_module", lambda _self, arguments, _variables: arguments)
+    sent = ActionModule.__new__(ActionModule).run_module({"exemptions": [{**WAIVER, "names": None}]}, {})
+    assert sent["exemptions"] == [{**WAIVER, "names": []}]
 
 
 @pytest.mark.parametrize(
