@@ -98,13 +98,13 @@ def is_made_by(thing: Object, kind: str) -> bool:
 def pod_template(kind: str, thing: Object) -> Object | None:
     """Return the pod template of an object, a pod itself unchanged, and None for other objects."""
     spec = thing.get("spec") or {}
-    if kind == "CronJob":
+    if kind == "CronJob" and "jobTemplate" in spec:
         made: Object = spec["jobTemplate"]["spec"]["template"]
         return made
-    if kind in WORKLOADS and kind != "Pod":
+    if kind in WORKLOADS and kind != "Pod" and "template" in spec:
         made = spec["template"]
         return made
-    # A kind "Pod" here stands for pods, and for controllers of other kinds.
+    # A pod also stands for a controller of another kind, or one that was not found.
     return thing if "containers" in spec else None
 
 

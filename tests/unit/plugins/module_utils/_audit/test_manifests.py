@@ -176,6 +176,11 @@ def test_what_a_cluster_only_shows_through_pods_is_audited_too():
     ]
 
 
+def test_a_pod_stands_for_an_owner_that_is_not_there():
+    done = audit(whole({"kind": "Pod", "owner": {"kind": "StatefulSet", "name": "gone"}}, "team"))
+    assert [(item.kind, item.name, item.line) for item in found(done, "runs-as-root")] == [("StatefulSet", "gone", 1)]
+
+
 def test_the_nodes_of_a_daemon_set_are_not_guessed():
     service = {"kind": "Service", "spec": {"type": "NodePort", "selector": {"app": "shop"}}}
     assert not found(audit(whole({"kind": "DaemonSet"}, "team"), whole(service, "team")), "update-stops-service")
