@@ -250,7 +250,8 @@ def test_a_gate_that_checked_nothing_fails(
     assert "no namespace nowhere in the cluster" in audit(namespaces=[namespace, "nowhere"]).message
     assert audit(namespaces=[empty]).code == 0
     assert "nothing was audited" in audit(namespaces=[empty], fail_on="high").message
-    lists = [{"apiGroups": ["*"], "resources": ["*"], "verbs": ["list"]}]
+    kinds = ["ingresses", "ingressclasses", "services", "secrets", "deployments", "daemonsets"]
+    lists = [{"apiGroups": ["", "apps", "networking.k8s.io"], "resources": kinds, "verbs": ["list"]}]
     limited = {"kubeconfig": str(classes.kubeconfig_for(f"lister-{empty}", lists)), "namespaces": [namespace, empty]}
     assert "it may not exist" in str(audit(**limited).result["warnings"])
     assert "it may not exist" in audit(**limited, fail_on="high").message
