@@ -8,16 +8,7 @@
   vars: {cluster_shows_certificates: true}
 
 - name: Run the preflight checks
-  hosts: _plainkube_and_edge
-  gather_facts: false
-  order: sorted
-  any_errors_fatal: true
-  tasks:
-    - name: Check every host
-      ansible.builtin.import_role: {name: plainkube.cluster.preflight, rolespec_validate: false, public: true}
-      vars:
-        preflight_etcd_data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"
-        __preflight_controller_packages: [kubernetes]
+  ansible.builtin.import_playbook: included/preflight.yml
 
 - name: Create the CAs and shared secrets
   hosts: _plainkube_control_plane:_plainkube_etcd

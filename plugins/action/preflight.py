@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import sys
+from dataclasses import replace
 from importlib.util import find_spec
 from typing import Any
 
@@ -12,11 +13,13 @@ from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import with_checksums
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
     component_versions,
+    kubernetes_versions,
     shipped_catalogue,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import Choice, choose
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import compare, hosts_from
@@ -39,6 +42,15 @@ ARGUMENTS = {
 TOGETHER = [["hosts", "cluster_name", "state_dir"]]
 
 
+def _without(leaving: dict[str, str] | None, facts: dict[str, Any] | None) -> dict[str, Any] | None:
+    """Return a host's facts without what it still knows of the host that this run removes."""
+    if not (leaving and facts):
+        return facts
+    peers = [address for address in facts["etcd_peers"] if address != leaving["address"]]
+    nodes = {name: leads for name, leads in facts["cluster_nodes"].items() if name != leaving["name"]}
+    return {**facts, "etcd_peers": peers, "cluster_nodes": nodes}
+
+
 class ActionModule(BaseAction):
     """Checks facts that an earlier task gathered, without connecting to hosts."""
 
@@ -55,29 +67,43 @@ class ActionModule(BaseAction):
         said = {host: hostvars[host].get(name, {}) for host in names}
         needed = names if arguments["needed"] is None else arguments["needed"]
         left_out = [host for host in names if said[host].get("unreachable") and host not in needed]
-        hosts = {host: said[host].get("facts") for host in names if host not in left_out}
+        leaving = self._templar.template(task_vars.get("cluster_facts", {})).get("_leaving")
+        hosts = {host: _without(leaving, said[host].get("facts")) for host in names if host not in left_out}
         report = evaluate(hosts, left_out, arguments["hosts"])
-        choice = self._versions(arguments, hosts)
+        choice, held = self._versions(arguments, hosts)
         faults = [*map(str, report.faults), *choice.faults, *self._state_faults(arguments, hostvars)]
-        for warning in [*map(str, report.warnings), *filter(None, [choice.newer])]:
+        # The upgrade says more about versions itself.
+        about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer
+        for warning in [*map(str, report.warnings), *filter(None, [about_versions])]:
             display.warning(printable(warning))
         if faults:
             raise Faults(f"The hosts have {number_of(len(faults), 'error')}; nothing was changed.", faults)
         msg = f"{number_of(len(hosts), 'host')} checked without errors."
         complete = [host for host in hosts if said[host].get("complete")]
-        return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete}
+        return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, "_held": held}
 
     @staticmethod
-    def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> Choice:
-        """Return the version of each component: the requested ones, or those that the cluster runs."""
+    def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> tuple[Choice, dict[str, dict[str, str]]]:
+        """Return the version of each component: the requested ones, or those that the cluster runs.
+
+        While an upgrade is paused, also the Kubernetes that each host keeps.
+        """
         wanted, overrides = arguments["kubernetes_version"], arguments["component_versions"]
         catalogue = with_checksums(shipped_catalogue(), arguments["checksums"])
         if wanted is None or None in hosts.values():  # nobody asks, or the run ends here anyway
-            return Choice()
-        if wanted:
-            return Choice(component_versions(wanted, overrides, catalogue))
+            return Choice(), {}
+        running = {name: releases.release_of(facts) for name, facts in hosts.items()}
+        paused = releases.is_paused(running.values())
+        if wanted and not paused:
+            return Choice(component_versions(wanted, overrides, catalogue)), {}
         left_out = sorted(set(arguments["needed"] or ()) - set(hosts))
-        return choose(list(hosts.values()), left_out, overrides, catalogue)
+        choice = choose(list(hosts.values()), left_out, overrides, catalogue)
+        if not paused:
+            return choice, {}
+        known = kubernetes_versions(catalogue)
+        versions = {**choice.versions, "kubernetes": releases.served_version(running.values(), known)}
+        held = {name: release._asdict() for name, release in releases.held(running, known).items()}
+        return replace(choice, versions=versions, newer=releases.pause_warning(running.values())), held
 
     @staticmethod
     def _state_faults(arguments: dict[str, Any], hostvars: Any) -> tuple[str, ...]:

@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports, users
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import latest
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import clock_offset
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names

@@ -38,6 +38,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     play_groups,
     zone_warnings,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import facts_without, leaving_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     role_input_faults,
     unknown_inputs,
@@ -167,12 +168,21 @@ class ActionModule(ActionBase):
         result["warnings"] = [*warnings, *tag_warnings(task_vars["ansible_run_tags"], self._task.tags)]
         # The host that runs this task may not belong to the cluster.
         member = min(groups[str(own["plainkube_control_plane_group"])])
-        result.update(derived_facts(hosts[member], hosts, groups))
-        result["_groups"] = play_groups(result["topology"]["kinds"], groups)
+        result.update(self._facts(task_vars, Inventory(groups, hosts, set_names), member))
         result["msg"] = (
             f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
         )
         return result
+
+    def _facts(self, task_vars: Mapping[str, Any], inventory: Inventory, member: str) -> dict[str, Any]:
+        """Return the facts and groups of the cluster. In remove_node.yml, these are without the host that leaves."""
+        facts = derived_facts(inventory.hosts[member], inventory.hosts, inventory.groups)
+        if "__cluster_leaving" not in task_vars:
+            return {**facts, "_groups": play_groups(facts["topology"]["kinds"], inventory.groups)}
+        leaving = str(self._templar.template(task_vars["__cluster_leaving"]))
+        if faults := leaving_faults(inventory, leaving):
+            raise Faults("The host cannot be removed; nothing was changed.", faults)
+        return facts_without(inventory, leaving, facts)
 
     def _role_file(self, role: str, path: str) -> dict[str, Any]:
         """Return a YAML file of a role. Its templates are trusted: they belong to this collection."""

@@ -45,7 +45,7 @@ kube-proxy:
     - {name: health, port: 10256, from: [clients, edge], address: 0.0.0.0, purpose: "health check of kube-proxy, for load balancers"}
     - {name: metrics, port: 10249, purpose: metrics}
   artifacts:
-    - {name: kube-proxy, version: "{{ cluster_versions.kubernetes }}"}
+    - {name: kube-proxy, version: "{{ __cluster_release.node }}"}
   certificates:
     - name: kube-proxy
       purpose: kube-proxy, as a client of the API

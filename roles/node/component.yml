@@ -11,7 +11,7 @@ kubelet:
   packages: {Debian: "{{ ['dbus'] if __node_shutdown_seconds | int else [] }}", RedHat: []}
   rights: [objects/nodes.yml.j2]
   artifacts:
-    - {name: kubelet, version: "{{ cluster_versions.kubernetes }}"}
+    - {name: kubelet, version: "{{ __cluster_release.node }}"}
   certificates:
     # Serving certificate of the kubelet's API: logs, exec and metrics.
     - name: kubelet-server

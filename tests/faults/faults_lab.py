@@ -342,6 +342,13 @@ class KilledRun:
         self._kill()
         return self.process.stdout.read()
 
+    def after_line(self, words: str, seconds: float) -> None:
+        """Kill the run `seconds` after it has printed these words, in any line but those of its plan."""
+        assert self.process.stdout is not None
+        assert any(words in line and "msg: " in line for line in self.process.stdout), f"the run never said {words!r}"
+        time.sleep(seconds)
+        self._kill()
+
     def at_task(self, name: str, seconds: float = 0) -> None:
         """Kill the run `seconds` into a task. Fails if the task had already finished."""
         rest = self.near_task(name, seconds)

@@ -143,6 +143,7 @@ def all_task_files() -> list[Path]:
 JUDGED = {
     "cluster": {"ignore_unreachable"},
     "etcd_restore": {"ignore_unreachable", "ignore_errors"},
+    "remove_node": {"ignore_unreachable"},
 }
 
 

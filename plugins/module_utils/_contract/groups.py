@@ -26,7 +26,8 @@ GROUP_VARIABLES = {
 }
 # Groups that may be missing or empty. Their default names are the names of the roles.
 OPTIONAL_GROUPS = frozenset({"ingress", "edge"})
-ETCD_SIZES = (1, 3, 5, 7)
+# Preflight refuses an even number for a new cluster.
+MOST_ETCD_MEMBERS = 7
 
 
 @dataclass(frozen=True)
@@ -130,11 +131,9 @@ def group_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:
         elif not members:
             yield Fault(INVENTORY, variable, "", f"group {shown(group)} is empty", "Add at least one host.")
     etcd = members_of(inventory, shared, "etcd")
-    if etcd and len(etcd) not in ETCD_SIZES:
+    if len(etcd) > MOST_ETCD_MEMBERS:
         problem = f"{len(etcd)} etcd members ({', '.join(etcd)}), but there must be 1, 3, 5 or 7"
-        remedy = "Add or remove a host: an even number of members tolerates no more failures than one fewer."
-        if len(etcd) > ETCD_SIZES[-1]:
-            remedy = "Remove hosts from the group: every additional member makes writes slower."
+        remedy = "Remove hosts from the group: every additional member makes writes slower."
         yield Fault(INVENTORY, "plainkube_etcd_group", "", problem, remedy)
     yield from _traffic_group_faults(inventory, shared)
     workers = members_of(inventory, shared, "workers")

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
@@ -123,6 +124,21 @@ def find_member(view: View, wanted: Wanted) -> Seen | None:
             "new URLs"
         )
     return seen
+
+
+def newcomers(info: Mapping[str, Any], peer_urls: Mapping[str, str]) -> list[str]:
+    """Return the hosts that have yet to join a running cluster, in their order: there can be only one learner.
+
+    info: the result of etcd_info. peer_urls: of all etcd hosts by name. A member that has lost its data is not new.
+    """
+    if not info.get("quorum", {}).get("reached"):
+        return []
+    listed = {
+        name: next((one for one in info["members"] if url in one["peer_urls"] or one["name"] == name), None)
+        for name, url in sorted(peer_urls.items())
+    }
+    learners = [name for name, member in listed.items() if member and member["learner"]]
+    return learners + [name for name, member in listed.items() if not member]
 
 
 def promotion_refusal(view: View, wanted: Wanted) -> str:

@@ -1,9 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Installing the distribution's packages, also on a new host with empty package lists and no python3-apt."""
+"""Installing and updating the distribution's packages, also on a host with empty package lists and no python3-apt."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -24,6 +25,8 @@ APT = (
     *("-o", "DPkg::Lock::Timeout=300"),
     *("-o", "Dpkg::Options::=--force-confold"),
 )
+# A new kernel is a new package. Nothing is removed.
+APT_UPGRADE = ("upgrade", "--with-new-pkgs")
 # dpkg has files here while it works, and after it was interrupted.
 DPKG_JOURNAL = "/var/lib/dpkg/updates"
 # We run these programs with units of our own. Debian's packages also start theirs.
@@ -36,9 +39,7 @@ class PackageError(PlainkubeError):
 
 def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> list[str]:
     """Install the missing packages, and return their names. lists: names by family. Raises PackageError."""
-    family = facts.family(facts.os_release(text_of("/etc/os-release")))
-    if family not in FAMILIES:
-        raise PackageError(f"the distribution family {family} is not supported: use {' or '.join(FAMILIES.values())}")
+    family = _family()
     names = sorted(set(packages_io.names_for(FAMILIES[family], lists)))
     installed = packages_io.installed(family, names)
     missing = [name for name in names if name not in installed]
@@ -51,6 +52,52 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
         _with_dnf(missing)
     # The database does not know a name with a version, or one that another package provides.
     return missing if _all_installed(family) != before else []
+
+
+def _family() -> str:
+    family = facts.family(facts.os_release(text_of("/etc/os-release")))
+    if family not in FAMILIES:
+        raise PackageError(f"the distribution family {family} is not supported: use {' or '.join(FAMILIES.values())}")
+    return family
+
+
+def pending_updates(refresh: bool) -> list[str]:
+    """Return the packages that an update would install. refresh: fetch the package lists first. Raises PackageError."""
+    if _family() != "debian":
+        listed = _run(
+            "dnf", "--quiet", *(["--refresh"] if refresh else []), "repoquery", "--upgrades", "--queryformat=%{name}\n"
+        )
+        return sorted(set(listed.split()))
+    try:
+        if refresh:
+            _run(*APT, "update", "--error-on=any")
+        # apt refuses to work until dpkg has finished.
+        if any(Path(DPKG_JOURNAL).glob("*")):
+            return ["those of an interrupted update"]
+        return re.findall(r"^Inst (\S+)", _run(*APT, "--simulate", *APT_UPGRADE), re.MULTILINE)
+    except PackageError as error:
+        raise PackageError(f"Cannot tell which updates there are: {_without_options(error)}") from None
+
+
+def update() -> list[str]:
+    """Install all updates, and return their packages. Raises PackageError."""
+    names = pending_updates(refresh=False)
+    if names and _family() != "debian":
+        _run("dnf", "--quiet", "--assumeyes", "upgrade")
+    elif names:
+        earlier = _finish_dpkg()
+        try:
+            _run(*APT, *APT_UPGRADE)
+        except PackageError as error:
+            raise PackageError(f"Cannot install the updates: {_without_options(error)}{earlier}") from None
+    return names
+
+
+def _finish_dpkg() -> str:
+    """Finish what an interrupted dpkg has begun. Return a line if that fails."""
+    if not any(Path(DPKG_JOURNAL).glob("*")):
+        return ""
+    return _try("env", "DEBIAN_FRONTEND=noninteractive", "dpkg", "--force-confold", "--configure", "--pending")
 
 
 def _run(*argv: str) -> str:
@@ -75,9 +122,7 @@ def _without_options(error: PackageError) -> str:
 
 
 def _with_apt(names: Sequence[str]) -> None:
-    earlier = ""
-    if any(Path(DPKG_JOURNAL).glob("*")):
-        earlier += _try("env", "DEBIAN_FRONTEND=noninteractive", "dpkg", "--force-confold", "--configure", "--pending")
+    earlier = _finish_dpkg()
     # One source that does not answer fails the update, although the others may have all that is needed.
     earlier += _try(*APT, "update", "--error-on=any")
     try:

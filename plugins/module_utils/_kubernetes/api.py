@@ -62,7 +62,8 @@ ENVIRONMENT = {
     "validate_certs": "K8S_AUTH_VERIFY_SSL",
     "proxy": "K8S_AUTH_PROXY",
 }
-# The route to the inventory's own cluster: DIRECT, or the URL of a tunnel. Modules get it in this environment variable.
+# The route to the inventory's own cluster: DIRECT or the URL of a tunnel, and after a space the URL of another
+# API server than the kubeconfig's. Modules get it in this environment variable.
 ROUTE = "_PLAINKUBE_API_ROUTE"
 DIRECT = "direct"
 
@@ -450,6 +451,10 @@ class Api:
         """
         return self._ask(verb, path, body, query, JSON)
 
+    def ask_once(self, verb: str, path: str, body: Mapping[str, Any]) -> tuple[int, Object]:
+        """Like ask(), for requests such as evictions, to which 429 and 500 are answers that the caller has to see."""
+        return self._ask(verb, path, body, {}, JSON, busy=BUSY - {429, 500})
+
     def silence(self, seconds: float = CONNECT_SECONDS) -> str:
         """Return why the API server does not answer, or nothing if it does. Tries once. seconds: to connect."""
         timeout = urllib3.Timeout(connect=seconds, read=PROBE_SECONDS)
@@ -467,7 +472,13 @@ class Api:
         return str(body["message"])
 
     def _ask(
-        self, verb: str, path: str, body: Mapping[str, Any] | None, query: Mapping[str, Any], accept: str
+        self,
+        verb: str,
+        path: str,
+        body: Mapping[str, Any] | None,
+        query: Mapping[str, Any],
+        accept: str,
+        busy: frozenset[int] = BUSY,
     ) -> tuple[int, Object]:
         target = self._host + path + (f"?{urlencode(query)}" if query else "")
         data = json.dumps(body, separators=(",", ":")).encode() if body is not None else None
@@ -489,7 +500,7 @@ class Api:
                     retries=False,
                     timeout=urllib3.Timeout(connect=CONNECT_SECONDS, read=ANSWER_SECONDS),
                 )
-                if answer.status not in BUSY:
+                if answer.status not in busy:
                     return answer.status, _decoded(answer.data, accept == TEXT)
                 retry_after = answer.headers.get("Retry-After")
                 trouble = f"the API answered {answer.status} {_decoded(answer.data).get('message', '')}".rstrip()
@@ -543,7 +554,7 @@ def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
 
     With a route, by default that in ROUTE, K8S_AUTH_* and the environment's proxy are ignored: they are for others.
     """
-    route = route or os.environ.get(ROUTE, "")
+    route, _space, server = (route or os.environ.get(ROUTE, "")).partition(" ")
     defaults = {} if route else {name: os.environ.get(variable) for name, variable in ENVIRONMENT.items()}
     given: Object = {name: defaults.get(name) if options.get(name) is None else options[name] for name in ARGUMENTS}
     configuration = client.Configuration()
@@ -555,8 +566,8 @@ def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
         _require_file(str(kubeconfig))
     if kubeconfig or not (given["host"] and has_credentials):
         load_kubeconfig(configuration, kubeconfig, given["context"], has_credentials)
-    if given["host"]:
-        configuration.host = given["host"]
+    if given["host"] or server:
+        configuration.host = given["host"] or server
     if given["api_key"]:
         configuration.api_key = {"authorization": f"Bearer {given['api_key'].strip()}"}
         # The hook would put the kubeconfig's token back.

@@ -12,31 +12,15 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import distributions, firewall
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_FOLDER, OWN_NETWORK
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import resources, routes
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import clocks, resources, routes
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.findings import Facts, Finding, Words
 
 ARCHITECTURES = ("x86_64", "aarch64")
 CGROUP_CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
-
-Facts = Mapping[str, Any]
-# The problem, and what to do.
-Words = tuple[str, str]
-
-
-@dataclass(frozen=True)
-class Finding:
-    """A problem of one or several hosts."""
-
-    host: str
-    problem: str
-    remedy: str
-
-    def __str__(self) -> str:
-        return f"{self.host}: {self.problem}. {self.remedy}"
 
 
 @dataclass
@@ -68,6 +52,7 @@ def evaluate(
         report.faults += [Finding(name, *words) for words in _name_words(name)]
         report.warnings += [Finding(name, *words) for check in WARNING_CHECKS for words in check(facts)]
     answering = {name: facts for name, facts in hosts.items() if facts is not None}
+    report.faults += _another_minor(answering)
     for check in SHARED_FAULT_CHECKS:
         report.faults += _together(answering, check)
     report.warnings += _together(answering, distributions.untested)
@@ -76,8 +61,8 @@ def evaluate(
     report.warnings += _together(answering, firewall.reload_warnings)
     report.faults += _stopped_api_servers(answering)
     report.faults += _twins(answering)
-    report.faults += _clock_faults(answering)
-    report.warnings += _clock_warnings(answering)
+    report.faults += clocks.clock_faults(answering)
+    report.warnings += clocks.clock_warnings(answering)
     report.warnings += _link_warnings(answering)
     if inventory is not None:
         _add_missing_nodes(report, answering, inventory)
@@ -101,6 +86,7 @@ def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
     )
     for check in checks:
         (report.warnings if exists else report.faults).extend(_together(hosts, check))
+    (report.warnings if exists else report.faults).extend(_even_members(hosts))
     report.warnings += _together(hosts, resources.legacy_sysctls)
     # The cluster's own programs use only IPv4 Services.
     report.warnings += _together(hosts, partial(routes.missing_service_route, version=6))
@@ -384,16 +370,25 @@ NETWORK_VARIABLES = {
 }
 
 
-def _another_minor(facts: Facts) -> Iterator[Words]:
-    """Upgrades need more than new binaries, so a run must not upgrade to another minor release by accident."""
-    installed, wanted = facts["kubernetes_version"], facts["asked"]["kubernetes_version"]
-    if installed and wanted and _numbers(installed)[:2] != _numbers(wanted)[:2]:
-        remedy = (
-            f"Set plainkube_kubernetes_version: {installed}. Upgrades to another minor release are not supported yet; "
-            "patch releases are."
-        )
-        problem = f"the cluster runs Kubernetes {installed}, but plainkube_kubernetes_version is {wanted}"
-        yield problem, remedy
+def _another_minor(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
+    """A minor release needs more than new binaries. While an upgrade is paused, either version holds it."""
+    running = [
+        version
+        for facts in hosts.values()
+        for version in (facts["kubernetes_version"], facts["versions"]["kubernetes"])
+    ]
+    minors = {_numbers(version) for version in running}
+
+    def check(facts: Facts) -> Iterator[Words]:
+        installed, wanted = facts["kubernetes_version"], facts["asked"]["kubernetes_version"]
+        if installed and wanted and _numbers(wanted) not in minors:
+            upgrade = (
+                ", or upgrade with playbooks/upgrade_cluster.yml" if _numbers(wanted) > _numbers(installed) else ""
+            )
+            problem = f"the cluster runs Kubernetes {installed}, but plainkube_kubernetes_version is {wanted}"
+            yield problem, f"Set plainkube_kubernetes_version: {installed}{upgrade}."
+
+    return _together(hosts, check)
 
 
 def _missing_members(facts: Facts) -> Iterator[Words]:
@@ -405,14 +400,13 @@ def missing_members(known: Collection[str], peers: Iterable[str]) -> Iterator[Wo
     for address in peers if known else ():
         if address not in known and not _is_loopback(address):
             remedy = (
-                "Add the host, or enable it in AWX. To remove it from the cluster, remove it from etcd's member list "
-                "first: docs/hosts.md."
+                "Add the host, or enable it in AWX. To remove it from the cluster, add it too, and run "
+                "playbooks/remove_node.yml."
             )
             yield f"the inventory has no host for the etcd member at {address}", remedy
 
 
 SHARED_FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
-    _another_minor,
     _changed_network,
     _missing_members,
     _too_long_packets,
@@ -446,6 +440,16 @@ def _link_warnings(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
 
 
 # Checks that compare hosts
+
+
+def _even_members(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
+    """Yield an even number of etcd members. It is only a step on the way, while hosts are added or removed."""
+    for count in {len(facts["asked"]["etcd_members"]) for facts in hosts.values()}:
+        if count and count % 2 == 0:
+            names = ", ".join(sorted(name for name, facts in hosts.items() if facts["asked"]["etcd"])) or "etcd"
+            yield Finding(
+                names, f"{count} etcd members tolerate no more failures than {count - 1}", "Add or remove a host."
+            )
 
 
 def _stopped_api_servers(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
@@ -504,46 +508,6 @@ def _alike(hosts: Mapping[str, Facts], key: Callable[[Facts], str]) -> Iterator[
     yield from (alike for value, alike in names.items() if value and len(alike) > 1)
 
 
-def _clock_faults(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
-    """Yield clocks that are too far from the median of all, the controller's clock included."""
-    if not hosts:
-        return
-    clocks = {
-        name: (facts["clock"]["offset_seconds"], facts["clock"]["uncertainty_seconds"]) for name, facts in hosts.items()
-    }
-    clocks["the controller"] = (0.0, 0.0)
-    # The median was measured too, with an uncertainty of its own.
-    median, vague = sorted(clocks.values())[(len(clocks) - 1) // 2]
-    if len(hosts) == 1:
-        # Two clocks have no majority. The host is right if a time service synchronizes it.
-        ((name, facts),) = hosts.items()
-        median, vague = clocks[name if facts["time_synchronized"] else "the controller"]
-    allowed = {name: facts["asked"]["maximum_clock_offset_seconds"] for name, facts in hosts.items()}
-    allowed["the controller"] = min(allowed.values())
-    for name, (offset, uncertainty) in clocks.items():
-        apart, unknown = offset - median, uncertainty + vague
-        if abs(apart) - unknown > allowed[name]:
-            direction = "ahead of" if apart > 0 else "behind"
-            others = "the others" if len(hosts) > 1 else f"that of {next(other for other in clocks if other != name)}"
-            problem = (
-                f"the clock is {abs(apart):.1f} s {direction} {others} (measured to within {unknown:.1f} s), "
-                f"more than the allowed {allowed[name]:g} s"
-            )
-            remedy = "Run a time service there and wait until timedatectl shows a synchronized clock."
-            yield Finding(name, problem, remedy)
-
-
-def _clock_warnings(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
-    free_running = [
-        name
-        for name, facts in hosts.items()
-        if facts["time_synchronized"] is False and facts["asked"]["expect_time_service"]
-    ]
-    if free_running:
-        remedy = "Certificates and etcd leases need synchronized clocks: run systemd-timesyncd or chrony."
-        yield Finding(", ".join(free_running), "no time service synchronizes the clock", remedy)
-
-
 def _is_node(asked: Facts) -> bool:
     return bool(asked["control_plane"] or asked["worker"])
 
@@ -558,14 +522,3 @@ def _is_loopback(address: str) -> bool:
 def _numbers(release: str) -> tuple[int, ...]:
     """Return the first two numbers of a release, such as (6, 1) for 6.1.0-18-amd64."""
     return tuple(int(number) for number in re.findall(r"[0-9]+", release)[:2])
-
-
-def clock_offset(sent: float, began: float, ended: float, received: float) -> dict[str, float]:
-    """Return how many seconds a host's clock is ahead, and the uncertainty of this measurement.
-
-    sent and received are times of the controller before and after a call, began and ended those of the host during the
-    call (RFC 5905, section 8).
-    """
-    offset = ((began - sent) + (ended - received)) / 2
-    uncertainty = ((received - sent) - (ended - began)) / 2
-    return {"offset_seconds": round(offset, 3), "uncertainty_seconds": round(abs(uncertainty), 3)}

@@ -219,14 +219,20 @@ def installed_version(*programs: str) -> str:
     return next((version_behind(str(link)) or "unknown" for link in links if os.path.lexists(link)), "")
 
 
-def client_authorities() -> str:
-    """Return the file with the client CAs of the running API server, or an empty string."""
+def api_server_argument(name: str) -> str:
+    """Return the value of an argument of the running API server, or an empty string."""
     for path in sorted(Path("/proc").glob("[0-9]*/cmdline")):
         program, *arguments = text_of(str(path)).split("\0")
         if program == "/usr/local/bin/kube-apiserver":
             given = (word.partition("=") for word in arguments)
-            return next((value for flag, _equals, value in given if flag == "--client-ca-file"), "")
+            return next((value for flag, _equals, value in given if flag == f"--{name}"), "")
     return ""
+
+
+def emulated_version() -> str:
+    """Return the minor release that the API server emulates: by its unit or, after a killed run, by its process."""
+    found = re.search(r"--emulated-version=([0-9.]+)", our_text("/etc/systemd/system/kube-apiserver.service"))
+    return found[1] if found else api_server_argument("emulated-version").rpartition("=")[2]
 
 
 def cluster_nodes(folder: str = "/etc/kubernetes") -> dict[str, bool]:
@@ -268,6 +274,8 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
         "node_dns_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
         "kubernetes_version": version_behind("/usr/local/bin/kubelet"),
+        "kube_proxy_version": version_behind("/usr/local/bin/kube-proxy"),
+        "emulated_version": emulated_version() if host["control_plane"] else "",
         "versions": {
             # API servers are upgraded first. After an interrupted upgrade, the kubelets are older.
             "kubernetes": installed_version("kube-apiserver", "kubelet"),
@@ -309,7 +317,7 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
-        "client_authorities": client_authorities() if host["control_plane"] else "",
+        "client_authorities": api_server_argument("client-ca-file") if host["control_plane"] else "",
         "installed_packages": packages_io.installed(facts["family"], packages_io.names_for(family, order["packages"])),
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
     }

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import hashlib
+import json
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, nullcontext
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible import constants as C
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
@@ -35,6 +36,13 @@ DIRECT_SECONDS = 3.0
 # An API server that restarts is back within this time.
 PATIENCE_SECONDS = 6.0
 PAUSE_SECONDS = 0.5
+
+
+class Way(NamedTuple):
+    """host: the one that relays, empty if none has to. server: the URL of the API, empty for that of the kubeconfig."""
+
+    host: str = ""
+    server: str = ""
 
 
 class NoRoute(PlainkubeError):
@@ -70,40 +78,51 @@ def connect(kubeconfig: str, check: bool, login: Login) -> Iterator[Api | None]:
 
 @contextmanager
 def route_to(kubeconfig: str, login: Login, check: bool) -> Iterator[str]:
-    """Yield the route to the API: DIRECT, or the URL of a tunnel through a control-plane host that lasts as long.
+    """Yield the route to an API server that answers: directly, or by a tunnel through a control-plane host.
 
-    Later tasks of the run begin with the route that has worked. Raises NoRoute, and NoWayIn without a kubeconfig.
+    Later tasks of the run begin with the route that has worked. Raises NoRoute, and NoKubeconfig.
     """
+    if not login.is_for(kubeconfig):
+        yield DIRECT
+        return
     note = Path(C.DEFAULT_LOCAL_TMP, "api-route-" + hashlib.sha256(kubeconfig.encode()).hexdigest()[:16])
-    # The note names a host, or is empty if the API has answered directly.
-    known = note.read_text(encoding="utf-8") if note.exists() else None
-    command: list[str] = []
-    if known != "" and login.is_for(kubeconfig):
-        host, command = _search(_client(kubeconfig, DIRECT), login, known or "", check)
-        write_atomically(str(note), host.encode(), 0o600)
+    known = Way(*json.loads(note.read_bytes())) if note.exists() else Way()
+    way, command = _search(kubeconfig, login, known, check)
+    write_atomically(str(note), json.dumps(way).encode(), 0o600)
     with tunnel(command) if command else nullcontext(DIRECT) as route:
-        yield route
+        yield f"{route} {way.server}".strip()
 
 
-def _search(api: Api, login: Login, known: str, check: bool) -> tuple[str, list[str]]:
-    """Return the host that reaches the API and the command of its relay; both empty if the controller does."""
-    if known:
-        host, command, _misses = login.relay_to(api.url, known)
+def _search(kubeconfig: str, login: Login, known: Way, check: bool) -> tuple[Way, list[str]]:
+    """Return a way to the API, and the command of its relay if it has one."""
+    api = _client(kubeconfig, DIRECT)
+    if known.host:
+        host, command, _misses = login.relay_to(known.server or api.url, known.host)
         if host:
-            return host, command
+            return known._replace(host=host), command
+    others = {name: url for name, url in login.api_servers().items() if url != api.url}
+    # The kubeconfig's server may be a load balancer or a lost host.
+    servers = sorted(["", *others.values()], key=lambda server: server != known.server)
     for last in attempts(PATIENCE_SECONDS, PAUSE_SECONDS):
-        if not (silence := api.silence(DIRECT_SECONDS)):
-            break
+        silences = {}
+        for server in servers:
+            silences[server] = (_client(kubeconfig, f"{DIRECT} {server}") if server else api).silence(DIRECT_SECONDS)
+            if not silences[server]:
+                return Way(server=server), []
         host, command, misses = login.relay_to(api.url)
         if host:
-            return host, command
-        error = NoRoute(api.url, silence, misses)
+            return Way(host), command
+        error = NoRoute(api.url, silences[""], misses)
         if check and error.no_cluster_yet:
             raise error
+        for name, server in others.items():
+            host, command, _misses = login.relay_to(server, name)
+            if host:
+                return Way(host, server), command
         # The last try has the usual timeout, because a slow connection is better than none.
         if last and api.silence():
             raise error
-    return "", []
+    return Way(), []
 
 
 def _client(kubeconfig: str, route: str) -> Api:

@@ -54,6 +54,14 @@ class Login:
             return False
         return Path(own).expanduser().resolve() == Path(kubeconfig).expanduser().resolve()
 
+    def api_servers(self) -> dict[str, str]:
+        """Return the URL of each control-plane host's API server."""
+        facts = self._value("cluster_facts") or {}
+        members = facts.get("topology", {}).get("control_plane", [])
+        return {
+            str(member["name"]): str(url) for member, url in zip(members, facts.get("api_servers", ()), strict=False)
+        }
+
     def relay_to(self, url: str, only: str = "") -> tuple[str, list[str], list[Miss]]:
         """Return the first host that reaches the API, the command that runs a relay on it, and why others failed."""
         members = (self._value("cluster_facts") or {}).get("topology", {}).get("control_plane", [])

@@ -72,7 +72,7 @@ def of_host(task: Renderer, *keys: str) -> Iterator[tuple[dict[str, Any], Render
 def packages(task: Renderer, component: str | None) -> list[dict[str, list[str]]]:
     """Return the packages of one component, or of each on a host, by family of distributions."""
     if component:
-        role = _role_of(component)
+        role = role_of(component)
         return [role.renderer(task).template(role.records[component].get("packages", {}))]
     return [known.template(record["packages"]) for record, known in of_host(task, "packages")]
 
@@ -97,7 +97,7 @@ def rights(task: Renderer) -> list[str]:
 
 def objects(component: str) -> list[str]:
     """Return the paths of the templates with a component's API objects."""
-    role = _role_of(component)
+    role = role_of(component)
     return [str(role.folder / "templates" / template) for template in role.records[component].get("objects", ())]
 
 
@@ -110,7 +110,7 @@ def checks(task: Renderer) -> dict[str, tuple[dict[str, Any], Renderer]]:
     }
 
 
-def _role_of(component: str) -> Role:
+def role_of(component: str) -> Role:
     """Return the role that has a component's record."""
     for role in of_all_roles():
         if component in role.records:

@@ -59,6 +59,10 @@ plainkube_backup_environment: {}
 plainkube_certificate_days: 365
 plainkube_kubelet_certificate_minutes: 129600
 
+# Draining a node
+plainkube_drain_seconds: 600
+plainkube_drain_discard: []
+
 # Pod network
 plainkube_network: bridge
 plainkube_network_backend: vxlan

@@ -246,6 +246,17 @@ argument_specs:
           - Lifetime in minutes of the kubelets' client certificates, which are renewed automatically. 129600 is 90 days.
         type: int
         default: 129600
+      plainkube_drain_seconds:
+        description:
+          - Time in seconds for a drain. After it, the run fails and uncordons the node.
+        type: int
+        default: 600
+      plainkube_drain_discard:
+        description:
+          - Namespaces in which a drain may delete pods without a controller, and local data. Patterns such as C(test-*) work too.
+        type: list
+        elements: str
+        default: []
       plainkube_network:
         description:
           - >-

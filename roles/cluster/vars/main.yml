@@ -11,6 +11,11 @@ cluster_versions: "{{ cluster_preflight.versions | default({}, true) or lookup('
 __cluster_inventory_versions: >-
   {{ plainkube_kubernetes_version | plainkube.cluster.component_versions(plainkube_versions, plainkube_artifact_checksums) }}
 
+# The Kubernetes of this host. While an upgrade is paused, hosts differ, and each keeps its own: see _lifecycle/releases.py.
+__cluster_release: >-
+  {{ cluster_preflight['_held'][inventory_hostname]
+     | default({'control_plane': cluster_versions.kubernetes, 'emulated': '', 'node': cluster_versions.kubernetes}) }}
+
 # Preflight has found all packages, users and artifacts on all hosts of the play. Tasks that would add them use this for run_once:
 # skipping a task once saves a process for each of the other hosts.
 cluster_hosts_are_complete: "{{ ansible_play_hosts is subset(cluster_preflight.complete_hosts | default([])) }}"
@@ -51,6 +56,15 @@ cluster_resolver_file: "{{ cluster_host_facts['resolver_file'] }}"
 # The name servers of a host for names outside the cluster, as addresses or as that file; empty if it has none.
 cluster_dns_upstreams: >-
   {{ plainkube_dns_servers or ([cluster_resolver_file] if cluster_host_facts['name_servers'] else []) }}
+
+# How modules on an etcd host reach all members.
+__cluster_etcd_connection:
+  endpoints: "{{ cluster_facts.etcd_endpoints }}"
+  ca_cert: /etc/etcd/pki/ca.crt
+  client_cert: /etc/etcd/pki/health.crt
+  client_key: /etc/etcd/pki/health.key
+  # Hashing a database of several gigabytes takes long.
+  timeout: 30
 
 # The API server on this host, for its controller manager and scheduler.
 cluster_local_api_endpoint: "https://{{ plainkube_address }}:{{ plainkube_api_port }}"

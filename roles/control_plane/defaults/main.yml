@@ -1,6 +1,6 @@
 ---
 # API server, controller manager and scheduler. Documented in meta/argument_specs.yml.
-control_plane_version: "{{ cluster_versions.kubernetes }}"
+control_plane_version: "{{ __cluster_release.control_plane }}"
 control_plane_address: "{{ plainkube_address }}"
 control_plane_names: "{{ plainkube_api_names }}"
 control_plane_etcd_endpoints: "{{ cluster_facts.etcd_endpoints }}"

@@ -4,7 +4,7 @@
 
 - name: Prepare a member that is new, has expired certificates, or changes its version or address
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
-  when: __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or __etcd_may_have_expired or not __etcd_found['etcd_has_data']
+  when: __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or __etcd_may_have_expired or __etcd_is_starting
 
 - name: Run etcd, followers first
   plainkube.cluster.component:

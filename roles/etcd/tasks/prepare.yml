@@ -18,12 +18,15 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/move.yml"
   when: __etcd_changes_version
 
-- name: Decide how a member without data starts
+- name: Install the etcd binaries, certificates and unit
+  plainkube.cluster.component:
+    name: etcd-files
   when: not __etcd_found['etcd_has_data']
-  block:
-    - name: Install the etcd binaries, certificates and unit
-      plainkube.cluster.component:
-        name: etcd-files
 
-    - name: Ask the other members, then start this one
-      ansible.builtin.include_tasks: "{{ role_path }}/tasks/first_start.yml"
+- name: Add new members to a running cluster
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/_grow.yml"
+  when: __etcd_is_starting and etcd_members | length > 1
+
+- name: Ask the other members, then start this one
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/first_start.yml"
+  when: not __etcd_found['etcd_has_data'] and inventory_hostname not in __etcd_newcomers

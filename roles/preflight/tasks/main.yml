@@ -19,7 +19,7 @@
     hosts: "{{ (cluster_facts.topology.all + cluster_facts.topology.edge) | map(attribute='name') | list }}"
     cluster_name: "{{ plainkube_cluster_name }}"
     state_dir: "{{ plainkube_state_dir }}"
-    kubernetes_version: "{{ plainkube_kubernetes_version }}"
+    kubernetes_version: "{{ __preflight_kubernetes_version }}"
     component_versions: "{{ plainkube_versions }}"
     checksums: "{{ plainkube_artifact_checksums }}"
     controller_packages: "{{ __preflight_controller_packages }}"

@@ -2,6 +2,9 @@
 # Single roles may need none.
 __preflight_controller_packages: []
 
+# An upgrade starts from what the cluster runs.
+__preflight_kubernetes_version: "{{ '' if __cluster_upgrading | default(false) else plainkube_kubernetes_version }}"
+
 __preflight_is_node: "{{ cluster_is_control_plane or cluster_is_worker }}"
 __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
@@ -59,7 +62,7 @@ __preflight_host:
   dns_service_ip: "{{ cluster_facts.dns_service_ip }}"
   minimum_memory_mib: "{{ __preflight_kinds | map('extract', preflight_minimum_memory_mib) | max }}"
   minimum_disk_mib: "{{ preflight_minimum_disk_mib | dict2items | rejectattr('key', 'in', __preflight_unused_folders) | items2dict }}"
-  kubernetes_version: "{{ plainkube_kubernetes_version }}"
+  kubernetes_version: "{{ __preflight_kubernetes_version }}"
   minimum_kernel: "{{ preflight_minimum_kernel }}"
   allow_cgroup_v1: "{{ preflight_allow_cgroup_v1 }}"
   reserved_memory: "{{ __preflight_reserved_memory }}"

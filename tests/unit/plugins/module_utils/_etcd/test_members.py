@@ -21,6 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
     find_member,
     initial_cluster,
     members_after,
+    newcomers,
     next_leader,
     plan_member,
     promotion_refusal,
@@ -234,3 +235,15 @@ def test_the_next_leader_is_a_healthy_follower() -> None:
     assert next_leader(View((seen(1), seen(3), seen(2)))).name == "m2"
     with pytest.raises(EtcdError, match="no healthy follower"):
         next_leader(View((seen(1), seen(2, learner=True))))
+
+
+def test_a_learner_joins_before_new_hosts_and_a_member_that_has_moved_is_not_new():
+    urls = {name: f"https://{name}:2380" for name in "abcd"}
+    listed = [("a", urls["a"], False), ("b", "https://old:2380", False), ("", urls["d"], True)]
+    members = [{"name": name, "peer_urls": [url], "learner": learner} for name, url, learner in listed]
+    assert newcomers({"quorum": {"reached": True}, "members": members}, urls) == ["d", "c"]
+    assert (
+        newcomers({"quorum": {"reached": False}, "members": members}, urls)
+        == newcomers({"msg": "no answer"}, urls)
+        == []
+    )

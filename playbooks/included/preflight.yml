@@ -1,0 +1,13 @@
+---
+# Inspects all hosts, and proves that they belong to this cluster.
+- name: Run the preflight checks
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Check every host
+      ansible.builtin.import_role: {name: plainkube.cluster.preflight, rolespec_validate: false, public: true}
+      vars:
+        preflight_etcd_data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"
+        __preflight_controller_packages: [kubernetes]

@@ -1,0 +1,29 @@
+---
+# Installs the distribution's updates, and reboots where that is due: ansible-playbook playbooks/maintain_hosts.yml
+# One host at a time, each in one drain, and etcd's leader last. With --check it only shows its plan: docs/hosts.md.
+
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: Run the preflight checks
+  ansible.builtin.import_playbook: included/preflight.yml
+
+- name: Plan the maintenance
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Plan the maintenance
+      ansible.builtin.import_role: {name: plainkube.cluster.maintain, public: true}
+    - name: Queue the hosts
+      ansible.builtin.import_role: {name: plainkube.cluster.maintain, tasks_from: _queue, rolespec_validate: false, public: true}
+
+- name: Maintain the hosts
+  hosts: "{{ groups['_plainkube_next'] | default('all:!all') }}"
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  tasks:
+    - name: Maintain the host
+      ansible.builtin.import_role: {name: plainkube.cluster.maintain, tasks_from: _host, rolespec_validate: false, public: true}

@@ -1,0 +1,157 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Draining nodes through the API: a dry run, the evictions, and the release. Runs on the controller."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from typing import Callable
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts, wait_for
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
+    Object,
+    blocking_webhooks,
+    is_ready,
+)
+
+# It owns only the cordon and its annotation, so applying nothing takes both away.
+FIELD_MANAGER = "plainkube-drain"
+PAUSE_SECONDS = 1.0
+# How long a budget that refuses now may take to recover, and how long the last ready replica waits for another.
+PATIENCE_SECONDS = 60.0
+WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations"
+
+
+def read_nodes(api: Api) -> dict[str, Object]:
+    """Return all nodes by name."""
+    return {node["metadata"]["name"]: node for node in api.list(RESOURCES["Node"].path())}
+
+
+def webhook_refusals(api: Api) -> list[str]:
+    """Return the webhooks that would block."""
+    found = [item for kind in ("validating", "mutating") for item in api.list(WEBHOOKS.format(kind))]
+    return blocking_webhooks(found, api.list(RESOURCES["EndpointSlice"].path())) if found else []
+
+
+def refusals(api: Api, names: Sequence[str], discard: Sequence[str]) -> list[str]:
+    """Return everything that stands in the way of draining these nodes. Changes nothing."""
+    if not names:
+        return []
+    budgets = list(api.list(RESOURCES["PodDisruptionBudget"].path()))
+    pods = drain.to_evict(api.list(RESOURCES["Pod"].path()), set(names))
+    found = drain.losses(pods, discard)
+    # One pod for each budget, and if it has one that is not ready, that one: the API treats it more strictly.
+    samples = {}
+    for pod in sorted(pods, key=is_ready, reverse=True):
+        own = drain.budgets_of(pod, budgets)
+        if never := drain.budget_refusal(own):
+            found.append(never)
+        elif own:
+            samples[drain.title(own[0])] = pod
+    # A node that a killed run has left cordoned may be why a budget refuses, and only a run releases it.
+    if not any(map(drain.is_marked, read_nodes(api).values())):
+        found += wait_for(lambda: _refused_now(api, samples), 0 if found else PATIENCE_SECONDS, 2 * PAUSE_SECONDS)
+    return list(dict.fromkeys(found))
+
+
+def _refused_now(api: Api, samples: dict[str, Object]) -> list[str]:
+    return [
+        f"The PodDisruptionBudget {budget} does not allow the eviction of {drain.title(pod)} now ({said}). Repair its "
+        "pods that are not ready, or set unhealthyPodEvictionPolicy: AlwaysAllow."
+        for budget, pod in sorted(samples.items())
+        if (said := evict(api, pod, dry_run=True))
+    ]
+
+
+def evict(api: Api, pod: Object, dry_run: bool = False) -> str:
+    """Ask once for the eviction of exactly this pod. Return why the API refuses, or an empty string."""
+    metadata = pod["metadata"]
+    options = {"preconditions": {"uid": metadata["uid"]}, **({"dryRun": ["All"]} if dry_run else {})}
+    body = {
+        "apiVersion": "policy/v1",
+        "kind": "Eviction",
+        "metadata": {"name": metadata["name"], "namespace": metadata["namespace"]},
+        "deleteOptions": options,
+    }
+    status, answer = api.ask_once(
+        "create", RESOURCES["Pod"].path(metadata["namespace"], metadata["name"]) + "/eviction", body
+    )
+    # The last two: it is gone, or another pod has its name now.
+    if status in (200, 201, 404, 409):
+        return ""
+    causes = [cause.get("message", "") for cause in answer.get("details", {}).get("causes", ())]
+    return shortened("; ".join(causes) or str(answer.get("message") or status))
+
+
+def _apply(api: Api, node: Object, metadata: Object, spec: Object) -> None:
+    # With the UID, a node that is deleted meanwhile is not created again.
+    identity = {key: node["metadata"][key] for key in ("name", "uid")}
+    wanted = {"apiVersion": "v1", "kind": "Node", "metadata": {**identity, **metadata}, "spec": spec}
+    api.apply(wanted, FIELD_MANAGER, force=True, live=node)
+
+
+def release(api: Api, names: Sequence[str]) -> list[str]:
+    """Uncordon those of these nodes that we have cordoned, and return their names."""
+    marked = {name: node for name, node in read_nodes(api).items() if name in names and drain.is_marked(node)}
+    for node in marked.values():
+        _apply(api, node, {}, {})
+    return sorted(marked)
+
+
+def empty(
+    api: Api, names: Sequence[str], reason: str, discard: Sequence[str], seconds: float, say: Callable[[str], None]
+) -> list[str]:
+    """Cordon these nodes and evict their pods. Return the evicted pods. Raises PlainkubeError after the given time.
+
+    The caller releases the nodes, also after a failure.
+    """
+    nodes = {name: node for name, node in read_nodes(api).items() if name in names}
+    for node in nodes.values():
+        if not node["spec"].get("unschedulable"):
+            _apply(api, node, {"annotations": {drain.ANNOTATION: reason}}, {"unschedulable": True})
+    # A kubelet that does not report never confirms that a pod has ended.
+    confirming = {name for name, node in nodes.items() if is_ready(node)}
+    evicted: list[str] = []
+    progress, last = time.monotonic(), ""
+    for _last in attempts(seconds, PAUSE_SECONDS):
+        here = drain.to_evict(_pods_on(api, list(nodes)), nodes)
+        here = [pod for pod in here if not drain.is_leaving(pod) or pod["spec"]["nodeName"] in confirming]
+        if not here:
+            return evicted
+        # Pods may have arrived since the plan.
+        if lost := drain.losses(here, discard):
+            raise PlainkubeError(" ".join(lost))
+        done, waits = _evict_some(api, here, patient=time.monotonic() - progress < PATIENCE_SECONDS)
+        evicted += done
+        progress = time.monotonic() if done else progress
+        if waits != last:
+            say(f"{', '.join(nodes)}: waiting for {waits}")
+            last = waits
+    raise PlainkubeError(
+        f"The drain of {', '.join(nodes)} has not ended within {seconds:g} s. It waited for {last}. Fix that, or raise "
+        "plainkube_drain_seconds."
+    )
+
+
+def _pods_on(api: Api, names: Sequence[str]) -> list[Object]:
+    return [pod for name in names for pod in api.list(RESOURCES["Pod"].path(), fieldSelector=f"spec.nodeName={name}")]
+
+
+def _evict_some(api: Api, here: Sequence[Object], patient: bool) -> tuple[list[str], str]:
+    """Evict the pods whose turn it is. Return these, and what the drain waits for."""
+    namespaces = {pod["metadata"]["namespace"] for pod in here if not drain.is_leaving(pod)}
+    pods = [pod for namespace in sorted(namespaces) for pod in api.list(RESOURCES["Pod"].path(namespace))]
+    # The later list counts.
+    uids = {pod["metadata"]["uid"] for pod in here}
+    staying = [pod for pod in pods if pod["metadata"]["uid"] in uids and not drain.is_leaving(pod)]
+    staying = drain.to_evict(staying, {pod["spec"]["nodeName"] for pod in here})
+    answers = {
+        drain.title(pod): evict(api, pod) for pod in (drain.next_evictions(staying, pods) if patient else staying)
+    }
+    waits = [f"{name} ({said})" for name, said in answers.items() if said]
+    waits += [f"another ready replica of {drain.title(pod)}" for pod in staying if drain.title(pod) not in answers]
+    return [name for name, said in answers.items() if not said], shortened(", ".join(waits)) or "evicted pods to end"

@@ -1,0 +1,49 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which hosts need updates or a reboot, and in which order. Pure functions."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from typing import NamedTuple
+
+
+class Host(NamedTuple):
+    """updates: it has some pending. reboot: why one is due, or empty. unsettled: a killed run has left it cordoned."""
+
+    updates: bool
+    reboot: str
+    unsettled: bool = False
+
+
+def reboot_reason(requested: bool, running: str, installed: Sequence[str]) -> str:
+    """Return why a host needs a reboot, or an empty string.
+
+    requested: the distribution says so. installed: its kernels, the newest last.
+    """
+    # Another flavour, such as cloud-amd64, is not an update. A container runs a kernel that it does not have.
+    alike = [kernel for kernel in installed if _flavour(kernel) == _flavour(running)]
+    if running in alike and running != alike[-1]:
+        return f"it runs kernel {running}, and has {alike[-1]}"
+    return "an update asks for it" if requested else ""
+
+
+def _flavour(kernel: str) -> str:
+    return re.sub(r"[^a-z]|deb|el", "", kernel)
+
+
+def order(hosts: Mapping[str, Host], quorum: Collection[str], leader: str) -> list[str]:
+    """Return the hosts that need something: an unsettled one first, then those outside the quorum, etcd's leader last.
+
+    quorum: the hosts of etcd and of the control plane.
+    """
+    due = [name for name, host in hosts.items() if any(host)]
+    return sorted(due, key=lambda name: (not hosts[name].unsettled, name in quorum, name == leader, name))
+
+
+def needs(host: Host) -> str:
+    """Return what a host needs, for the plan."""
+    parts = ["install updates"] if host.updates else []
+    parts += [f"reboot, since {host.reboot}"] if host.reboot else []
+    return ", ".join(parts) or "finish what a killed run has begun"

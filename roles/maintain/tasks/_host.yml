@@ -1,0 +1,45 @@
+---
+- name: Show the progress
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }} (host {{ __maintain_plan.hosts.index(inventory_hostname) + 1 }} of {{ __maintain_plan.hosts | length }})"
+
+- name: Maintain the host in one drain
+  block:
+    - name: Check that no later run has started
+      plainkube.cluster._claim: {step: take}
+
+    - name: Drain the node
+      plainkube.cluster._drain:
+        nodes: "{{ [inventory_hostname] | intersect(__maintain_plan.drained) }}"
+        state: drained
+
+    - name: Install the updates
+      plainkube.cluster._updates: {state: installed}
+      register: __maintain_installed
+
+    - name: Reboot the host
+      when: maintain_reboot == 'always' or (maintain_reboot == 'due' and __maintain_installed.reboot | length > 0)
+      block:
+        - name: Check that the cluster can do without this host
+          plainkube.cluster.health:
+            checks: "{{ __maintain_gates }}"
+            deadline: 120
+          when: __maintain_gates | length > 0
+
+        - name: Check that no later run has started
+          plainkube.cluster._claim: {step: take}
+
+        - name: Reboot, and wait for the host
+          ansible.builtin.reboot:
+            reboot_timeout: "{{ maintain_reboot_seconds }}"
+
+    # A Node stays Ready for a while after its host has gone.
+    - name: Wait until every component of the host is healthy
+      plainkube.cluster.health:
+        checks: "{{ query('plainkube.cluster.components', 'verify') + (['node-reports'] if 'nodes' in cluster_kinds else []) }}"
+        deadline: "{{ maintain_reboot_seconds }}"
+  always:
+    - name: Uncordon the node, unless somebody else has cordoned it
+      plainkube.cluster._drain:
+        nodes: "{{ [inventory_hostname] if 'nodes' in cluster_kinds else [] }}"
+        state: released

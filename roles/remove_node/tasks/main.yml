@@ -1,0 +1,83 @@
+---
+# plugins/module_utils/_lifecycle/removal.py decides which stages are left.
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Check that this is the playbook remove_node
+  ansible.builtin.assert:
+    that: cluster_facts['_leaving'].name | default('') == remove_node_host != ''
+    fail_msg: This role cannot run alone. Run playbooks/remove_node.yml -e host=NAME.
+    quiet: true
+  run_once: true
+
+- name: Read which cluster the host belongs to
+  plainkube.cluster.reset_facts:
+    ask_etcd: false
+  register: __remove_node_facts
+  when: inventory_hostname == remove_node_host
+  # The plan decides whether it may be lost.
+  ignore_unreachable: true
+
+- name: Read the status of etcd
+  plainkube.cluster.etcd_info:
+  module_defaults: {plainkube.cluster.etcd_info: "{{ __cluster_etcd_connection }}"}
+  delegate_to: "{{ cluster_facts.topology.etcd[0].name }}"
+  run_once: true
+  register: __remove_node_etcd
+  # The plan names it with all other obstacles.
+  failed_when: false
+
+- name: Plan the removal
+  plainkube.cluster._removal_plan:
+    confirm: "{{ remove_node_confirm }}"
+    lost: "{{ remove_node_lost }}"
+    etcd: "{{ __remove_node_etcd }}"
+  run_once: true
+  register: __remove_node_plan
+
+- name: Show the plan
+  ansible.builtin.debug:
+    msg: "{{ __remove_node_plan.lines }}"
+  run_once: true
+
+- name: Claim the host, so that earlier runs stop
+  plainkube.cluster._claim: {step: take}
+  when: inventory_hostname != remove_node_host
+  register: __remove_node_claim
+
+- name: Take the host out of the cluster
+  block:
+    - name: Drain the node
+      plainkube.cluster._drain:
+        nodes: ["{{ remove_node_host }}"]
+        state: drained
+        reason: removal
+      run_once: true
+      when: "'drain' in __remove_node_plan.stages"
+
+    - name: Remove the member from etcd's member list
+      plainkube.cluster.etcd_member:
+        peer_urls: "{{ __remove_node_plan.peer_urls }}"
+        state: absent
+        claim: "{{ __remove_node_claim.claim }}"
+      module_defaults: {plainkube.cluster.etcd_member: "{{ __cluster_etcd_connection }}"}
+      when: "'member' in __remove_node_plan.stages and inventory_hostname == cluster_facts.topology.etcd[0].name"
+
+    - name: Stop the kubelet
+      plainkube.cluster.units:
+        items:
+          - {name: kubelet.service, state: stopped}
+      when: "'kubelet' in __remove_node_plan.stages and inventory_hostname == remove_node_host"
+
+    - name: Delete the Node object
+      plainkube.cluster._delete_nodes:
+        names: ["{{ remove_node_host }}"]
+      run_once: true
+      when: "'node' in __remove_node_plan.stages"
+  always:
+    - name: Uncordon the node if it is still there
+      plainkube.cluster._drain:
+        nodes: ["{{ remove_node_host }}"]
+        state: released
+      run_once: true
+      when: "'drain' in __remove_node_plan.stages"

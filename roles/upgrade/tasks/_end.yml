@@ -1,0 +1,9 @@
+---
+- name: Verify the cluster
+  ansible.builtin.include_role: {name: plainkube.cluster.verify, rolespec_validate: false}
+  when: __upgrade_plan.nodes or 'back' in __upgrade_plan.stages
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ __upgrade_plan.outcome }}"
+  run_once: true

@@ -1,0 +1,40 @@
+---
+# For one batch of nodes.
+- name: Show the progress
+  ansible.builtin.debug:
+    msg: "Stage {{ (__upgrade_plan.stages.values() | selectattr('hosts', 'contains', inventory_hostname) | last).title }}: {{ __upgrade_progress }}"
+  run_once: true
+
+- name: Check that no later run has started
+  plainkube.cluster._claim: {step: take}
+
+- name: Upgrade the nodes
+  block:
+    - name: Drain the nodes
+      plainkube.cluster._drain:
+        nodes: "{{ ansible_play_batch | intersect(__upgrade_plan.drained) }}"
+        state: drained
+        reason: upgrade to {{ __upgrade_plan.target }}
+      run_once: true
+
+    - name: Run the new node, or go back
+      block:
+        - name: Run the new kubelet and kube-proxy
+          ansible.builtin.include_tasks: _node.yml
+          vars: {__cluster_release: {node: "{{ __upgrade_plan.target }}"}}
+      rescue:
+        - name: Take the kubelet and kube-proxy back
+          ansible.builtin.include_tasks: _node.yml
+          vars: {__cluster_release: {node: "{{ __preflight_facts.facts.kubernetes_version }}"}}
+
+        - name: Report the failure
+          ansible.builtin.fail:
+            msg: >-
+              The upgrade of this batch has failed, with the error above. {{ inventory_hostname }} runs {{ __preflight_facts.facts.kubernetes_version }} as
+              before, and is healthy. The control plane stays on {{ __upgrade_plan.target }}, which supports that. Fix the cause, then run this again.
+  always:
+    - name: Uncordon the nodes, unless somebody else has cordoned them
+      plainkube.cluster._drain:
+        nodes: "{{ ansible_play_batch }}"
+        state: released
+      run_once: true

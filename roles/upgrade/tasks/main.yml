@@ -1,0 +1,34 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Check artifacts and disk space, and try the new programs
+  plainkube.cluster._upgrade_facts:
+    version: "{{ __upgrade_version }}"
+    snapshots: "{{ __upgrade_snapshots }}"
+  register: __upgrade_facts
+
+- name: Read the status of etcd
+  plainkube.cluster.etcd_info:
+  module_defaults: {plainkube.cluster.etcd_info: "{{ __cluster_etcd_connection }}"}
+  delegate_to: "{{ cluster_facts.topology.etcd[0].name }}"
+  run_once: true
+  register: __upgrade_etcd
+  # The plan names it with all other obstacles.
+  failed_when: false
+
+- name: Plan the upgrade
+  plainkube.cluster._upgrade_plan:
+    version: "{{ plainkube_kubernetes_version }}"
+    stop_after: "{{ upgrade_stop_after }}"
+    roll_back: "{{ upgrade_roll_back }}"
+    batch_size: "{{ upgrade_batch_size }}"
+    ignore_removed_apis: "{{ upgrade_ignore_removed_apis }}"
+    etcd: "{{ __upgrade_etcd }}"
+  run_once: true
+  register: __upgrade_plan
+
+- name: Show the plan
+  ansible.builtin.debug:
+    msg: "{{ __upgrade_plan.lines }}"
+  run_once: true

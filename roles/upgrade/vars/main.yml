@@ -1,0 +1,13 @@
+---
+# Below etcd_snapshot_dir's default, so that a reset removes them.
+__upgrade_snapshots: /var/lib/etcd-snapshots/upgrade
+# After its restart, a host must stay healthy for this long before the next one has its turn.
+__upgrade_settle_seconds: 10
+
+__upgrade_control_plane_units: [kube-apiserver.service, kube-controller-manager.service, kube-scheduler.service]
+__upgrade_control_plane_checks: [kube-apiserver, kube-controller-manager, kube-scheduler]
+
+# Without a version, a paused upgrade goes on, or goes back to the version that the cluster serves.
+__upgrade_version: "{{ plainkube_kubernetes_version or (cluster_versions.kubernetes if upgrade_roll_back else '') }}"
+__upgrade_progress: >-
+  {{ ansible_play_batch | join(', ') }} (node {{ __upgrade_plan.nodes.index(ansible_play_batch[-1]) + 1 }} of {{ __upgrade_plan.nodes | length }})

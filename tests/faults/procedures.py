@@ -1,0 +1,113 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the drills of upgrades, removals and maintenance share: a replicated web service, and a counting writer."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import contextmanager, suppress
+
+from faults_lab import api_at, wait_for
+from kubernetes import client
+from urllib3.exceptions import HTTPError
+
+NAMESPACE = "shop"
+ANNOTATION = "plainkube.io/drained-for"
+
+
+def any_api(lab):
+    """Return a client for a control-plane host that answers."""
+    for host in lab.members("control_plane"):
+        with suppress(HTTPError, client.ApiException):
+            api = api_at(lab, host)
+            api.list_namespace(limit=1, _request_timeout=3)
+            return api
+    raise AssertionError("no API server answers")
+
+
+def pod_spec(core, **more):
+    images = core.list_node().items[0].status.images
+    image = next(name for entry in images for name in entry.names if "agnhost" in name)
+    container = {
+        "name": "web",
+        "image": image,
+        "args": ["netexec"],
+        "readinessProbe": {"httpGet": {"path": "/hostname", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
+        # Every node has to learn that the pod is leaving before it stops answering.
+        "lifecycle": {"preStop": {"sleep": {"seconds": 5}}},
+    }
+    return {"containers": [container], **more}
+
+
+def deploy(core, name, replicas, **more):
+    """Run a Deployment without a budget, and wait until it is ready."""
+    apps, labels = client.AppsV1Api(core.api_client), {"app": name}
+    template = {"metadata": {"labels": labels}, "spec": pod_spec(core, **more)}
+    spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}
+    apps.create_namespaced_deployment(NAMESPACE, {"metadata": {"name": name}, "spec": spec})
+    wait_for(name, lambda: apps.read_namespaced_deployment(name, NAMESPACE).status.ready_replicas == replicas, 180)
+
+
+def web_service(lab):
+    """Return the URL of a Service with two replicas. It is created if the cluster does not have it yet."""
+    core = any_api(lab)
+    if not core.list_namespaced_service(NAMESPACE).items:
+        core.create_namespace({"metadata": {"name": NAMESPACE}})
+        deploy(core, "web", 2)
+        spec = {"selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080}]}
+        core.create_namespaced_service(NAMESPACE, {"metadata": {"name": "web"}, "spec": spec})
+    return f"http://{core.read_namespaced_service('web', NAMESPACE).spec.cluster_ip}/hostname"
+
+
+@contextmanager
+def clients_served(lab, host):
+    """Ask the API and the web service from a host: no web request fails, and no API request needs a second retry."""
+    url = web_service(lab)
+    wait_for(
+        "the Service",
+        lambda: lab.ssh(host, f"nft list table ip kube-proxy | grep -c {NAMESPACE}/web || true").strip() != "0",
+        60,
+    )
+    with lab.asking(host, "api", f"/api/v1/nodes/{host}") as api, lab.asking(host, "http", url, tries=1) as web:
+        yield
+        found = [api(), web()]
+    assert [answers["failed"] for answers in found] == [[], []], found
+
+
+@contextmanager
+def no_write_lost(lab, host, name):
+    """Create a ConfigMap twice a second through a host's API server, and check that all acknowledged ones stay."""
+    core, acknowledged, ended = api_at(lab, host), set(), threading.Event()
+
+    def write():
+        while not ended.wait(0.5):
+            metadata = {"generateName": "count-", "labels": {"writer": name}}
+            with suppress(HTTPError, client.ApiException):
+                created = core.create_namespaced_config_map("default", {"metadata": metadata}, _request_timeout=5)
+                acknowledged.add(created.metadata.name)
+
+    writer = threading.Thread(target=write, daemon=True)
+    writer.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        writer.join()
+    listed = api_at(lab, host).list_namespaced_config_map("default", label_selector=f"writer={name}").items
+    print(f"{name}: {len(acknowledged)} acknowledged writes")
+    assert len(acknowledged) > 10
+    assert acknowledged <= {item.metadata.name for item in listed}
+
+
+def cordoned(lab):
+    """Return the cordoned nodes, each with whether the collection has cordoned it."""
+    nodes = any_api(lab).list_node().items
+    return {
+        node.metadata.name: ANNOTATION in (node.metadata.annotations or {}) for node in nodes if node.spec.unschedulable
+    }
+
+
+def said(run):
+    """Return the output of a run as one line, and print it, since the last words of a run are worth reading."""
+    print(f"{run.seconds:.0f} s", run.output[-2500:])
+    return " ".join(run.output.split())
