@@ -36,7 +36,7 @@ class ActionModule(ProcedureAction):
         if not given["etcd"].get("quorum", {}).get("reached"):
             refuse("The removal", obstacles.unhealthy_etcd(given["etcd"], len(facts["etcd_endpoints"])))
         members, found = given["etcd"]["members"], task_vars["hostvars"][name]["__remove_node_facts"]
-        member = next(
+        member: dict[str, Any] = next(
             (one for one in members if one["name"] == name or f"//{address}:" in " ".join(one["peer_urls"])), {}
         )
         with self.api(task_vars) as api:

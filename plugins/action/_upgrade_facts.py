@@ -56,7 +56,7 @@ class ActionModule(BaseAction):
         self._release, self._architecture = release_of(facts), ARCHITECTURES.get(facts["architecture"], "")
         self._settings = artifact_supply.settings(self, {}, task_vars)
         self._catalogue = artifact_supply.catalogue_for(self._settings)
-        calls = {
+        calls: dict[str, partial[Any]] = {
             "free_mib": partial(host_io.free_mib, ROOT),
             "free_for_snapshots_mib": partial(host_io.free_mib, arguments["snapshots"]),
             "snapshot": partial(host_io.newest_snapshot, arguments["snapshots"]),

@@ -104,11 +104,6 @@ last:
   - {shell: kubectl label node <node> node.kubernetes.io/exclude-from-external-load-balancers-}
   - {command: kubectl delete node <node>, add: --dry-run=server}
   - {command: kubectl delete pods --all --all-namespaces, add: --dry-run=server}
-  - kubectl drain <node> --ignore-daemonsets
-  # The connection may close before the command returns.
-  - {command: systemctl reboot, where: beta, status: 255}
-  - {shell: tests/lab/lab.py restart --inventory inventories/mine beta}
-  - kubectl uncordon <node>
 
   # Host networking
   - {command: "curl -v telnet://10.96.0.10:53", add: --max-time 5, status: 28}
@@ -276,6 +271,16 @@ elsewhere:
     - >-
       ansible-playbook -i <inventory> playbooks/reset.yml -e confirm=<cluster name> --limit node-1
       -e '{"reset_unverified_hosts": ["node-1"]}'
+  tests/faults/test_upgrade.py::test_the_nodes_follow_and_a_cordon_of_the_user_stays:
+    - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3
+    - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3 -e upgrade_stop_after=soak
+    - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e upgrade_roll_back=true
+  tests/faults/test_hosts_come_and_go.py::test_a_worker_is_removed:
+    - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> --check
+    - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name>
+    - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name> -e remove_node_lost=true
+  tests/faults/test_maintenance.py::test_a_machine_is_updated_and_rebooted_in_one_drain:
+    - ansible-playbook -i <inventory> playbooks/maintain_hosts.yml
   tests/faults/test_etcd_restore.py::test_a_survivor_gives_what_it_has:
     - >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name>

@@ -17,6 +17,10 @@ ELSEWHERE = {
         "needs an AWX server",
         "tests/integration/test_awx.py::test_one_command_sets_awx_up_and_the_next_one_changes_nothing",
     ),
+    "remove_node": (
+        "is a part of its playbook, and refuses to run without it",
+        "tests/faults/test_hosts_come_and_go.py::test_a_worker_is_removed",
+    ),
     "ingress_controller": (
         "is a part of two other roles, and refuses to run without them",
         "tests/repo/test_single_roles.py::test_a_role_that_cannot_run_alone_refuses",

@@ -40,7 +40,7 @@ def validated(plays: list[dict[str, Any]], folder: Path, **extra: Any) -> str:
 
 def test_every_role_runs_alone_in_a_test_or_names_the_one_that_runs_it() -> None:
     assert sorted([*ALONE, *ELSEWHERE]) == ROLES
-    assert {*documented(), "ingress_controller"} == set(ROLES)
+    assert {*documented(), "ingress_controller", "remove_node"} == set(ROLES)
 
 
 @pytest.mark.parametrize(("reason", "test"), ELSEWHERE.values(), ids=list(ELSEWHERE))

@@ -147,8 +147,8 @@ def _evict_some(api: Api, here: Sequence[Object], patient: bool) -> tuple[list[s
     pods = [pod for namespace in sorted(namespaces) for pod in api.list(RESOURCES["Pod"].path(namespace))]
     # The later list counts.
     uids = {pod["metadata"]["uid"] for pod in here}
-    staying = [pod for pod in pods if pod["metadata"]["uid"] in uids and not drain.is_leaving(pod)]
-    staying = drain.to_evict(staying, {pod["spec"]["nodeName"] for pod in here})
+    still = [pod for pod in pods if pod["metadata"]["uid"] in uids and not drain.is_leaving(pod)]
+    staying = drain.to_evict(still, {pod["spec"]["nodeName"] for pod in here})
     answers = {
         drain.title(pod): evict(api, pod) for pod in (drain.next_evictions(staying, pods) if patient else staying)
     }

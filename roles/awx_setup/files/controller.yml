@@ -111,6 +111,48 @@ controller_templates:
     description: Show hosts, versions and firewall ports
     playbook: "{{ awx_setup_playbooks }}/describe_cluster.yml"
   - <<: *common
+    name: "{{ awx_setup_name }}: upgrade"
+    description: Upgrade Kubernetes without approvals, or take the control plane back
+    playbook: "{{ awx_setup_playbooks }}/upgrade_cluster.yml"
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'plainkube_kubernetes_version', 'upgrade_stop_after', 'upgrade_roll_back',
+      'upgrade_ignore_removed_apis') }}
+  - <<: *common
+    name: "{{ awx_setup_name }}: plan an upgrade"
+    description: Part of the workflow that upgrades Kubernetes, which asks for the version
+    playbook: "{{ awx_setup_playbooks }}/upgrade_cluster.yml"
+    job_type: check
+  - <<: *common
+    name: "{{ awx_setup_name }}: upgrade the control plane"
+    description: Part of the workflow that upgrades Kubernetes, which asks for the version
+    playbook: "{{ awx_setup_playbooks }}/upgrade_cluster.yml"
+    extra_vars: {upgrade_stop_after: soak}
+  - <<: *common
+    name: "{{ awx_setup_name }}: upgrade the canary"
+    description: Part of the workflow that upgrades Kubernetes, which asks for the version
+    playbook: "{{ awx_setup_playbooks }}/upgrade_cluster.yml"
+    extra_vars: {upgrade_stop_after: canary}
+  - <<: *common
+    name: "{{ awx_setup_name }}: upgrade the nodes"
+    description: Part of the workflow that upgrades Kubernetes, which asks for the version
+    playbook: "{{ awx_setup_playbooks }}/upgrade_cluster.yml"
+  - <<: *common
+    name: "{{ awx_setup_name }}: remove a host"
+    description: Drain a host, remove it from the cluster, and update the others
+    playbook: "{{ awx_setup_playbooks }}/remove_node.yml"
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'remove_node_host', 'remove_node_confirm', 'remove_node_lost',
+      required=['remove_node_host']) }}
+  - <<: *common
+    name: "{{ awx_setup_name }}: maintain hosts"
+    description: Install updates and reboot, one host at a time
+    playbook: "{{ awx_setup_playbooks }}/maintain_hosts.yml"
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'maintain_reboot') }}
+  - <<: *common
     name: "{{ awx_setup_name }}: back up etcd"
     description: Back up etcd now
     playbook: "{{ awx_setup_playbooks }}/backup_etcd.yml"
@@ -226,6 +268,28 @@ controller_workflows:
         success_nodes: [site]
       - {identifier: site, unified_job_template: "{{ awx_setup_name }}: site", success_nodes: [verify]}
       - {identifier: verify, unified_job_template: "{{ awx_setup_name }}: verify"}
+  - name: "{{ awx_setup_name }}: upgrade Kubernetes"
+    description: Show the plan of an upgrade, and run its stages with approvals between them
+    organization: "{{ awx_setup_organization }}"
+    allow_simultaneous: false
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'plainkube_kubernetes_version', 'upgrade_batch_size', 'upgrade_ignore_removed_apis',
+      required=['plainkube_kubernetes_version']) }}
+    simplified_workflow_nodes:
+      - {identifier: plan, unified_job_template: "{{ awx_setup_name }}: plan an upgrade", success_nodes: [approve]}
+      - identifier: approve
+        approval_node: {name: "{{ awx_setup_name }}: approve the upgrade", description: Read the plan first}
+        success_nodes: [control_plane]
+      - {identifier: control_plane, unified_job_template: "{{ awx_setup_name }}: upgrade the control plane", success_nodes: [finalize]}
+      - identifier: finalize
+        approval_node: {name: "{{ awx_setup_name }}: approve the canary", description: After this the control plane cannot go back}
+        success_nodes: [canary]
+      - {identifier: canary, unified_job_template: "{{ awx_setup_name }}: upgrade the canary", success_nodes: [others]}
+      - identifier: others
+        approval_node: {name: "{{ awx_setup_name }}: approve the other nodes", description: Check the workloads on the canary first}
+        success_nodes: [nodes]
+      - {identifier: nodes, unified_job_template: "{{ awx_setup_name }}: upgrade the nodes"}
   - name: "{{ awx_setup_name }}: restore etcd from a backup"
     description: Show what the restore would do, and do it after an approval
     organization: "{{ awx_setup_organization }}"
