@@ -67,7 +67,8 @@ class ActionModule(BaseAction):
         said = {host: hostvars[host].get(name, {}) for host in names}
         needed = names if arguments["needed"] is None else arguments["needed"]
         left_out = [host for host in names if said[host].get("unreachable") and host not in needed]
-        leaving = self._templar.template(task_vars.get("cluster_facts", {})).get("_leaving")
+        # Only the validation of remove_node.yml sets it, as a fact.
+        leaving = hostvars[names[0]].get("cluster_facts", {}).get("_leaving")
         hosts = {host: _without(leaving, said[host].get("facts")) for host in names if host not in left_out}
         report = evaluate(hosts, left_out, arguments["hosts"])
         choice, held = self._versions(arguments, hosts)

@@ -102,7 +102,6 @@ last:
   - kubectl taint node <node> node-role.kubernetes.io/control-plane-
   - kubectl label node <node> node.kubernetes.io/exclude-from-external-load-balancers=true
   - {shell: kubectl label node <node> node.kubernetes.io/exclude-from-external-load-balancers-}
-  - {command: kubectl delete node <node>, add: --dry-run=server}
   - {command: kubectl delete pods --all --all-namespaces, add: --dry-run=server}
 
   # Host networking
@@ -171,11 +170,6 @@ last:
   - command: ETCDCTL_ENDPOINTS=https://<one>:2379 etcdctl snapshot save <file>
     before: *settings
     values: {<one>: 10.89.84.11, <file>: /root/one.db}
-  - command: set -a; . /etc/etcd/etcdctl.env; etcdctl member remove 8e9e05c52164694d
-    before: |-
-      set -a; . /etc/etcd/etcdctl.env
-      member=$(etcdctl member add lost --learner --peer-urls=https://192.0.2.99:2380 | sed -n 's/^Member *\([0-9a-f]*\) added.*/\1/p')
-    values: {8e9e05c52164694d: $member}
   - ansible-playbook -i <inventory> playbooks/defragment_etcd.yml
   - ansible-playbook -i <inventory> playbooks/defragment_etcd.yml -e defragment_min_fragmentation=0.1
   - command: mount /dev/<disk> /mnt && systemctl stop etcd

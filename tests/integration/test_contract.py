@@ -95,7 +95,6 @@ def test_everything_wrong_is_said_at_once(site: Site, arguments: tuple[str, ...]
         "inventory: plainkube_pod_network: unknown variable",
         'inventory: plainkube_api_port: "https" is not a whole number',
         'inventory: plainkube_workers_group: group "workers" is empty',
-        "inventory: plainkube_etcd_group: 2 etcd members (node-11, node-12)",
         'Node_13: inventory_hostname: "Node_13" is not a valid node name',
         "Node_13, node-12: plainkube_address: 192.0.2.12 is set on 2 hosts",
         "inventory: plainkube_service_cidr: 10.96.0.0/16 overlaps plainkube_pod_cidr 10.96.0.0/12",

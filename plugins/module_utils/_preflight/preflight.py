@@ -375,7 +375,7 @@ def _another_minor(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
     running = [
         version
         for facts in hosts.values()
-        for version in (facts["kubernetes_version"], facts["versions"]["kubernetes"])
+        for version in (facts["kubernetes_version"], facts.get("versions", {}).get("kubernetes", ""))
     ]
     minors = {_numbers(version) for version in running}
 

@@ -291,7 +291,7 @@ def test_all_faults_come_at_once() -> None:
     faults = faults_of(
         {"plainkube_service_cidr": "10.244.0.0/16", "plainkube_api_port": 80, "plainkube_kubernetes_version": "1.2.3"},
         hosts={"b": {"plainkube_address": "192.0.2.11", "plainkube_zone": "-"}},
-        groups={"etcd": ["a", "b"]},
+        groups={"etcd": []},
         set_names={"a": ["plainkube_adress"]},
     )
     assert sorted(fault.variable for fault in faults) == [

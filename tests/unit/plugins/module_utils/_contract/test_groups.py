@@ -14,7 +14,6 @@ from sound_inventory import GROUPS, SPECIFICATION, faults_of, version_words
     ("groups", "variable", "words"),
     [
         ({"etcd": []}, "plainkube_etcd_group", 'group "etcd" is empty'),
-        ({"etcd": ["a", "b"]}, "plainkube_etcd_group", "2 etcd members (a, b)"),
         ({"etcd": [f"e{number}" for number in range(9)]}, "plainkube_etcd_group", "slower"),
         ({"control_plane": []}, "plainkube_control_plane_group", 'group "control_plane" is empty'),
         ({"workers": []}, "plainkube_workers_group", "Add the hosts that run workloads"),

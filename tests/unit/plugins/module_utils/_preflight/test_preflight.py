@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import preflight
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import Report, evaluate
 from preflight_hosts import ASKED, SOUND, host
 
@@ -29,7 +29,6 @@ def test_an_installed_cluster_passes_in_silence() -> None:
         ({"architecture": "riscv64"}, ["riscv64", "x86_64 and aarch64"]),
         ({"family": "alpine", "distribution": "Alpine Linux"}, ["Alpine Linux", "Debian 12 or 13", "not tested"]),
         ({"kernel": "5.10.0-28-amd64"}, ["5.10.0-28-amd64", "5.13"]),
-        ({"kubernetes_version": "1.36.7"}, ["Kubernetes 1.36.7", "Set plainkube_kubernetes_version: 1.36.7"]),
         ({"kernel_modules.overlay": "missing"}, ["missing kernel modules: overlay"]),
         ({"cgroup_version": 1}, ["cgroup v1", "preflight_allow_cgroup_v1"]),
         ({"cgroup_controllers": ["cpu", "cpuset", "pids"]}, ["missing cgroup controllers: memory"]),
@@ -376,4 +375,19 @@ def test_clocks_that_a_busy_machine_could_not_measure_are_forgiven() -> None:
 
 
 def test_the_clock_is_measured_between_the_call_and_its_answer() -> None:
-    assert preflight.clock_offset(100.0, 160.5, 161.5, 102.0) == {"offset_seconds": 60.0, "uncertainty_seconds": 0.5}
+    assert clock_offset(100.0, 160.5, 161.5, 102.0) == {"offset_seconds": 60.0, "uncertainty_seconds": 0.5}
+
+
+def test_another_minor_release_is_refused_unless_an_upgrade_to_it_is_paused():
+    old = {"kubernetes_version": "1.36.7", "versions": {"kubernetes": "1.36.7"}}
+    (fault,) = evaluate({"a": host(old), "b": host(old, number=12)}).faults
+    assert fault.remedy == "Set plainkube_kubernetes_version: 1.36.7, or upgrade with playbooks/upgrade_cluster.yml."
+    assert evaluate({"a": host(old), "b": host({**old, "versions": {"kubernetes": "1.37.3"}}, number=12)}) == Report()
+
+
+def test_an_even_number_of_etcd_members_is_refused_only_for_a_new_cluster():
+    two = {"etcd_members": ["192.0.2.11", "192.0.2.12"]}
+    new = {"kubernetes_version": "", "etcd_data.own_unit": False, "etcd_data.database": False}
+    running, fresh = (evaluate({"a": host(changes, **two)}) for changes in ({}, new))
+    assert running.faults == [] and running.warnings == fresh.faults
+    assert [fault.problem for fault in fresh.faults] == ["2 etcd members tolerate no more failures than 1"]
