@@ -402,8 +402,7 @@ class Restore:
 
     def state_swapped(self) -> None:
         if self.module.check_mode and (self.journal is None or self.journal.token != self.token):
-            # In check mode, the previous steps changed nothing.
-            self.answer["changed"] = True
+            self.answer["changed"] = True  # the previous steps have changed nothing
             return
         with self.alone():
             steps = plan.swap_steps(self.journal, self.token, io.inspect(self.places))

@@ -47,7 +47,7 @@ options:
     description:
       - V(file) verifies the file.
       - V(restore) also restores it to a temporary folder, and compares revision, number of keys and HashKV with the
-        member. Needs C(etcdutl); before version 3.6 it also needs C(etcd) and C(openssl), and starts a server on
+        member. Needs C(etcdutl); before version 3.7 it also needs C(etcd) and C(openssl), and starts a server on
         loopback.
     type: str
     choices: [file, restore]
@@ -71,7 +71,7 @@ options:
     type: float
     default: 600.0
   etcd:
-    description: Name or path of the server program, for O(verify=restore) with etcd before 3.6.
+    description: Name or path of the server program, for O(verify=restore) with etcd before 3.7.
     type: str
     default: etcd
 attributes:

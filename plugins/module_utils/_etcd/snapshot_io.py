@@ -360,7 +360,8 @@ def rehearse(
         database = f"{server.data_dir}/{etcd_restore_io.DATABASE}"
         with open_database(database) as copy:
             revision, key_count = copy.revision, copy.key_count
-        if host.tool.version >= (3, 6) and not serve:
+        # etcdutl 3.6 crashes on keys with a lease, which every cluster of Kubernetes has.
+        if host.tool.version >= (3, 7) and not serve:
             # Of a copy of the file, since etcdutl writes to the file that it hashes.
             words = [connection.etcdutl, "hashkv", database, f"--rev={proof.revision}", "--write-out=json"]
             finished = run_command(words, HASH_SECONDS)

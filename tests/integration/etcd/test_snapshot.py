@@ -28,7 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_i
     take_snapshot,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import SnapshotOptions, UnsoundSnapshot
-from etcd_servers import V3_7, EtcdServers, binaries, cluster, wait_until
+from etcd_servers import V3_6, V3_7, EtcdServers, binaries, cluster, wait_until
 from module_processes import start_module
 from run_module import run_module
 from snapshot_runs import SECRET, current, flip, snapshot, visible
@@ -71,6 +71,15 @@ def test_a_snapshot_is_taken_of_a_follower_proven_and_described(filled: EtcdServ
     assert manifest["member"] in {member.name for member in filled.followers()}
     assert manifest["verified"] == "file" and manifest["etcd_version"] == V3_7
     assert {member["name"] for member in manifest["members"]} == {"m0", "m1", "m2"}
+
+
+@pytest.mark.parametrize("version", [V3_6, V3_7])
+def test_keys_with_a_lease_are_proven_by_a_restore(version, tmp_path):
+    """Kubernetes stores its events with leases."""
+    with cluster(version, members=1, folder=tmp_path) as servers:
+        servers.put("/event", "happened", lease=servers.member(0).call("lease/grant", TTL=600)["ID"])
+        answer = snapshot(servers, tmp_path / "snapshots", verify="restore", etcd=str(binaries(version) / "etcd"))
+    assert answer.get("changed") and answer["manifest"]["verified"] == "restore", answer
 
 
 def test_nobody_else_may_read_it_and_no_secret_is_told(filled: EtcdServers, tmp_path: Path) -> None:
