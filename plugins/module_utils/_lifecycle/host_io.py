@@ -28,6 +28,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.maint
 TRIALS = f"{ROOT}/.trial"
 PKI = "/etc/kubernetes/pki"
 SOAK_PAUSE_SECONDS = 2
+# A host finishes the restart of a run that was killed.
+RESTART_SECONDS = 90
 # A check fails a soak if it does not recover within this time.
 RECOVERY_SECONDS = 15
 # They exit when they lose their lease, which one slow moment of etcd can cause.
@@ -48,15 +50,15 @@ def newest_snapshot(folder: str) -> str:
 def api_server(url: str) -> dict[str, Any]:
     """Return why this host's API server is not ready, and the lines of its metrics about deprecated APIs."""
     tls = Tls(f"{PKI}/ca.crt", f"{PKI}/admin.crt", f"{PKI}/admin.key")
-    try:
-        answers = [ask(f"{url}/{path}", 30, tls) for path in ("readyz", "metrics")]
-    except (OSError, ValueError) as error:
-        return {"fault": str(error), "metrics": ""}
-    lines = [line for line in answers[1][1].splitlines() if "deprecated_apis" in line]
-    return {
-        "fault": next((f"it answers {status}" for status, _body in answers if status != 200), ""),
-        "metrics": "\n".join(lines),
-    }
+    for _last in attempts(RESTART_SECONDS, SOAK_PAUSE_SECONDS):
+        try:
+            answers = [ask(f"{url}/{path}", 30, tls) for path in ("readyz", "metrics")]
+            fault = next((f"it answers {status}" for status, _body in answers if status != 200), "")
+        except (OSError, ValueError) as error:
+            fault = str(error)
+        if not fault:
+            return {"fault": "", "metrics": "\n".join(re.findall(r"(?m)^\w+_deprecated_apis.*", answers[1][1]))}
+    return {"fault": fault, "metrics": ""}
 
 
 def try_programs(items: list[dict[str, Any]], architecture: str, trials: Sequence[Mapping[str, Any]]) -> list[str]:
