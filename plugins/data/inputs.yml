@@ -98,6 +98,7 @@ limit:
   - edge_check_rise
   - ingress_nginx_worker_connections
   - kube_router_sync_seconds
+  - upgrade_batch_size
 0..:
   - "*_deadline"
   - "*_hours"
@@ -255,6 +256,7 @@ checked_elsewhere:
   - etcd_restore_*
   - explain_*
   - guard_rails_rules
+  - remove_node_host
   - ingress_audit_*
   - plainkube_*
   - quota_*

@@ -152,6 +152,12 @@ last:
   - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml --check --diff
   - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml
   - ansible-playbook -i inventories/mine playbooks/apply_guard_rails.yml
+  - command: ansible-playbook playbooks/audit_workloads.yml -e workload_audit_manifests=deploy/ -e workload_audit_report_sarif=audit.sarif
+    values: {deploy/: docs/examples/demo.yml}
+    add: -e workload_audit_fail_on=never
+  - command: ansible-playbook playbooks/audit_ingress.yml -e ingress_audit_manifests=deploy/ -e ingress_audit_report_html=ingresses.html
+    values: {deploy/: docs/examples/demo.yml}
+    add: -e ingress_audit_fail_on=never
   - {command: kubectl label namespace shop plainkube.io/guard-rails=warn, values: {shop: demo}, add: --overwrite}
   - command: >-
       kubectl annotate deployment/driver "audit.plainkube.io/privileged=until 2027-03-31: drives the tape library, goes with it"

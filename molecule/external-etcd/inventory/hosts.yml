@@ -8,7 +8,7 @@ all:
     plainkube_network: kube_router
     # The first run has verified the cluster, and other scenarios test everything that depends neither on etcd's host nor on the network.
     scenario_workload: false
-    scenario_tests: [test_api.py, test_hosts.py, test_network.py]
+    scenario_tests: [test_api.py, test_hosts.py, test_network.py, test_procedures.py]
   children:
     etcd:
       hosts:

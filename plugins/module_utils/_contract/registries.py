@@ -15,7 +15,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import SplitResult, unquote, urlsplit
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each
 
 # The controller has cryptography; hosts may not.
@@ -69,7 +71,7 @@ def _file(path: str, content: str, secret: bool) -> dict[str, Any]:
 
 
 def _pem(*parts: str) -> str:
-    return "\n".join([HEADER, *(part.strip() for part in parts)]) + "\n"
+    return "\n".join([HEADER, *(pem.rewritten(part, REGISTRIES).strip() for part in parts)]) + "\n"
 
 
 def _hosts(name: str, urls: Sequence[str], private: Mapping[str, Registry]) -> str:
@@ -175,13 +177,15 @@ def _pem_faults(registry: Registry) -> Iterator[Words]:
     for key in ("ca", "client_certificate"):
         if registry.get(key):
             try:
-                certificates[key] = x509.load_pem_x509_certificate(registry[key].encode())
-            except ValueError:
+                certificates[key] = x509.load_pem_x509_certificate(pem.rewritten(registry[key], key).encode())
+            except (ValueError, FileError):
                 yield key, "is not a certificate in PEM format", remedy
     if "client_certificate" in certificates:
         try:
-            public = load_pem_private_key(registry["client_key"].encode(), None).public_key()
-        except (ValueError, TypeError, UnsupportedAlgorithm):
+            public = load_pem_private_key(
+                pem.rewritten(registry["client_key"], "client_key").encode(), None
+            ).public_key()
+        except (ValueError, TypeError, UnsupportedAlgorithm, FileError):
             yield "client_key", "is not a private key in PEM format without a passphrase", remedy
             return
         if public != certificates["client_certificate"].public_key():
