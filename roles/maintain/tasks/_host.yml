@@ -1,4 +1,7 @@
 ---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
 - name: Show the progress
   ansible.builtin.debug:
     msg: "{{ inventory_hostname }} (host {{ __maintain_plan.hosts.index(inventory_hostname) + 1 }} of {{ __maintain_plan.hosts | length }})"

@@ -1,4 +1,7 @@
 ---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
 - name: Verify the cluster
   ansible.builtin.include_role: {name: plainkube.cluster.verify, rolespec_validate: false}
   when: __upgrade_plan.nodes or 'back' in __upgrade_plan.stages

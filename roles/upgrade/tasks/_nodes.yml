@@ -1,9 +1,17 @@
 ---
 # For one batch of nodes.
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
 - name: Show the progress
   ansible.builtin.debug:
     msg: "Stage {{ (__upgrade_plan.stages.values() | selectattr('hosts', 'contains', inventory_hostname) | last).title }}: {{ __upgrade_progress }}"
   run_once: true
+
+# Ansible takes hosts that fail out of ansible_play_batch.
+- name: Note the nodes of this batch
+  ansible.builtin.set_fact:
+    __upgrade_batch: "{{ ansible_play_batch }}"
 
 - name: Check that no later run has started
   plainkube.cluster._claim: {step: take}
@@ -12,7 +20,7 @@
   block:
     - name: Drain the nodes
       plainkube.cluster._drain:
-        nodes: "{{ ansible_play_batch | intersect(__upgrade_plan.drained) }}"
+        nodes: "{{ __upgrade_batch | intersect(__upgrade_plan.drained) }}"
         state: drained
         reason: upgrade to {{ __upgrade_plan.target }}
       run_once: true
@@ -35,6 +43,6 @@
   always:
     - name: Uncordon the nodes, unless somebody else has cordoned them
       plainkube.cluster._drain:
-        nodes: "{{ ansible_play_batch }}"
+        nodes: "{{ __upgrade_batch }}"
         state: released
       run_once: true

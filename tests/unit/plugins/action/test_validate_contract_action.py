@@ -27,7 +27,7 @@ def test_hosts_must_wait_for_each_other() -> None:
 
 
 @pytest.mark.parametrize(
-    ("selected", "warnings"), [("all", 0), ("untagged", 0), ("k8s", 0), ("etcd", 1), ("always", 1)]
+    ("selected", "warnings"), [("all", 0), ("untagged", 0), ("k8s", 0), ("etcd", 1), ("always", 0)]
 )
 def test_a_tag_on_the_whole_playbook_is_no_reason_to_warn(selected: str, warnings: int) -> None:
     assert len(tag_warnings([selected], ["always", "k8s"])) == warnings

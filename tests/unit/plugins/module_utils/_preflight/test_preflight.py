@@ -386,7 +386,7 @@ def test_another_minor_release_is_refused_unless_an_upgrade_to_it_is_paused():
 
 
 def test_an_even_number_of_etcd_members_is_refused_only_for_a_new_cluster():
-    two = {"etcd_members": ["192.0.2.11", "192.0.2.12"]}
+    two = {"etcd_members": ["192.0.2.12", "192.0.2.13"]}
     new = {"kubernetes_version": "", "etcd_data.own_unit": False, "etcd_data.database": False}
     running, fresh = (evaluate({"a": host(changes, **two)}) for changes in ({}, new))
     assert running.faults == [] and running.warnings == fresh.faults
