@@ -4,7 +4,7 @@
 
 - name: Verify the cluster
   ansible.builtin.include_role: {name: plainkube.cluster.verify, rolespec_validate: false}
-  when: __upgrade_plan.nodes or 'back' in __upgrade_plan.stages
+  when: __upgrade_plan.nodes | length > 0 or 'back' in __upgrade_plan.stages
 
 - name: Show the result
   ansible.builtin.debug:
