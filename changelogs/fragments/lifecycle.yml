@@ -11,3 +11,6 @@ minor_changes:
     Hosts - A running cluster may have an even number of etcd members, with a warning. A new one is still refused.
   - >-
     Hosts - Playbooks use another API server if the one in the admin kubeconfig does not answer.
+bugfixes:
+  - >-
+    State - With ``plainkube_state_passphrase``, an etcd host that did not answer ended every playbook without a message, also a restore.

@@ -17,7 +17,8 @@
   hosts: _plainkube_etcd
   gather_facts: false
   order: sorted
-  any_errors_fatal: true
+  # Any failure ends the run. any_errors_fatal would also end it for a lost host, although the task ignores that.
+  max_fail_percentage: 0
   tasks:
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}

@@ -94,8 +94,9 @@ class CallbackModule(CallbackBase):
         self._keep_warnings(result)
 
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
-        """Record a host that did not answer."""
-        self.unreachable.append(result.host.get_name())
+        """Record a host that did not answer, unless the run is there to remove it."""
+        if result.task.register != "__remove_node_facts":
+            self.unreachable.append(result.host.get_name())
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         """Show the summary, unless the output is JSON, and write the file."""

@@ -17,6 +17,7 @@
   when: inventory_hostname == remove_node_host
   # The plan decides whether it may be lost.
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Read the status of etcd
   plainkube.cluster.etcd_info:

@@ -41,10 +41,14 @@ class Site:
 
     def run(self, *options: str, passphrase: str = PASSPHRASE, former: str = "") -> tuple[int, str]:
         shutil.rmtree(self.state, ignore_errors=True)
-        play = self.folder / "play.yml"
         plays = [
             {"hosts": "all", "gather_facts": False, "any_errors_fatal": True, "tasks": tasks} for tasks in (OPEN, MAKE)
         ]
+        return self.play(plays, {}, *options, passphrase=passphrase, former=former)
+
+    def play(self, plays, more, *options, passphrase=PASSPHRASE, former=""):
+        """Run these plays. more: further extra variables."""
+        play = self.folder / "play.yml"
         play.write_text(json.dumps(plays))
         hosts = {name: {"plainkube_address": f"192.0.2.{number}"} for number, name in enumerate(NAMES, start=1)}
         groups = {group: {"hosts": hosts} for group in ("etcd", "control_plane", "workers")}
@@ -55,7 +59,7 @@ class Site:
             "plainkube_state_former_passphrase": former,
             "cluster_sealed_state": f"{self.folder}/{{{{ inventory_hostname }}}}",
         }
-        done = self.etc.play(play, {"all": {"children": groups}}, given, *options)
+        done = self.etc.play(play, {"all": {"children": groups}}, given | more, *options)
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
     def authority(self) -> bytes:
@@ -92,6 +96,21 @@ def test_the_next_controller_has_the_same_state(site: Site) -> None:
     code, said = site.run()
     assert code == 0, said
     assert said.count("changed=0") == len(NAMES), said
+
+
+def test_a_lost_etcd_host_does_not_end_a_playbook(site):
+    authority = site.authority()
+    shutil.rmtree(site.state)
+    last = {"hosts": "n1", "gather_facts": False, "tasks": [{"debug": {"msg": "the playbook goes on"}}]}
+    first = {"import_playbook": str(Path(__file__).parents[3] / "playbooks/included/validate_inventory.yml")}
+    lost = {
+        "ansible_connection": "{{ 'ssh' if inventory_hostname == 'n3' else 'local' }}",
+        "ansible_host": "127.0.0.1",
+        "ansible_port": 9,
+    }
+    code, said = site.play([first, last], lost)
+    assert (code, site.authority()) == (0, authority), said
+    assert "UNREACHABLE" in said and "the playbook goes on" in said
 
 
 def test_a_wrong_passphrase_stops_the_run_and_a_changed_one_is_taken(site: Site) -> None:
