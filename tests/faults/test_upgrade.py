@@ -110,7 +110,7 @@ def test_a_binary_that_fails_on_the_second_host_leaves_all_on_the_old_release(la
             run = upgrade(lab)
     finally:
         lab.ssh("beta", REPAIR.format("kube-apiserver"))
-    assert f"All control-plane hosts are back on {OLD} and healthy" in said(run)
+    assert f"Every control-plane host that answers is back on {OLD} and healthy" in said(run)
     assert "changed: [alpha]" in run.output.partition("beta (host 2 of 3)")[0].rpartition("alpha (host 1 of 3)")[2]
     assert (run.code, control_plane(lab), installed(lab)) == (2, {OLD}, {OLD})
 

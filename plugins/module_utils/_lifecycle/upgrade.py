@@ -30,12 +30,13 @@ STAGES = {
     "nodes": "upgrade the other nodes",
 }
 BACK = "back"
+PATCH_BACK = "To go back to another patch release, name it in plainkube_kubernetes_version, without upgrade_roll_back."
 # How many minor releases a kubelet may be behind the API servers.
 NODE_SKEW = 3
 
 
 class Request(NamedTuple):
-    """What the operator asks for. Without a target, a paused upgrade goes on, or with roll_back goes back."""
+    """What the operator asks for. Without a target, a paused upgrade goes on. With roll_back, nothing ever does."""
 
     target: str = ""
     stop_after: str = "nodes"
@@ -79,9 +80,10 @@ class Plan:
 
 def target_of(request: Request, releases: Sequence[Release], known: Sequence[str]) -> str:
     """Return the version that the control plane runs in the end."""
-    if request.target or not request.roll_back:
-        return request.target or newest(release.control_plane for release in releases)
-    return served_version(releases, known)
+    installed = newest(release.control_plane for release in releases)
+    target = request.target or installed
+    # The inventory may already name the new version.
+    return served_version(releases, known) if request.roll_back and minors_between(installed, target) >= 0 else target
 
 
 def plan(request: Request, hosts: Mapping[str, Host], known: Sequence[str], snapshot: str = "") -> Plan:
@@ -96,12 +98,9 @@ def plan(request: Request, hosts: Mapping[str, Host], known: Sequence[str], snap
         return _way_back(request, target, masters, snapshot)
     if refusal := _step_refusal(served, installed, target, known):
         return Plan(target, refusals=[refusal])
-    if (
-        request.roll_back
-        and not request.target
-        and any(minor(host.release.node) != minor(target) for host in hosts.values())
-    ):
-        return Plan(target, refusals=[closed(installed, snapshot)])
+    if request.roll_back and (others := {part for release in releases for part in release if part} - {target}):
+        is_patch = all(minor(version) == minor(target) for version in others)
+        return Plan(target, refusals=[PATCH_BACK if is_patch else closed(installed, snapshot)])
     former = _former(target, served, list(masters.values()))
     emulated = minor(served) if minor(served) != minor(target) else ""
     stages = _forward(target, former, emulated, list(masters), hosts)

@@ -30,7 +30,7 @@
     - name: Report the failure
       ansible.builtin.fail:
         msg: >-
-          The upgrade to Kubernetes {{ __upgrade_plan.target }} has failed, with the error above. All control-plane hosts are back on
+          The upgrade to Kubernetes {{ __upgrade_plan.target }} has failed, with the error above. Every control-plane host that answers is back on
           {{ __upgrade_plan.back.release.control_plane }} and healthy, and everything that was written meanwhile is kept. Fix the cause, then run this again.
       run_once: true
 

@@ -56,6 +56,8 @@ def test_only_another_minor_release_is_emulated_and_workers_go_first():
         (EMULATING, OLD, {"target": "1.36.4"}, "To go back, add -e upgrade_roll_back=true"),
         (FINAL, EMULATING, {"roll_back": True}, "The last snapshot before that is /snapshot.db on a"),
         (FINAL, FINAL, {"roll_back": True}, "cannot go back"),
+        (FINAL, FINAL, {"roll_back": True, "target": "1.37.3"}, "cannot go back"),
+        (Release("1.36.7", "", "1.36.4"), OLD, {"roll_back": True}, "another patch release"),
         (NEW, NEW, {"roll_back": True, "target": "1.36.4"}, "cannot go back"),
         (Release(), Release(), {"target": "1.37.3"}, "Create the cluster with site.yml"),
     ],
@@ -65,8 +67,12 @@ def test_refusals(a, b, asked, words):
     assert words in found.refusals[0] and not found.stages
 
 
-def test_the_way_back_leads_to_the_patch_release_that_ran():
-    assert plan(EMULATING, EMULATING, roll_back=True).stages["back"].release == Release("1.36.4")
+@pytest.mark.parametrize("target", ["", "1.36.4", "1.37.3"])
+def test_the_way_back_leads_to_the_patch_release_that_ran_whatever_the_inventory_says(target):
+    found = plan(EMULATING, EMULATING, roll_back=True, target=target)
+    assert {name: stage.release for name, stage in found.stages.items()} == {"back": Release("1.36.4")}
+    again = plan(OLD, OLD, roll_back=True, target=target)
+    assert {name: stage.release for name, stage in again.stages.items()} == {"finalize": Release("1.36.4")}
 
 
 def test_new_hosts_join_a_paused_upgrade_at_its_oldest_stage():
