@@ -5,16 +5,23 @@
 from __future__ import annotations
 
 import pytest
-from simulation.frame import simulate
+from simulation.frame import Simulation, simulate
 from simulation.lifecycle_world import Removal, Upgrade
 
-pytestmark = pytest.mark.hypothesis
 
-
+@pytest.mark.hypothesis
 def test_the_invariants_hold_for_an_upgrade():
     assert simulate(Upgrade, 200)["steps"] > 2000
 
 
+@pytest.mark.hypothesis
 @pytest.mark.parametrize(("host", "lost"), [("w", False), ("c", False), ("a", True)])
 def test_the_invariants_hold_for_a_removal(host, lost):
     assert simulate(lambda: Removal(host, lost), 40)["steps"] > 200
+
+
+def test_one_finalized_host_closes_the_way_back():
+    simulation = Simulation(Upgrade())
+    simulation.until(simulation.start("nodes"), "end the emulation")
+    simulation.runs.clear()
+    assert "cannot go back" in simulation.whole("back").message
