@@ -1,11 +1,9 @@
 ---
 # Shows what the inventory describes: name, versions, hosts, endpoint, kubeconfig, the ports that each
 # host's firewall must accept, and the artifacts for a mirror (tools/artifacts fill --only ...). For people and scripts.
-- name: Check that there are hosts and tasks
-  ansible.builtin.import_playbook: included/require_work.yml
-
 - name: Describe the cluster
-  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  # Scripts read the first play, so the check of included/require_work.yml is part of this one.
+  hosts: "{{ query('plainkube.cluster._require_work', 'all') and query('plainkube.cluster._hosts') }}"
   strategy: linear
   gather_facts: false
   tasks:

@@ -19,6 +19,7 @@ NOT_IN_AWX = (
     "*_report_*",
     "*_cluster_name",
     "*_baseline",
+    "*_audit_manifests",
     "ansible_*",
     "etcd_migrate_*",
     "quota_file",

@@ -150,7 +150,7 @@ def _cluster(entry: Entry) -> dict[str, Any]:
         raise entry.error(INSECURE, "must be true or false", "Write it without quotes.")
     server = SERVER.fullmatch(settings.get("server", ""))
     if not server:
-        raise entry.error("server", "must be a URL such as https://192.0.2.10:6443")
+        raise entry.error("server", "must be a URL such as https://api.example.org")
     # Like kubectl, use TLS without a scheme if there are settings for it.
     secure = any(settings.get(key) for key in ("certificate-authority", "certificate-authority-data", INSECURE))
     return {**settings, "server": f"{(server[1] or ('https' if secure else 'http')).lower()}://{server[2]}"}

@@ -27,13 +27,11 @@ argument_specs:
         type: dict
         default: {}
       plainkube_etcd_group:
-        description:
-          - Inventory group of the etcd members, an odd number of hosts. They can be the control-plane hosts or others.
+        description: Inventory group of the etcd members, an odd number of hosts. They can be the control-plane hosts or others.
         type: str
         default: etcd
       plainkube_control_plane_group:
-        description:
-          - Inventory group of the hosts that run the API server, the controller manager and the scheduler.
+        description: Inventory group of the hosts that run the API server, the controller manager and the scheduler.
         type: str
         default: control_plane
       plainkube_workers_group:
@@ -49,13 +47,11 @@ argument_specs:
         type: str
         default: ingress
       plainkube_edge_group:
-        description:
-          - Inventory group of the load balancers in front of the cluster. Optional.
+        description: Inventory group of the load balancers in front of the cluster. Optional.
         type: str
         default: edge
       plainkube_address:
-        description:
-          - IPv4 address at which the other hosts of the cluster reach this host. Per host.
+        description: IPv4 address at which the other hosts of the cluster reach this host. Per host.
         type: str
       plainkube_address_ipv6:
         description:
@@ -72,13 +68,11 @@ argument_specs:
         type: str
         default: ""
       plainkube_node_labels:
-        description:
-          - Labels of a node, as a mapping of keys to quoted values. Per host or group.
+        description: Labels of a node, as a mapping of keys to quoted values. Per host or group.
         type: dict
         default: {}
       plainkube_node_taints:
-        description:
-          - Taints of a node. Per host or group.
+        description: Taints of a node. Per host or group.
         type: list
         elements: dict
         default: []
@@ -105,8 +99,7 @@ argument_specs:
         type: str
         default: 10.244.0.0/16
       plainkube_node_cidr_size:
-        description:
-          - Prefix length of the part of O(plainkube_pod_cidr) that each node gets. It cannot be changed later.
+        description: Prefix length of the part of O(plainkube_pod_cidr) that each node gets. It cannot be changed later.
         type: int
         default: 24
       plainkube_service_cidr:
@@ -124,8 +117,7 @@ argument_specs:
         type: str
         default: ""
       plainkube_node_cidr_size_ipv6:
-        description:
-          - Prefix length of the part of O(plainkube_pod_cidr_ipv6) that each node gets. It cannot be changed later.
+        description: Prefix length of the part of O(plainkube_pod_cidr_ipv6) that each node gets. It cannot be changed later.
         type: int
         default: 64
       plainkube_service_cidr_ipv6:
@@ -135,13 +127,11 @@ argument_specs:
         type: str
         default: ""
       plainkube_cluster_domain:
-        description:
-          - DNS domain of Services. It cannot be changed later.
+        description: DNS domain of Services. It cannot be changed later.
         type: str
         default: cluster.local
       plainkube_api_port:
-        description:
-          - Port of the API servers, and of the local proxy on 127.0.0.1 of each node.
+        description: Port of the API servers, and of the local proxy on 127.0.0.1 of each node.
         type: int
         default: 6443
       plainkube_api_names:
@@ -242,13 +232,11 @@ argument_specs:
         type: int
         default: 365
       plainkube_kubelet_certificate_minutes:
-        description:
-          - Lifetime in minutes of the kubelets' client certificates, which are renewed automatically. 129600 is 90 days.
+        description: Lifetime in minutes of the kubelets' client certificates, which are renewed automatically. 129600 is 90 days.
         type: int
         default: 129600
       plainkube_drain_seconds:
-        description:
-          - Time in seconds for a drain. After it, the run fails and uncordons the node.
+        description: Time in seconds for a drain. After it, the run fails and uncordons the node.
         type: int
         default: 600
       plainkube_drain_discard:
