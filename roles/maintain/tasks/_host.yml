@@ -34,6 +34,8 @@
 
         - name: Reboot, and wait for the host
           ansible.builtin.reboot:
+            # The default, shutdown, fails where systemd-logind or D-Bus is not running.
+            reboot_command: systemctl reboot
             reboot_timeout: "{{ maintain_reboot_seconds }}"
 
     # A Node stays Ready for a while after its host has gone.
