@@ -12,3 +12,6 @@ bugfixes:
   - >-
     Inventory - The advice for booleans and lists works in INI files. A group or a ``plainkube_*`` variable that is ignored because
     of capital letters gives a warning.
+  - >-
+    Inventory - A key that is left out of ``control_plane_pod_security``, ``control_plane_event_rate``, ``control_plane_audit_keep``
+    or ``preflight_minimum_memory_mib`` keeps its default, instead of failing the run.

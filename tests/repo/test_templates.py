@@ -296,6 +296,9 @@ CHECKED = {"name": "web", "kind": "http", "port": 8080, "check_path": "/it's#1"}
             {"control_plane_apiserver_extra_arguments": {"enable-admission-plugins": "AlwaysPullImages"}},
             "NodeRestriction",
         ),
+        ("kube-apiserver.service", {"control_plane_audit_keep": {"days": 7}}, "--audit-log-maxage=7 "),
+        ("event-rate-limit.yml", {"control_plane_event_rate": {"qps": 7}}, "qps: 7\n"),
+        ("pod-security.yml", {"control_plane_pod_security": {"enforce": "restricted"}}, "enforce: restricted\n"),
         ("etcd.service", {"etcd_data_dir": "/my data"}, '\nReadWritePaths="/my data"\n'),
         ("etcd-backup@.service", {"etcd_backup_folder": "/my data"}, '\nReadWritePaths="-/my data"\n'),
         ("certificate-metrics.service", {"host_metrics_folder": "/my data"}, ' "/my data" \\\n'),
@@ -318,6 +321,21 @@ def test_an_upstream_with_a_comment_is_refused_by_its_name(template: str, name: 
     variables = {**next(iter(variables_of(role_of(path), "ha").values())), name: ["192.0.2.1#dns.example.org"]}
     with pytest.raises(AnsibleError, match=f"^.*{name} has '192.0.2.1#dns.example.org', which CoreDNS would misread"):
         rendered_with(path, variables)
+
+
+@pytest.mark.parametrize(
+    ("role", "name"),
+    [
+        ("control_plane", "control_plane_pod_security"),
+        ("control_plane", "control_plane_event_rate"),
+        ("control_plane", "control_plane_audit_keep"),
+        ("preflight", "preflight_minimum_memory_mib"),
+    ],
+)
+def test_a_key_that_is_left_out_keeps_its_default(role: str, name: str) -> None:
+    variables = next(iter(variables_of(role, "ha").values()))
+    templar = Templar(loader=DataLoader(), variables={**variables, name: {}})
+    assert templar.template(variables[f"__{name}"]) == role_variables(DataLoader(), role, "defaults")[name]
 
 
 # Test values for mappings that are empty by default. MAPPINGS covers those that need a specific structure.

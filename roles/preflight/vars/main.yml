@@ -60,7 +60,7 @@ __preflight_host:
   dns_servers: "{{ plainkube_dns_servers }}"
   node_dns_address: "{{ plainkube_node_dns_address if plainkube_node_dns and __preflight_is_node else '' }}"
   dns_service_ip: "{{ cluster_facts.dns_service_ip }}"
-  minimum_memory_mib: "{{ __preflight_kinds | map('extract', preflight_minimum_memory_mib) | max }}"
+  minimum_memory_mib: "{{ __preflight_kinds | map('extract', __preflight_minimum_memory_mib) | max }}"
   minimum_disk_mib: "{{ preflight_minimum_disk_mib | dict2items | rejectattr('key', 'in', __preflight_unused_folders) | items2dict }}"
   kubernetes_version: "{{ __preflight_kubernetes_version }}"
   minimum_kernel: "{{ preflight_minimum_kernel }}"
@@ -72,3 +72,6 @@ __preflight_host:
   maximum_clock_offset_seconds: "{{ preflight_maximum_clock_offset_seconds }}"
   expect_time_service: "{{ preflight_expect_time_service }}"
   fsync_p99_warning_milliseconds: "{{ preflight_fsync_p99_warning_milliseconds }}"
+
+# Ansible replaces a mapping as a whole. A key that the inventory leaves out keeps its value from defaults/main.yml.
+__preflight_minimum_memory_mib: "{{ {'etcd': 900, 'control_plane': 1700, 'worker': 900, 'edge': 200} | combine(preflight_minimum_memory_mib) }}"
