@@ -39,6 +39,7 @@ def lab():
 
 
 def test_a_machine_is_updated_and_rebooted_in_one_drain(lab):
+    assert "kubelet" in lab.ssh("machine", "systemd-inhibit --list"), "the first reboot would not wait for pods"
     lab.ssh("alpha", SOURCES.format(""))
     lab.ssh("machine", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"), timeout=600)
     booted, others = lab.ssh("machine", BOOT), lab.processes(["alpha"])
