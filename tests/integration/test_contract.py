@@ -108,8 +108,8 @@ def test_everything_wrong_is_said_at_once(site: Site, arguments: tuple[str, ...]
 def test_awx_shows_each_fault_on_a_line_of_its_own(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     """AWX 24.6.1 prints results as JSON, whatever ansible.cfg says."""
     monkeypatch.setenv("ANSIBLE_CALLBACK_RESULT_FORMAT", "json")
-    groups = {"etcd": hosts(11, 12), "control_plane": hosts(11), "workers": hosts(11)}
-    said = site.run(groups, {"plainkube_api_port": "https"})
+    groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
+    said = site.run(groups, {"plainkube_api_port": "https", "plainkube_network": "token-ring"})
     lines = [line.strip(" ,") for line in said.splitlines()]
     faults = faults_in(said)
     assert len(faults) == 2

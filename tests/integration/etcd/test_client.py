@@ -80,13 +80,14 @@ def test_the_connection_is_kept_and_made_anew_when_the_server_was_restarted(tmp_
     with cluster(V3_7, members=1, folder=tmp_path) as servers:
         gateway = Gateway(connect(servers), servers.endpoints[0])
         gateway.call("maintenance/status", {})
-        first = gateway._http._stream
+        first = gateway._http._open
+        assert first
         gateway.call("maintenance/status", {})
-        assert gateway._http._stream is first
+        assert gateway._http._open is first
         servers.member(0).stop()
         servers.member(0).start()
         assert gateway.call("maintenance/status", {})["version"] == V3_7
-        assert gateway._http._stream is not first
+        assert gateway._http._open is not first
 
 
 def test_a_watch_tells_events_and_ends_by_its_own_deadline(plain: EtcdServers) -> None:

@@ -187,7 +187,7 @@ def test_what_is_left_to_whoever_has_the_signer_s_key(cluster: Cluster) -> None:
     """Kubernetes takes the user and groups from any client certificate. Keep the README in sync with this test."""
     intruder = cluster.issue(cluster.signer, "intruder", ("system:masters",))
     assert cluster.ask("/api/v1/secrets", intruder) == 200
-    assert "can make itself an administrator" in (CHECKOUT / "README.md").read_text()
+    assert "is an administrator of the cluster" in (CHECKOUT / "README.md").read_text()
 
 
 def signing_request(name: str, signer: str, common_name: str, organization: str) -> dict[str, Any]:

@@ -156,6 +156,8 @@ def test_the_manifests_of_a_network_are_read_as_by_kubectl(playbook: Playbook) -
     )
     assert len(applied["created"]) == 2
     data = playbook.server.kubectl("-n", NAMESPACE, "get", "configmap", "net", "-o", "jsonpath={.data}")
+    # Later tests list this namespace, and prune only their own set.
+    playbook.server.kubectl("-n", NAMESPACE, "delete", "configmap", "net")
     assert json.loads(data) == {"at": "12:30", "last": "{{ x }}\n"}
     assert "twice.yml: line 6: metadata: duplicate key" in refused["msg"]
 

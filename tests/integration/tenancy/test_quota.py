@@ -71,15 +71,24 @@ def test_what_is_made_is_what_was_asked_for(server: ApiServer) -> None:
 
 
 @pytest.mark.parametrize(
-    ("one", "other"),
-    [("1", "1000m"), ("1Gi", "1024Mi"), ("1e3", "1k"), (2, "2.0"), ("0.5", "500m"), ("1073741824", "1Gi")],
+    ("resource", "one", "other"),
+    [
+        ("cpu", "1", "1000m"),
+        ("cpu", 2, "2.0"),
+        ("cpu", "0.5", "500m"),
+        ("memory", "1Gi", "1024Mi"),
+        ("memory", "1e9", "1G"),
+        ("memory", "1073741824", "1Gi"),
+    ],
 )
-def test_the_same_amount_in_other_words_is_no_change(server: ApiServer, one: Any, other: Any) -> None:
+def test_the_same_amount_in_other_words_is_no_change(server: ApiServer, resource: str, one: Any, other: Any) -> None:
+    def with_amount(amount):
+        limits = {"limit_range": {"container": {"default": {resource: amount}}}}
+        return apply(server, document("a", profile={**quotas_only(**{f"requests_{resource}": amount}), **limits}))
+
     server.make_namespaces(["a"])
-    limits = {"limit_range": {"container": {"default": {"memory": one}}}}
-    apply(server, document("a", profile={**quotas_only(requests_memory=one), **limits}))
-    limits = {"limit_range": {"container": {"default": {"memory": other}}}}
-    again = apply(server, document("a", profile={**quotas_only(requests_memory=other), **limits}))
+    assert counts(with_amount(one)) == {"created": 2}
+    again = with_amount(other)
     assert counts(again) == {"unchanged": 2}
     assert again.result["writes"] == 0
 
