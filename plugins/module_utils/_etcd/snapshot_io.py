@@ -335,8 +335,7 @@ def rehearse(
     """Restore a verified snapshot into a scratch folder, read the copy, and return its HashKV. work: a private folder.
 
     wanted: HashKV of the member that the snapshot is from, at the same compact revision, if known. serve: read the copy
-    through a server, even if its file can be read directly. Raises SnapshotError if the copy is wrong, EtcdError if it
-    could not be made.
+    through a server in any case. Raises SnapshotError if the copy is wrong, EtcdError if it could not be made.
     """
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as etcd_restore
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as etcd_restore_io
