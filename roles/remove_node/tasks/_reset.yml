@@ -1,6 +1,6 @@
 ---
 # The role reset needs the facts of the cluster that still had this host. The next validation replaces them.
-- name: Recall what the host was
+- name: Load the facts of the cluster from before the removal
   ansible.builtin.set_fact:
     cluster_facts: "{{ cluster_facts['_leaving'].facts }}" # noqa: var-naming[no-role-prefix]
 

@@ -43,7 +43,7 @@
 - name: Finalize the control plane
   when: "'finalize' in __upgrade_plan.stages"
   block:
-    - name: End the emulation
+    - name: Restart the control plane without emulating the old release
       ansible.builtin.include_tasks: _control_plane_host.yml
       loop: "{{ __upgrade_stage.hosts }}"
       loop_control: *hosts
