@@ -78,17 +78,14 @@ argument_specs:
         default: []
         options:
           key:
-            description:
-              - The taint's key.
+            description: The taint's key.
             type: str
             required: true
           value:
-            description:
-              - The taint's value.
+            description: The taint's value.
             type: str
           effect:
-            description:
-              - What happens to pods that do not tolerate the taint.
+            description: What happens to pods that do not tolerate the taint.
             type: str
             required: true
             choices: [NoSchedule, PreferNoSchedule, NoExecute]
@@ -165,8 +162,7 @@ argument_specs:
         type: dict
         default: {}
       plainkube_image_source:
-        description:
-          - Where nodes get container images. V(registry) pulls them, V(archive) imports them from O(plainkube_artifact_source).
+        description: Where nodes get container images. V(registry) pulls them, V(archive) imports them from O(plainkube_artifact_source).
         type: str
         choices: [registry, archive]
         default: registry
@@ -217,8 +213,7 @@ argument_specs:
         type: str
         default: ""
       plainkube_backup_password:
-        description:
-          - Password that encrypts the backups. Keep it in a vault, and a copy in a place that survives the loss of the cluster and the controller.
+        description: Password that encrypts the backups. Keep it in a vault, and a copy in a place that survives the loss of the cluster and the controller.
         type: str
         default: ""
       plainkube_backup_environment:
@@ -227,8 +222,7 @@ argument_specs:
         type: dict
         default: {}
       plainkube_certificate_days:
-        description:
-          - Lifetime in days of the certificates that the controller issues. A run renews them when less than a third is left.
+        description: Lifetime in days of the certificates that the controller issues. A run renews them when less than a third is left.
         type: int
         default: 365
       plainkube_kubelet_certificate_minutes:
@@ -240,8 +234,7 @@ argument_specs:
         type: int
         default: 600
       plainkube_drain_discard:
-        description:
-          - Namespaces in which a drain may delete pods without a controller, and local data. Patterns such as C(test-*) work too.
+        description: Namespaces in which a drain may delete pods without a controller, and local data. Patterns such as C(test-*) work too.
         type: list
         elements: str
         default: []
@@ -264,8 +257,7 @@ argument_specs:
         choices: [vxlan, host-gw, wireguard]
         default: vxlan
       plainkube_network_policy:
-        description:
-          - Whether NetworkPolicies are enforced. With O(plainkube_network=none), your own network must do that.
+        description: Whether NetworkPolicies are enforced. With O(plainkube_network=none), your own network must do that.
         type: bool
         default: true
       plainkube_pod_mtu:
@@ -275,8 +267,7 @@ argument_specs:
         type: int
         default: 0
       plainkube_bgp_as_number:
-        description:
-          - Private AS number of all nodes. This and the following variables are only used with O(plainkube_network=kube_router).
+        description: Private AS number of all nodes. This and the following variables are only used with O(plainkube_network=kube_router).
         type: int
         default: 64512
       plainkube_bgp_peers:
@@ -289,18 +280,15 @@ argument_specs:
         default: []
         options:
           address:
-            description:
-              - IPv4 address of the router.
+            description: IPv4 address of the router.
             type: str
             required: true
           as_number:
-            description:
-              - AS number of the router.
+            description: AS number of the router.
             type: int
             required: true
           password:
-            description:
-              - Password for TCP MD5 signatures (RFC 2385). Nodes keep it in a file that only root can read.
+            description: Password for TCP MD5 signatures (RFC 2385). Nodes keep it in a file that only root can read.
             type: str
       plainkube_bgp_tunnel:
         description:
@@ -311,13 +299,11 @@ argument_specs:
         choices: [none, other_segments, all]
         default: none
       plainkube_node_dns:
-        description:
-          - Run a node-local DNS cache on every node, and configure new pods to use it. Existing pods keep their configuration.
+        description: Run a node-local DNS cache on every node, and configure new pods to use it. Existing pods keep their configuration.
         type: bool
         default: true
       plainkube_node_dns_address:
-        description:
-          - Link-local address of the DNS cache on every node.
+        description: Link-local address of the DNS cache on every node.
         type: str
         default: 169.254.20.10
       plainkube_node_dns_fallback:
@@ -336,13 +322,11 @@ argument_specs:
         elements: str
         default: []
       plainkube_dns_zones:
-        description:
-          - Zones with their own name servers, as a mapping of zones to lists of addresses (V(192.0.2.53) or V(192.0.2.53:5353)).
+        description: Zones with their own name servers, as a mapping of zones to lists of addresses (V(192.0.2.53) or V(192.0.2.53:5353)).
         type: dict
         default: {}
       plainkube_dns_hosts:
-        description:
-          - Names that pods can resolve without a name server, as a mapping of names to lists of addresses.
+        description: Names that pods can resolve without a name server, as a mapping of names to lists of addresses.
         type: dict
         default: {}
       plainkube_dns_ndots:
@@ -354,15 +338,13 @@ argument_specs:
         type: int
         default: 0
       plainkube_edge_services:
-        description:
-          - Services of the edge load balancer. C(docs/edge.md) has examples. Per host or group.
+        description: Services of the edge load balancer. C(docs/edge.md) has examples. Per host or group.
         type: list
         elements: dict
         default: []
         options:
           name:
-            description:
-              - Name of the service, and of its frontend and backend in haproxy.
+            description: Name of the service, and of its frontend and backend in haproxy.
             type: str
             required: true
           kind:
@@ -374,27 +356,22 @@ argument_specs:
             choices: [http, tcp, api]
             required: true
           port:
-            description:
-              - Port on which it listens. For V(api), the default is O(plainkube_api_port).
+            description: Port on which it listens. For V(api), the default is O(plainkube_api_port).
             type: int
           address:
-            description:
-              - Address on which it listens. By default, all addresses of the host.
+            description: Address on which it listens. By default, all addresses of the host.
             type: str
           certificates:
-            description:
-              - Certificates for TLS termination, with V(http). Clients whose host name has no certificate get the first one.
+            description: Certificates for TLS termination, with V(http). Clients whose host name has no certificate get the first one.
             type: list
             elements: dict
             options:
               certificate:
-                description:
-                  - Path on the controller of the certificate in PEM format, followed by its chain.
+                description: Path on the controller of the certificate in PEM format, followed by its chain.
                 type: path
                 required: true
               key:
-                description:
-                  - Path on the controller of its private key in PEM format, without a passphrase.
+                description: Path on the controller of its private key in PEM format, without a passphrase.
                 type: path
                 required: true
           backends:
@@ -407,12 +384,10 @@ argument_specs:
             type: str
             choices: [cluster_ingress, cluster_service, inventory_ingress, inventory_control_plane, addresses]
           backend_port:
-            description:
-              - Port of the backends. The default is 80 for V(http), and the port of the service for V(tcp).
+            description: Port of the backends. The default is 80 for V(http), and the port of the service for V(tcp).
             type: int
           addresses:
-            description:
-              - Addresses of the backends, with V(addresses).
+            description: Addresses of the backends, with V(addresses).
             type: list
             elements: str
           shares:
@@ -424,26 +399,21 @@ argument_specs:
             elements: dict
             options:
               address:
-                description:
-                  - Address of the backend.
+                description: Address of the backend.
                 type: str
                 required: true
               weight:
-                description:
-                  - Weight of the backend, from 0 to 256. With 0, it gets no new requests, and existing ones finish.
+                description: Weight of the backend, from 0 to 256. With 0, it gets no new requests, and existing ones finish.
                 type: int
                 required: true
               port:
-                description:
-                  - Port of the backend, if it differs from O(plainkube_edge_services[].backend_port).
+                description: Port of the backend, if it differs from O(plainkube_edge_services[].backend_port).
                 type: int
           service:
-            description:
-              - The Service as C(namespace/name), with V(cluster_service).
+            description: The Service as C(namespace/name), with V(cluster_service).
             type: str
           service_port:
-            description:
-              - Name or number of the port of the Service. Optional if the Service has only one port.
+            description: Name or number of the port of the Service. Optional if the Service has only one port.
             type: str
           reach:
             description:
@@ -453,8 +423,7 @@ argument_specs:
             type: str
             choices: [nodes, pods]
           slots:
-            description:
-              - Maximum number of backends that follow the cluster, 16 by default. A change needs a reload.
+            description: Maximum number of backends that follow the cluster, 16 by default. A change needs a reload.
             type: int
           reuse_connections:
             description:
@@ -469,31 +438,26 @@ argument_specs:
               - Do not use it for Traefik together with C(certificates), because Traefik would treat all requests as plain HTTP.
             type: bool
           trusted_forwarders:
-            description:
-              - Networks of proxies in front of the edge, whose X-Forwarded headers are kept. They are removed from all other requests.
+            description: Networks of proxies in front of the edge, whose X-Forwarded headers are kept. They are removed from all other requests.
             type: list
             elements: str
           check_port:
-            description:
-              - Port for health checks of backends. The default is 8082 for ingress hosts, and the port of the backend for others.
+            description: Port for health checks of backends. The default is 8082 for ingress hosts, and the port of the backend for others.
             type: int
           check_path:
             description:
               - Path that must return 200. The default for ingress hosts is C(/ping), and C(/nginx-ready) with NGINX. Other backends must accept a connection.
             type: str
           balance:
-            description:
-              - How haproxy selects a backend. The default is V(leastconn).
+            description: How haproxy selects a backend. The default is V(leastconn).
             type: str
             choices: [leastconn, roundrobin, source]
       plainkube_edge_address:
-        description:
-          - IPv4 address that keepalived assigns to one of the edge hosts at a time. If empty, keepalived is not installed.
+        description: IPv4 address that keepalived assigns to one of the edge hosts at a time. If empty, keepalived is not installed.
         type: str
         default: ""
       plainkube_edge_interface:
-        description:
-          - Interface of an edge host for O(plainkube_edge_address). Per host.
+        description: Interface of an edge host for O(plainkube_edge_address). Per host.
         type: str
         default: ""
       plainkube_ingress:
@@ -513,57 +477,45 @@ argument_specs:
         default: []
         options:
           name:
-            description:
-              - Name of the instance and of its objects.
+            description: Name of the instance and of its objects.
             type: str
             required: true
           class:
-            description:
-              - IngressClass and GatewayClass that it serves. By default, its name.
+            description: IngressClass and GatewayClass that it serves. By default, its name.
             type: str
           namespaces:
-            description:
-              - Namespaces whose Ingresses it serves and whose Secrets it can read. Missing namespaces are created. By default, all namespaces.
+            description: Namespaces whose Ingresses it serves and whose Secrets it can read. Missing namespaces are created. By default, all namespaces.
             type: list
             elements: str
           hosts:
-            description:
-              - Hosts of the ingress group on which it runs. By default, all of them.
+            description: Hosts of the ingress group on which it runs. By default, all of them.
             type: list
             elements: str
           http_port:
-            description:
-              - HTTP port on the hosts. V(80) by default.
+            description: HTTP port on the hosts. V(80) by default.
             type: int
           https_port:
-            description:
-              - HTTPS port on the hosts. V(443) by default.
+            description: HTTPS port on the hosts. V(443) by default.
             type: int
           ping_port:
-            description:
-              - Port on the hosts for health checks by load balancers. V(8082) by default.
+            description: Port on the hosts for health checks by load balancers. V(8082) by default.
             type: int
           certificate:
-            description:
-              - PEM file on the controller with the default certificate and its chain, for host names without a certificate in an Ingress.
+            description: PEM file on the controller with the default certificate and its chain, for host names without a certificate in an Ingress.
             type: path
           certificate_key:
-            description:
-              - PEM file on the controller with the key of the default certificate.
+            description: PEM file on the controller with the key of the default certificate.
             type: path
           trusted_proxies:
-            description:
-              - Addresses and networks of proxies in front, whose X-Forwarded headers are trusted. Those of others are replaced.
+            description: Addresses and networks of proxies in front, whose X-Forwarded headers are trusted. Those of others are replaced.
             type: list
             elements: str
           proxy_protocol:
-            description:
-              - Addresses and networks of proxies in front that send the PROXY protocol to the HTTP and HTTPS ports.
+            description: Addresses and networks of proxies in front that send the PROXY protocol to the HTTP and HTTPS ports.
             type: list
             elements: str
           gateway:
-            description:
-              - Serve the Gateway API too, with a Gateway that has the name of the instance. Only with Traefik. V(true) by default.
+            description: Serve the Gateway API too, with a Gateway that has the name of the instance. Only with Traefik. V(true) by default.
             type: bool
           ingress_nginx:
             description:
@@ -582,8 +534,7 @@ argument_specs:
               - Address in the status of Ingresses and Gateways. By default, that of the instance's first host. Set it to the address of your load balancer.
             type: str
       plainkube_ingress_default_class:
-        description:
-          - Class of Ingresses that do not set one. If empty, the class of the only instance, and none if there are several.
+        description: Class of Ingresses that do not set one. If empty, the class of the only instance, and none if there are several.
         type: str
         default: ""
       plainkube_tenants:
