@@ -34,6 +34,8 @@ plainkube_cluster_domain: cluster.local
 # API endpoint
 plainkube_api_port: 6443
 plainkube_api_names: []
+# OpenID providers whose tokens the API accepts
+plainkube_oidc_providers: []
 
 # Sources of artifacts and images
 plainkube_artifact_source: upstream

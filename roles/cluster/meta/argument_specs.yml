@@ -140,6 +140,42 @@ argument_specs:
         type: list
         elements: str
         default: []
+      plainkube_oidc_providers:
+        description: OpenID providers whose ID tokens the API accepts. A change restarts the API servers, one at a time. See C(docs/access.md).
+        type: list
+        elements: dict
+        default: []
+        options:
+          issuer_url:
+            description: The provider's URL with https://, exactly as in the claim C(iss) of its tokens.
+            type: str
+            required: true
+          audiences:
+            description: Client IDs, one of which a token must be issued for.
+            type: list
+            elements: str
+            required: true
+          ca:
+            description: PEM text of the CAs for the provider's certificate. By default, the CAs that the control-plane hosts trust.
+            type: str
+          username_claim:
+            description: Claim with the name of the user. V(sub) by default.
+            type: str
+          username_prefix:
+            description: Text that the cluster puts before the name of a user. V(oidc:) by default. Each provider needs its own.
+            type: str
+          groups_claim:
+            description: Claim with the groups of the user. V(groups) by default. If empty, users have no groups.
+            type: str
+          groups_prefix:
+            description: Text that the cluster puts before the name of a group. V(oidc:) by default. Each provider needs its own.
+            type: str
+          required_claims:
+            description: Claims that a token must have, each with its value as text.
+            type: dict
+          cluster_roles:
+            description: ClusterRoles, each with a list of the provider's groups that have it in the whole cluster. Write groups without the prefix.
+            type: dict
       plainkube_artifact_source:
         description:
           - >-

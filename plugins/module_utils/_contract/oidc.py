@@ -1,0 +1,186 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""OpenID providers: their faults, and what the API server gets for them. Runs only on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, shown
+
+# The controller has cryptography; hosts may not.
+with contextlib.suppress(ImportError):
+    from cryptography import x509
+
+VARIABLE = "plainkube_oidc_providers"
+DEFAULTS: dict[str, Any] = {
+    "ca": "",
+    "username_claim": "sub",
+    "username_prefix": "oidc:",
+    "groups_claim": "groups",
+    "groups_prefix": "oidc:",
+    "required_claims": {},
+    "cluster_roles": {},
+}
+# The users and groups of Kubernetes itself, and those of this collection.
+RESERVED = ("system:", "plainkube:")
+# The API server's limit.
+MOST_PROVIDERS = 64
+ISSUER = re.compile(
+    r"https://(?P<host>[\w.-]+|\[[0-9A-Fa-f:.]+\])(:(?P<port>[0-9]{1,5}))?(/([\w.~!$&'()*+,;=:@/-]|%[0-9A-Fa-f]{2})*)?",
+    re.ASCII,
+)
+DISCOVERY = "/.well-known/openid-configuration"
+ROLE_NAME = re.compile(r"[^\s/%]*[^\s/%.][^\s/%]*")
+
+Provider = Mapping[str, Any]
+# The key, its value, what is wrong with it, what to do.
+Words = tuple[str, str, str, str]
+
+
+def authenticators(providers: Sequence[Provider]) -> list[dict[str, Any]]:
+    """Return the list jwt of an AuthenticationConfiguration, for providers without faults."""
+    return [_authenticator({**DEFAULTS, **provider}) for provider in providers]
+
+
+def _authenticator(provider: Provider) -> dict[str, Any]:
+    issuer = {
+        "url": str(provider["issuer_url"]),
+        "audiences": sorted({str(audience) for audience in provider["audiences"]}),
+        "audienceMatchPolicy": "MatchAny",
+    }
+    if provider["ca"]:
+        issuer["certificateAuthority"] = pem.rewritten(str(provider["ca"]), VARIABLE)
+    mappings = {
+        part: {"claim": str(provider[f"{part}_claim"]), "prefix": str(provider[f"{part}_prefix"])}
+        for part in ("username", "groups")
+        if provider[f"{part}_claim"] != ""
+    }
+    required = sorted(provider["required_claims"].items())
+    return {
+        "issuer": issuer,
+        "claimMappings": mappings,
+        "claimValidationRules": [{"claim": str(claim), "requiredValue": str(value)} for claim, value in required],
+        "userValidationRules": [
+            {
+                "expression": f"!user.username.startsWith('{start}') "
+                f"&& !user.groups.exists(g, g.startsWith('{start}'))",
+                "message": f"users and groups that begin with {start} are reserved",
+            }
+            for start in RESERVED
+        ],
+    }
+
+
+def groups_by_role(providers: Sequence[Provider]) -> dict[str, list[str]]:
+    """Return the groups of each ClusterRole, as the API server names them."""
+    found: dict[str, set[str]] = {}
+    for given in providers:
+        provider = {**DEFAULTS, **given}
+        for role, groups in provider["cluster_roles"].items():
+            for group in groups:
+                found.setdefault(str(role), set()).add(f"{provider['groups_prefix']}{group}")
+    return {role: sorted(groups) for role, groups in sorted(found.items())}
+
+
+def provider_faults(given: Sequence[Provider], cluster_domain: str) -> Iterator[Fault]:
+    """Yield what the API server would refuse, and what would give rights to the wrong people or to nobody.
+
+    The providers have the types of the argument specification.
+    """
+    providers = [{**DEFAULTS, **provider} for provider in given]
+    if len(providers) > MOST_PROVIDERS:
+        yield Fault(INVENTORY, VARIABLE, "", f"the API server takes at most {MOST_PROVIDERS}", "Remove some.")
+        return
+    for number, provider in enumerate(providers):
+        for key, *words in itertools.chain(
+            _issuer_faults(str(provider["issuer_url"]), cluster_domain),
+            _ca_faults(str(provider["ca"])),
+            _claim_faults(provider),
+            _role_faults(provider),
+            *(_overlaps(provider, other, place) for place, other in enumerate(providers[:number])),
+        ):
+            yield Fault(INVENTORY, f"{VARIABLE}[{number}].{key}", *words)
+
+
+def _issuer_faults(url: str, cluster_domain: str) -> Iterator[Words]:
+    found = ISSUER.fullmatch(url)
+    host = found["host"] if found else ""
+    if not found or int(found["port"] or 0) > 65535 or (host[0] == "[" and not names.is_address(host[1:-1])):
+        problem = "is not a URL with https:// and without user, query and fragment"
+        remedy = "Copy the value of issuer from the provider's discovery document."
+        # It may contain a password.
+        yield "issuer_url", "the value" if "@" in url else shown(url), problem, remedy
+    elif url.rstrip("/").endswith(DISCOVERY):
+        yield "issuer_url", shown(url), "is the discovery document", "Copy the value of issuer from that document."
+    elif url == f"https://kubernetes.default.svc.{cluster_domain}":
+        yield "issuer_url", shown(url), "is the issuer of the cluster's own service accounts", "Remove this provider."
+
+
+def _ca_faults(text: str) -> Iterator[Words]:
+    if not text:
+        return
+    try:
+        blocks = pem.blocks(text, "ca")
+        certificates = [x509.load_der_x509_certificate(block.der) for block in blocks if block.label == "CERTIFICATE"]
+    except (FileError, ValueError, x509.InvalidVersion):
+        yield "ca", "", "a certificate is damaged or cut off", "Copy it again."
+        return
+    if len(certificates) < len(blocks):
+        yield "ca", "", "contains a key or something else that is no certificate", "Leave only the CA's certificates."
+    elif not certificates:
+        yield "ca", "", "is not PEM text", "Give the content of the file, for example with lookup('file', 'ca.crt')."
+
+
+def _is_name(value: Any) -> bool:
+    return isinstance(value, str) and bool(value.strip()) and value.isprintable()
+
+
+def _claim_faults(provider: Provider) -> Iterator[Words]:
+    if not provider["audiences"] or not all(_is_name(str(audience)) for audience in provider["audiences"]):
+        remedy = "List the client IDs that the cluster has at the provider."
+        yield "audiences", shown(provider["audiences"]), "is empty, or has an item that is no client ID", remedy
+    if not _is_name(str(provider["username_claim"])):
+        yield "username_claim", shown(provider["username_claim"]), "is not the name of a claim", "Use sub or email."
+    for key in ("username_prefix", "groups_prefix"):
+        if str(provider[key]).startswith(RESERVED):
+            yield key, shown(provider[key]), "is reserved for the cluster itself", "Use another one, such as oidc:."
+    for claim, value in provider["required_claims"].items():
+        if not _is_name(claim) or not isinstance(value, str):
+            remedy = "Put both in quotes. The API server can only require claims whose value is text."
+            yield "required_claims", shown({claim: value}), "is not a name with a text", remedy
+
+
+def _role_faults(provider: Provider) -> Iterator[Words]:
+    if provider["cluster_roles"] and provider["groups_claim"] == "":
+        yield "groups_claim", "", "empty, but cluster_roles needs groups", "Name the claim that lists a user's groups."
+    for role, groups in provider["cluster_roles"].items():
+        if not _is_name(role) or not ROLE_NAME.fullmatch(role):
+            yield "cluster_roles", shown(role), "is not the name of a ClusterRole", "Use one such as view."
+        if not isinstance(groups, (list, tuple)) or not all(map(_is_name, groups)):
+            remedy = "Write it like [developers], with numbers in quotes."
+            yield f"cluster_roles.{role}", shown(groups), "is not a list of groups", remedy
+            continue
+        for group in groups:
+            if f"{provider['groups_prefix']}{group}".startswith(RESERVED):
+                yield f"cluster_roles.{role}", shown(group), "is reserved for the cluster itself", "Remove it."
+
+
+def _overlaps(provider: Provider, other: Provider, place: int) -> Iterator[Words]:
+    """Yield what lets one of two providers pass for the other."""
+    if provider["issuer_url"] == other["issuer_url"]:
+        yield "issuer_url", "", f"is also that of {VARIABLE}[{place}]", "Use one entry with the audiences of both."
+        return
+    for part in ("username", "groups"):
+        key = f"{part}_prefix"
+        shorter, longer = sorted((str(provider[key]), str(other[key])), key=len)
+        if longer.startswith(shorter) and "" not in (provider[f"{part}_claim"], other[f"{part}_claim"]):
+            problem = f"overlaps with {shown(other[key])} of {VARIABLE}[{place}], so one could use the other's rights"
+            yield key, shown(provider[key]), problem, "Give each provider its own prefix, such as staff: and ci:."
