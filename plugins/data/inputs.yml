@@ -255,6 +255,7 @@ checked_elsewhere:
   - etcd_replace_member
   - etcd_restore_*
   - explain_*
+  - grant_access_*
   - guard_rails_rules
   - remove_node_host
   - ingress_audit_*

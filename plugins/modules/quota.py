@@ -10,7 +10,7 @@ module: quota
 short_description: Apply quotas, limits and defaults of tenants
 description:
   - Applies a tenants document, with its namespaces, ResourceQuotas, LimitRanges, default PodDisruptionBudgets and
-    NetworkPolicies, Pod Security levels and settings for tokens of default service accounts.
+    NetworkPolicies, Pod Security levels, settings for tokens of default service accounts, and the rights of deployers.
   - Reads the cluster with one list for each kind, and writes only what differs, with server-side apply and its own
     field manager. Removes objects with its label and field manager that are no longer in the document.
   - Writes smaller quotas before larger ones, so that a tenant never exceeds its budget. The next run completes an

@@ -23,6 +23,10 @@ NOT_IN_AWX = (
     "ansible_*",
     "etcd_migrate_*",
     "quota_file",
+    # They issue a kubeconfig, which is a file on the controller.
+    "grant_access_person",
+    "grant_access_role",
+    "grant_access_namespaces",
     # The check passes it to the restore.
     "etcd_restore_checked_id",
 )

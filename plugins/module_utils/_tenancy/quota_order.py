@@ -77,7 +77,8 @@ def _chains(items: Sequence[Item], kept_for: str) -> tuple[Chain, Chain]:
     quotas = sorted(of_kind.get("ResourceQuota", []), key=lambda item: item.action != "create")
     limits = of_kind.get("LimitRange", [])
     namespaces = of_kind.get("Namespace", [])
-    last = {"ResourceQuota": 0, "LimitRange": 1, "Namespace": 9}
+    # Deployers lose their rights before the limits go.
+    last = {"RoleBinding": -1, "ResourceQuota": 0, "LimitRange": 1, "Namespace": 9}
     farewell = [Write(item, item.wanted) for item in sorted(going, key=lambda item: last.get(item.kind, 2))]
     owner = next((item.tenant for found in of_kind.values() for item in found), kept_for)
     old = [item for item in going if item.kind == "ResourceQuota"]

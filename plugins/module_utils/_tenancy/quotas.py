@@ -20,6 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quan
     parse_quantity,
     same_quantity,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import deployers
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.disruption_budgets import Application, budgets
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.resource_names import ALIASES
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenant_objects import (
@@ -40,9 +41,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants
 )
 
 Path = tuple[str, ...]
-# Kinds that every run reads, and those that only some tenants have.
+# Kinds that every run reads, and those that only some tenants have. Deployers get in last, when all limits apply.
 ALWAYS = ("Namespace", "ResourceQuota", "LimitRange")
-EXTRAS = ("NetworkPolicy", "PodDisruptionBudget", "ServiceAccount")
+EXTRAS = ("NetworkPolicy", "PodDisruptionBudget", "ServiceAccount", *deployers.KINDS)
 # These objects can belong to others too, so we only remove our own fields from them.
 SHARED = ("Namespace", "ServiceAccount")
 # Values that the API replaces as a whole.
@@ -60,6 +61,7 @@ WHOLE = frozenset(
             "selector",
         )
     }
+    | {("roleRef",)}
 )
 # The fields of a LimitRange that contain quantities by resource.
 LIMIT_MAPS = ("min", "max", "default", "defaultRequest", "maxLimitRequestRatio")
@@ -111,6 +113,8 @@ class Reader:
         body = {"spec": thing.get("spec", {})} if kind not in SHARED else {}
         if "automountServiceAccountToken" in thing:
             body = {"automountServiceAccountToken": thing["automountServiceAccountToken"]}
+        if kind in deployers.KINDS:
+            body = {name: thing[name] for name in ("rules", "roleRef", "subjects") if name in thing}
         return Live(
             kind=kind,
             namespace=metadata.get("namespace", ""),
@@ -302,8 +306,10 @@ class Plan:
 
 
 def needed_extras(document: Document, namespaces: Iterable[Live] = ()) -> list[str]:
-    """Return the additional kinds that must be listed: those in profiles, and those that namespaces had before."""
+    """Return the additional kinds that must be listed: those in the document, and those that namespaces had before."""
     wanted = {kind for profile in document.profiles.values() for kind in extra_kinds(profile)}
+    if any(tenant.deployers for tenant in document.tenants.values()):
+        wanted.update(deployers.KINDS)
     for live in namespaces:
         if live.owned:
             wanted.update(given_kinds(live))
@@ -354,7 +360,8 @@ def build(
             plan.faults.append(Fault(member.path, f"namespace {member.namespace} is being deleted", remedy))
             continue
         made = live_namespace is None or MADE_ANNOTATION in live_namespace.annotations
-        own = namespace_object(member, made, extra_kinds(member.profile))
+        kinds = [*extra_kinds(member.profile), *(deployers.KINDS if member.deployers else ())]
+        own = namespace_object(member, made, kinds)
         to_protect = (applications or {}).get(member.namespace, ()) if member.profile.disruption_budget else ()
         made_budgets = budgets(
             member.profile.disruption_budget, to_protect, budgets_of_others.get(member.namespace, ())

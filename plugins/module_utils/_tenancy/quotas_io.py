@@ -20,7 +20,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Unreachable,
     problem_lines,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import quota_checks, quota_order, quotas
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import (
+    deployers,
+    quota_checks,
+    quota_order,
+    quotas,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.disruption_budgets import (
     KINDS,
     Application,
@@ -53,7 +58,11 @@ PAUSE_SECONDS = 0.3
 # The number of objects that a message names.
 NAMED = 5
 # For these kinds, only one name is ours.
-ONE_NAME = {"NetworkPolicy": POLICY_NAME, "ServiceAccount": "default"}
+ONE_NAME = {
+    "NetworkPolicy": POLICY_NAME,
+    "ServiceAccount": "default",
+    **dict.fromkeys(deployers.KINDS, deployers.ROLE_NAME),
+}
 
 
 def read_cluster(api: Api, document: Document) -> State:

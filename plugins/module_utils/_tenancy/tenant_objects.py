@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import deployers
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import (
     KINDS_ANNOTATION,
     LIMIT_RANGE_NAME,
@@ -30,6 +31,9 @@ def objects(member: Member, budgets: Iterable[tuple[str, Object]] = ()) -> list[
     made += [_object(member, "PodDisruptionBudget", name, {"spec": spec}) for name, spec in budgets]
     if not profile.service_account_token:
         made.append(_object(member, "ServiceAccount", "default", {"automountServiceAccountToken": False}))
+    if member.deployers:
+        made.append(_object(member, "Role", deployers.ROLE_NAME, deployers.role(bool(profile.disruption_budget))))
+        made.append(_object(member, "RoleBinding", deployers.ROLE_NAME, deployers.binding(member.deployers)))
     return made
 
 
@@ -66,6 +70,7 @@ API_VERSIONS = {
     "ServiceAccount": "v1",
     "NetworkPolicy": "networking.k8s.io/v1",
     "PodDisruptionBudget": "policy/v1",
+    **dict.fromkeys(deployers.KINDS, f"{deployers.RBAC}/v1"),
 }
 
 

@@ -27,7 +27,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts
     quota_amounts,
     unit_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.deployers import Subject, subjects_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import FAULTS_SHOWN, checked
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.grants import NAMESPACE as OF_GRANTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.limits import (
     LIMIT_FIELDS,
     LIMIT_TYPES,
@@ -49,7 +51,7 @@ KINDS_ANNOTATION = "plainkube.io/tenant-kinds"
 MADE_ANNOTATION = "plainkube.io/made-for-tenant"
 LIMIT_RANGE_NAME = "tenant-limits"
 POLICY_NAME = "default-deny"
-SYSTEM_NAMESPACES = frozenset({"kube-system", "kube-public", "kube-node-lease"})
+SYSTEM_NAMESPACES = frozenset({"kube-system", "kube-public", "kube-node-lease", OF_GRANTS})
 
 # The resources that quotas for only some pods can limit.
 OF_PODS = frozenset({"pods", "cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"})
@@ -102,6 +104,7 @@ class Tenant:
     budget: Amounts
     create_namespaces: bool
     entries: tuple[Entry, ...]
+    deployers: tuple[Subject, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -122,6 +125,7 @@ class Member:
     namespace: str
     profile: Profile
     path: str
+    deployers: tuple[Subject, ...] = ()
 
 
 def faults_of(document: Any, schema: Mapping[str, Any]) -> list[Fault]:
@@ -251,6 +255,7 @@ def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None,
         {ALIASES.get(key, key): value for key, value in budget.items()},
         bool(raw.get("create_namespaces")),
         tuple(entries),
+        subjects_of(raw.get("deployers") or {}, f"{path}.deployers", faults),
     )
 
 
@@ -281,21 +286,21 @@ def members(
 
     live: the labels of the cluster's namespaces by name. Without it, entries with labels match nothing.
     """
-    found: dict[str, tuple[str, Entry]] = {}
+    found: dict[str, tuple[Tenant, Entry]] = {}
     faults = []
     for tenant in tenants:
         for entry in tenant.entries:
             for name in [entry.name] if entry.name else _labelled(entry.labels, live or {}):
                 if name in found:
                     other, first = found[name]
-                    where = f"{first.path} of {'the same tenant' if other == tenant.name else 'tenant ' + other}"
+                    where = f"{first.path} of {'the same tenant' if other is tenant else 'tenant ' + other.name}"
                     problem = f"namespace {name} is also in {where}"
                     faults.append(Fault(entry.path, problem, "Remove it from one of them."))
                 else:
-                    found[name] = (tenant.name, entry)
+                    found[name] = (tenant, entry)
     known = [
-        Member(tenant_name, name, profiles[entry.profile], entry.path)
-        for name, (tenant_name, entry) in found.items()
+        Member(owner.name, name, profiles[entry.profile], entry.path, owner.deployers)
+        for name, (owner, entry) in found.items()
         if entry.profile in profiles
     ]
     return known, faults

@@ -192,6 +192,13 @@ controller_templates:
     playbook: "{{ awx_setup_playbooks }}/apply_quotas.yml"
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'quota_on_shrink', 'quota_force', 'quota_delete_namespaces') }}"
+  # It cannot issue a grant: the kubeconfig would be lost with the job.
+  - <<: *common
+    name: "{{ awx_setup_name }}: list or end grants"
+    description: List the kubeconfigs that were issued to people, and end them
+    playbook: "{{ awx_setup_playbooks }}/grant_access.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'grant_access_end') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: apply guard rails"
     description: Apply the audit's rules as admission policies

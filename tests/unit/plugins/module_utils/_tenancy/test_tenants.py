@@ -204,3 +204,29 @@ def test_every_object_carries_the_tenant_s_label() -> None:
     assert "egress" not in made["NetworkPolicy"]["spec"]
     assert made["PodDisruptionBudget"]["spec"]["minAvailable"] == "50%"
     assert namespace_object(found[0], True, [])["metadata"]["annotations"] == {"plainkube.io/made-for-tenant": "true"}  # type: ignore[index]
+
+
+@pytest.mark.parametrize(
+    ("deployers", "words"),
+    [
+        ({"groups": ["shop", "system:authenticated"]}, "deployers.groups[1]: system:authenticated belongs to Kub"),
+        ({"users": ["system:anonymous"]}, "deployers.users[0]: system:anonymous belongs to Kubernetes"),
+        ({"groups": [""]}, "must be the name of a group"),
+        ({"groups": [2024]}, "put it in quotes"),
+        ({"groups": "shop"}, "must be a list of groups"),
+        ({"service_accounts": ["deploy"]}, "must be a service account as namespace/name"),
+        ({"group": ["shop"]}, "Rename it to groups"),
+    ],
+)
+def test_wrong_deployers_are_named(deployers, words):
+    document = copy.deepcopy(GOOD)
+    document["tenants"]["shop"]["deployers"] = deployers
+    [fault] = faults_of(document, SCHEMA)
+    assert words in str(fault)
+
+
+def test_no_tenant_gets_the_namespace_of_grants():
+    document = copy.deepcopy(GOOD)
+    document["tenants"]["shop"]["namespaces"] = ["plainkube-access"]
+    [fault] = faults_of(document, SCHEMA)
+    assert "belongs to the cluster itself" in str(fault)

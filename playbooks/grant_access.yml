@@ -1,0 +1,17 @@
+---
+# Issues a short-lived kubeconfig for a person, or ends grants: see docs/access.md. Without variables, it lists the grants.
+# It only connects to the API, not to the hosts.
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+
+- name: Grant access
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Open the sealed state, if there is one
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
+    - name: Issue, end and list grants
+      ansible.builtin.import_role: {name: plainkube.cluster.grant_access, public: true}

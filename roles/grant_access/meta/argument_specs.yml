@@ -1,0 +1,47 @@
+---
+argument_specs:
+  main:
+    short_description: Short-lived kubeconfigs for people
+    description:
+      - Issues a kubeconfig for a person, or ends grants, from the controller. See C(docs/access.md).
+      - Every run lists the grants that are valid, and removes those that have expired.
+    options:
+      grant_access_person:
+        type: str
+        description: Login or mail address of the person who gets a kubeconfig.
+        default: ""
+      grant_access_role:
+        type: str
+        description: The ClusterRole that the person gets, such as V(view) or V(edit).
+        default: ""
+      grant_access_namespaces:
+        type: list
+        elements: str
+        description: The namespaces in which the role applies.
+        default: []
+      grant_access_whole_cluster:
+        type: bool
+        description: Grant the role in the whole cluster, instead of in O(grant_access_namespaces).
+        default: false
+      grant_access_hours:
+        type: int
+        description: Hours until the kubeconfig expires, from 1 to 168.
+        default: 8
+      grant_access_file:
+        type: str
+        description:
+          - File on the controller for the new kubeconfig. If empty, C(PERSON.CLUSTER.kubeconfig) in your home directory.
+          - An existing file is only replaced if this role wrote it for a grant that has ended.
+        default: ""
+      grant_access_server:
+        type: str
+        description:
+          - URL at which the person reaches the API. Its name must be in the API's certificate. If empty, the one in O(grant_access_kubeconfig).
+        default: ""
+      grant_access_end:
+        type: str
+        description: Grant to end, or person whose grants all end. If empty, none is ended.
+        default: ""
+      grant_access_kubeconfig:
+        type: path
+        description: Kubeconfig file of an administrator. It can be for any cluster.
