@@ -127,11 +127,13 @@ class ApiServer:
         authority: x509.Authority | None = None,
         trusted_clients: str = "",
         audit_policy: str = json.dumps(AUDIT_POLICY),
+        arguments: Sequence[str] = (),
     ) -> None:
         """Start both and wait until the API is ready.
 
         durable: etcd syncs to disk as it does in a cluster. authority: the CA that signs all certificates; defaults to
-        a new one. trusted_clients: the CA bundle for client authentication; defaults to that CA.
+        a new one. trusted_clients: the CA bundle for client authentication; defaults to that CA. arguments:
+        further ones for kube-apiserver.
         """
         self.folder = folder
         self.version = version or os.environ.get(VERSION) or kubernetes_versions(load())[0]
@@ -147,12 +149,12 @@ class ApiServer:
         self._admin = Api({"kubeconfig": str(self.kubeconfig)})
         self.audit_log = folder / "audit.jsonl"
         try:
-            self._start(durable)
+            self._start(durable, arguments)
         except BaseException:
             self.stop()
             raise
 
-    def _start(self, durable: bool) -> None:
+    def _start(self, durable: bool, arguments: Sequence[str]) -> None:
         (self.folder / "ca.crt").write_text(x509.certificate_pem([self._authority.certificate]))
         (self.folder / "client-ca.crt").write_text(self._trusted_clients)
         certificate, key = self._issue("kube-apiserver", ("server",), ())
@@ -194,6 +196,7 @@ class ApiServer:
             "--endpoint-reconciler-type=none",
             f"--audit-policy-file={self.folder / 'audit-policy.yml'}",
             f"--audit-log-path={self.audit_log}",
+            *arguments,
         )
         self._wait_until_ready()
 
