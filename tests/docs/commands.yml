@@ -146,6 +146,13 @@ last:
   - {shell: 'echo "set server api/alpha state ready" | socat stdio /run/plainkube-edge/admin.sock', where: front}
   - ansible-playbook -i inventories/mine playbooks/site.yml --limit edge
 
+  # Access for people
+  - >-
+    ansible-playbook -i <inventory> playbooks/grant_access.yml -e grant_access_person=alice -e grant_access_role=edit
+    -e grant_access_namespaces=<namespace>
+  - ansible-playbook -i <inventory> playbooks/grant_access.yml
+  - ansible-playbook -i <inventory> playbooks/grant_access.yml -e grant_access_end=alice
+
   # Tenants, audits and guard rails
   - shell: |-
       echo '{tenants: {demo: {profile: small, namespaces: [demo]}}, profiles: {small: {quotas: {pods: {hard: {pods: 20}}}}}}' > tenants.yml
