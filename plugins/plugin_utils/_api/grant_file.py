@@ -54,7 +54,7 @@ class GrantFile:
         """Yield the reasons why no kubeconfig can be written here."""
         server = user_kubeconfig.SERVER.fullmatch(self._cluster["server"])
         if not server or server[1] != "https" or "@" in server[2]:
-            yield "grant_access_server: the URL of the API must be like https://api.example.org:6443. Set it."
+            yield "grant_access_server: the URL of the API must be like https://api.example.org:PORT. Set it."
         if os.path.lexists(self.path) and not self.grant:
             yield f"grant_access_file: {self.path} exists, and is not replaced. Remove it, or choose another file."
         elif not os.access(f"{self.path.parent}/", os.W_OK | os.X_OK):

@@ -134,7 +134,7 @@ def test_actions_lookups_and_modules_reach_the_api(
     dropped = {"command": "nft list table ip t", **HERE}
     own = {"kubeconfig": str(api_server.kubeconfig)}
     lookup = f"lookup('plainkube.cluster.api_object', 'ConfigMap {namespace}/large')"
-    made, before, same, read, service, quotas, smoke, deleted, after = controller.run(
+    made, before, same, read, service, quotas, smoke, deleted, grants, after = controller.run(
         applying(namespace),
         dropped,
         applying(namespace, check_mode=True),
@@ -143,6 +143,7 @@ def test_actions_lookups_and_modules_reach_the_api(
         {"plainkube.cluster.quota_info": own, **HERE},
         {"plainkube.cluster.verify_workload": {**own, "state": "absent"}, **HERE},
         {"plainkube.cluster._delete_nodes": {"names": ["lost", "unknown"]}},
+        {"plainkube.cluster._grants": {**own, "cluster_name": "tests"}},
         dropped,
     )
     assert made["created"] == [f"ConfigMap {namespace}/large"]
@@ -151,6 +152,7 @@ def test_actions_lookups_and_modules_reach_the_api(
     assert service["failed"] and f"{namespace}/none" in service["msg"]
     assert not quotas["failed"] and not smoke["failed"]
     assert deleted["changed"] and not api_server.api().get("/api/v1/nodes/lost")
+    assert grants["report"] == {"grants": []}
     assert "packets 0" not in before["stdout"] and after["stdout"] == before["stdout"], "only the first task waits"
     until(lambda: not relays(), "a relay is left")
 
