@@ -26,6 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     unwanted_files,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, gather
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_io import guarded_switch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import (
     ChangeSet,
     Facts,
@@ -38,7 +39,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_r
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import enter
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
@@ -47,8 +47,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comp
     ComponentChange,
     Subject,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, this_run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,
@@ -65,6 +66,7 @@ ARGUMENTS = {
     "deadline": {"type": "int", "default": 120},
     "wait": {"type": "bool", "default": True},
     "only": {"type": "str", "choices": ["certificates"]},
+    "confirm_within": {"type": "int", "default": 0},
 }
 RECORD_ARGUMENTS = {
     "artifacts": {"type": "list", "elements": "dict"},
@@ -76,7 +78,7 @@ RECORD_ARGUMENTS = {
 }
 
 
-class ActionModule(BaseAction):
+class ActionModule(ChangingAction):
     """One component, or several that change together, on one host."""
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -155,11 +157,13 @@ class ActionModule(BaseAction):
         if first and (first["keys"] or change.interrupts):
             [public_keys] = self._on_host(partial(prepare, first))
             first = None
+        guard_seconds = self._arguments["confirm_within"]
         names = [name for unit in wanted_units(change.units) for name in unit.checks]
         request: ChangeSet = {
             "component": self._component,
-            "run": this_run.identity(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)["id"],
-            "files": [item.item for item in change.files],
+            "run": self.run_of(self._task_vars)["id"],
+            # The guard may roll an earlier change back after the host was read. So the host compares all files again.
+            "files": change.all_files if guard_seconds else [item.item for item in change.files],
             "certificates": change.certificates.signed(public_keys),
             "attributes": change.certificates.attribute_changes(),
             "links": change.links,
@@ -172,11 +176,16 @@ class ActionModule(BaseAction):
         steps: list[partial[Any]] = [partial(prepare, first)] if first else []
         again: Places = {**places, "certificates": certificates_to_read_again(facts, places, own)}
         # An unfinished change may have to be rolled back, which is a restart too.
-        with self._turn() if change.interrupts or change.unfinished else nullcontext():
+        with self._turn() if change.interrupts or change.unfinished or guard_seconds else nullcontext():
             # Each call starts Python on the host, so the next component gets its facts from this one.
-            steps += [partial(switch, request), partial(retire, change.replaced)]
+            steps += [partial(guarded_switch, request, guard_seconds) if guard_seconds else partial(switch, request)]
+            steps += [partial(retire, change.replaced)]
             steps += [partial(create_missing_keys, again["certificates"]), partial(gather, again)]
             *_prepared, units, _retired, _created, found = self._on_host(*steps)
+            if guard_seconds:
+                call = partial(self.call, self._task_vars)
+                confirm(self._connection, call, self._component, request["run"], guard_seconds)
+                found["unfinished"].remove(self._component)
         found["certificates"] = {**facts["certificates"], **found["certificates"]}
         facts_cache.keep(self._host, {"places": places, "facts": found})
         # The host only knows change times of files. The reasons that this run has planned are clearer.
@@ -214,11 +223,4 @@ class ActionModule(BaseAction):
                 yield
 
     def _on_host(self, *calls: partial[Any]) -> list[Any]:
-        """Call functions on the host and return their answers. Unless in check mode, this run registers there first."""
-        if self._task.check_mode:
-            return self.call(self._task_vars, *calls)
-        run = this_run.identity(C.DEFAULT_LOCAL_TMP, self._host, self._task_vars)
-        _entered, *answers = self.call(self._task_vars, partial(enter, run), *calls)
-        if run["begins"]:
-            this_run.has_entered(C.DEFAULT_LOCAL_TMP, self._host)
-        return answers
+        return self.claimed_call(self._task_vars, *calls)

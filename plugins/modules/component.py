@@ -62,6 +62,13 @@ options:
     type: str
     choices: [certificates]
     version_added: 0.4.0
+  confirm_within:
+    description:
+      - For changes that could lock the controller out. The host rolls the change back by itself, unless the controller
+        confirms it over a new connection within these seconds. Such changes always take turns.
+      - Requires the component C(lockout-guard) on the host. V(0) turns this off.
+    type: int
+    default: 0
 attributes:
   check_mode:
     support: full

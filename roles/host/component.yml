@@ -62,3 +62,11 @@ certificate-metrics:
     folders:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/prometheus/node-exporter/plainkube-certificates.prom
+
+# The roles host_firewall and host_hardening install it.
+lockout-guard:
+  purpose: rolls back a change of SSH, sudo or the firewall that the controller does not confirm
+  hosts: and_edge
+  when: "{{ plainkube_firewall or plainkube_hardening }}"
+  files:
+    - {path: /usr/local/lib/plainkube/lockout-guard, entry_point: plugins/module_utils/_host/guard.py}

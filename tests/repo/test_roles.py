@@ -218,7 +218,7 @@ def schema_faults(entries: dict[str, Any]) -> list[str]:
 
 def test_records_follow_their_schema() -> None:
     assert schema_faults(records()) == []
-    assert {record["hosts"] for record in records().values()} <= {"hosts", "first_control_plane", *GROUPS}
+    assert {record["hosts"] for record in records().values()} <= {"hosts", "and_edge", "first_control_plane", *GROUPS}
 
 
 @pytest.mark.parametrize(

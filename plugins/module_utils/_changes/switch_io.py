@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -60,10 +61,17 @@ def prepare(request: Preparation) -> list[dict[str, Any]]:
 
 def switch(request: ChangeSet) -> list[dict[str, Any]]:
     """Apply the new files and versions of a component, or roll back. Return what its units needed."""
+    with alone():
+        return [plan.result() for plan in Switch(request).run()]
+
+
+@contextlib.contextmanager
+def alone() -> Iterator[None]:
+    """Keep other changes on this host waiting inside this context."""
     os.umask(0o022)
     Path(ROOT).mkdir(mode=0o755, parents=True, exist_ok=True)
     with artifacts_io.host_lock(f"{ROOT}/.lock"):
-        return [plan.result() for plan in Switch(request).run()]
+        yield
 
 
 class Switch:
@@ -114,8 +122,7 @@ class Switch:
     def _change_or_return(self, changes: list[files_io.Change]) -> list[Plan]:
         before = plan_units(self.wanted, inputs_must_exist=False)
         self.wanted = [self._with_passing(plan) for plan in before]
-        # A component that has never run has no previous state.
-        can_return = any(plan.unit.running for plan in before) or self.unfinished
+        can_return = self._can_return(before)
         if can_return:
             undo.save(self.name, self._paths(), converters=[path for want in self.wanted for path in want.converters])
         try:
@@ -123,8 +130,15 @@ class Switch:
         except (PlainkubeError, OSError) as error:
             outcome = [self._return(before)] if can_return else []
             raise SwitchError("\n".join([_text(error), *outcome])) from error
-        undo.forget(self.name)
+        self._finish()
         return plans
+
+    def _can_return(self, before: list[Plan]) -> bool:
+        # A component that has never run has no previous state.
+        return any(plan.unit.running for plan in before) or self.unfinished
+
+    def _finish(self) -> None:
+        undo.forget(self.name)
 
     def _with_passing(self, plan: Plan) -> Wanted:
         """Return the unit with those checks of stays_ready that pass now: it has to pass them after its restart too."""
@@ -157,13 +171,16 @@ class Switch:
         pairs = [item[name] for item in certificates for name in ("certificate", "key")]
         return [*(item["path"] for item in self.request["files"]), *pairs, *self.request["links"]]
 
-    def _change(self, changes: list[files_io.Change]) -> list[Plan]:
+    def _write(self, changes: list[files_io.Change]) -> None:
         files_io.act(changes)
         for item in self.request["certificates"]:
             certificates_io.install(item)
         for item in self.request["attributes"]:
             certificates_io.set_attributes(item)
         artifacts_io.set_links(self.request["links"])
+
+    def _change(self, changes: list[files_io.Change]) -> list[Plan]:
+        self._write(changes)
         known = [OWN_FILES + unit.name for unit in self.wanted]
         if any(change.wanted.path.startswith(OWN_FILES) and change.wanted.path not in known for change in changes):
             # Such as a service that a timer starts. For units in the record, systemd itself says that it needs this.

@@ -58,6 +58,7 @@ class ComponentChange:
         refuse([fault for plan in self.artifacts for fault in plan["faults"]])
         answers = [facts["certificates"][leaf.certificate] for leaf in leaves]
         self.certificates = LeafCertificates(leaves, answers, about.state_dir, about.host, about.check_mode)
+        self.all_files: list[dict[str, Any]] = record["files"]
         self.files = file_changes(record["files"], facts)
         self.replaced = [item for item in record["replaces"] if facts["replaces"][item["path"]]]
         self.plans: list[Plan] = unit_plans(wanted_units(self.units), facts, self._changed_paths())

@@ -61,6 +61,11 @@ plainkube_backup_environment: {}
 plainkube_certificate_days: 365
 plainkube_kubelet_certificate_minutes: 129600
 
+# Hardening of the hosts, and the time after which a host rolls back a change that has locked the controller out
+plainkube_hardening: false
+plainkube_firewall: false
+plainkube_confirm_seconds: 60
+
 # Draining a node
 plainkube_drain_seconds: 600
 plainkube_drain_discard: []

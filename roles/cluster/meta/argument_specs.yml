@@ -265,6 +265,21 @@ argument_specs:
         description: Lifetime in minutes of the kubelets' client certificates, which are renewed automatically. 129600 is 90 days.
         type: int
         default: 129600
+      plainkube_hardening:
+        description:
+          - Whether C(site.yml) hardens the operating system of the hosts, as C(playbooks/harden_hosts.yml) does. See C(docs/hardening.md).
+        type: bool
+        default: false
+      plainkube_firewall:
+        description:
+          - Whether each host drops incoming connections that the cluster does not need. See C(docs/host-firewall.md).
+        type: bool
+        default: false
+      plainkube_confirm_seconds:
+        description:
+          - Seconds after which a host rolls back a change of its firewall or hardening, unless the controller has logged in again.
+        type: int
+        default: 60
       plainkube_drain_seconds:
         description: Time in seconds for a drain. After it, the run fails and uncordons the node.
         type: int
