@@ -13,7 +13,7 @@ author: Plainkube contributors (@plainkube)
 description:
   - Ends a run with a table of the changes on each host, the restarted processes with the reasons, and the time of each
     play. With C(--check), shows what would happen.
-  - Only changes by M(plainkube.cluster.component) have reasons. Of other tasks, only the name is shown.
+  - Only changes of components and of the hardening have reasons. Of other tasks, only the name is shown.
   - Repeats at the end what needs attention, such as hosts that did not answer and the warnings of all tasks.
 requirements:
   - Enabled in the configuration with C(callbacks_enabled = plainkube.cluster.summary), as in the C(ansible.cfg) of the
@@ -50,7 +50,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summar
 if TYPE_CHECKING:
     from ansible.executor.task_result import CallbackTaskResult
 
-COMPONENT = "plainkube.cluster.component"
+WITH_REASONS = ("plainkube.cluster.component", "plainkube.cluster._harden")
 # These also run with any --tags.
 VALIDATION = (
     "plainkube.cluster.validate_contract",
@@ -86,7 +86,7 @@ class CallbackModule(CallbackBase):
         self._keep_warnings(result)
         self.tasks_ran |= not {result.task.action, result.task.resolved_action}.intersection(VALIDATION)
         if result.result.get("changed"):
-            details = result.result if result.task.resolved_action == COMPONENT else {}
+            details = result.result if result.task.resolved_action in WITH_REASONS else {}
             self.changes.append(change_of(result.host.get_name(), result.task.get_name(), details))
 
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:

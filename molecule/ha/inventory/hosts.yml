@@ -7,6 +7,7 @@ all:
     # flannel's tunnel, which needs no common network segment.
     plainkube_network: flannel
     plainkube_network_backend: vxlan
+    plainkube_hardening: true
     scenario_artifacts: [flannel]
   children:
     etcd:

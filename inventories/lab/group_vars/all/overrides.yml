@@ -42,3 +42,6 @@ node_shutdown_grace_period_critical_pods: 0s
 node_system_reserved: {cpu: 50m, memory: 64Mi}
 node_kube_reserved: {cpu: 50m, memory: 64Mi}
 node_eviction_hard: {memory.available: 100Mi, nodefs.available: 2%, imagefs.available: 2%}
+
+# With hardening: the kernel's settings belong to the machine, and the lab's tools log in as root.
+host_hardening_skip: [kernel, ssh-root-login]

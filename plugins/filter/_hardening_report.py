@@ -1,0 +1,82 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The filter _hardening_report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Callable
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of, paragraph
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import SAKES, shipped
+
+DOCUMENTATION = r"""
+name: _hardening_report
+short_description: "[INTERNAL] The controls and exceptions of hardened hosts, as text"
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Says each thing once, with the hosts if it does not concern all of them.
+options:
+  _input:
+    description: The results of the module C(_harden) by host.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the report
+  ansible.builtin.debug:
+    msg: "{{ {inventory_hostname: __host_hardening_found} | plainkube.cluster._hardening_report }}"
+"""
+
+RETURN = r"""
+_value:
+  description: The lines.
+  type: list
+  elements: str
+"""
+
+TURNED_OFF, FINDINGS = "Turned off by host_hardening_skip", "Needs your attention"
+
+
+def report(results: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return the report for these hosts."""
+    hosts_of: dict[tuple[str, str], list[str]] = {}
+    for host, result in sorted(results.items()):
+        for entry in _entries(result):
+            hosts_of.setdefault(entry, []).append(host)
+    counts = sorted({len(result["controls"]) for result in results.values()})
+    applied = number_of(counts[-1], "control") if len(counts) == 1 else f"{counts[0]} to {counts[-1]} controls"
+    lines = [f"{applied} of CIS server level 1 on {number_of(len(results), 'host')}: docs/hardening-controls.md"]
+    for title in (*(f"Exceptions: {sake}" for sake in SAKES.values()), TURNED_OFF, FINDINGS):
+        own = [
+            text + ("" if len(hosts) == len(results) else f" ({', '.join(hosts)})")
+            for (heading, text), hosts in hosts_of.items()
+            if heading == title
+        ]
+        lines += ["", title, *(line for text in own for line in paragraph(printable(text), first="- "))] if own else []
+    return lines
+
+
+def _entries(result: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    """Yield the heading and the text of everything that a host does not meet."""
+    data = shipped("exceptions")
+    conditions: Sequence[Any] = [data["conditions"][name] for name in result["left_out"].values()]
+    for exception in (*data["exceptions"], *conditions):
+        yield f"Exceptions: {SAKES[exception['for']]}", exception["reason"]
+    if off := [
+        name for name in turned_on(shipped("controls"), ()) if name not in {*result["controls"], *result["left_out"]}
+    ]:
+        yield TURNED_OFF, ", ".join(off)
+    for finding in result["findings"]:
+        yield FINDINGS, finding
+
+
+class FilterModule:
+    """Registers the filter."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_hardening_report": report}

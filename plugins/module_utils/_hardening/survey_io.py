@@ -1,0 +1,179 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Compares a host with its controls. Read-only.
+
+An order has: controls (those that are turned on), files (their formats), conditions (those that the inventory
+decides), and inputs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, modes_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import (
+    RELEASES,
+    SYSCTLS,
+    Needs,
+    needs_of,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    facts,
+    files,
+    files_io,
+    guard,
+    packages_io,
+    sysctls,
+    undo,
+)
+
+COMPONENT = "hardening"
+OTHER_TIME_SERVICES = ("chrony", "ntp", "ntpsec", "openntpd")
+# RTF_ADDRCONF in /proc/net/ipv6_route: the kernel has learned the route from a router.
+ADVERTISED = 0x40000
+
+Order = Mapping[str, Any]
+
+
+class HardeningError(PlainkubeError):
+    """The host cannot be hardened as it is."""
+
+
+class Survey:
+    """What differs between a host and its controls."""
+
+    def __init__(self, order: Order) -> None:
+        """Read the host. Raises HardeningError."""
+        release = _release()
+        held = {*order["conditions"], *_conditions()}
+        self.left_out = {
+            name: control["unless"] for name, control in order["controls"].items() if control.get("unless") in held
+        }
+        self.controls = {name: control for name, control in order["controls"].items() if name not in self.left_out}
+        self.needs = needs = needs_of(self.controls, release, order["inputs"])
+        installed = packages_io.installed("debian", [*needs.of("packages"), *needs.of("removes"), *needs.of("reports")])
+        self.to_install = [name for name in needs.of("packages") if name not in installed]
+        self.to_remove = [name for name in needs.of("removes") if name in installed]
+        self.unwanted = [name for name in needs.of("reports") if name in installed]
+        self.items = list(_items(needs, order["files"]))
+        changes = files_io.plan_changes(self.items, check_mode=True)
+        self.files = [change for change in changes if change.reasons or change.leftover]
+        self.lacking = lacking(needs)
+        self.modes = modes_io.too_open(needs.of("modes"))
+        self.unfinished = COMPONENT in undo.unfinished()
+
+    def changes(self) -> Iterator[tuple[str, list[str]]]:
+        """Yield what has to change, each with its reasons."""
+        owners = self.needs.owners
+        for name in self.to_install:
+            yield f"package {name}", [f"new, for {owners[name][0]}"]
+        for change in self.files:
+            yield change.wanted.path, change.reasons or ["leftover temporary file"]
+        for path in self.lacking:
+            yield path, [f"lacks {self.needs.expects[path]}"]
+        for name in self.to_remove:
+            yield f"package {name}", [f"removed, for {owners[name][0]}"]
+        for path, (before, after) in self.modes.items():
+            yield path, [f"mode {before:04o} -> {after:04o}"]
+
+    def findings(self) -> Iterator[str]:
+        """Yield what does not meet a control, and is left to the host's owner."""
+        if self.unwanted:
+            names = " ".join(self.unwanted)
+            yield f"The benchmark does not allow these packages. If nothing needs them: apt-get remove {names}"
+        if SYSCTLS not in [change.wanted.path for change in self.files]:
+            for line in sysctls.ineffective(self.needs.settings.get(SYSCTLS, {})):
+                yield f"{line}: a program, or a file after {SYSCTLS}, sets that"
+
+
+def survey(order: Order, with_diff: bool) -> dict[str, Any]:
+    """Return changes, diff, findings, left_out (conditions by control), and what kinds of work there are."""
+    found = Survey(order)
+    _refuse_lockout(found)
+    return {
+        "changes": [{"what": what, "reasons": reasons} for what, reasons in found.changes()],
+        "diff": [files.diff(change.wanted, change.found) for change in found.files if with_diff],
+        "findings": list(found.findings()),
+        "left_out": found.left_out,
+        "packages": found.to_install,
+        "needs_switch": bool(found.files or found.lacking or found.unfinished),
+    }
+
+
+def lacking(needs: Needs) -> list[str]:
+    """Return the files that do not have the word that a control expects."""
+    return [path for path, word in needs.expects.items() if not edits.has_word(text_of(path), word)]
+
+
+def _refuse_lockout(found: Survey) -> None:
+    """Refuse what is certain to end Ansible's access. The guard would undo it too, but only after a while."""
+    process = guard.ssh_process()
+    if "ssh-root-login" in found.controls and process and "\nUid:\t0\t" in text_of(f"{process}/status"):
+        raise HardeningError(
+            "Ansible logs in as root, which the control ssh-root-login would forbid. Nothing was changed. Use "
+            "another ansible_user with sudo, or add ssh-root-login to host_hardening_skip."
+        )
+
+
+def _release() -> str:
+    system = facts.os_release(text_of("/etc/os-release"))
+    if system.get("ID") != "debian" or system.get("VERSION_ID") not in RELEASES:
+        raise HardeningError(
+            f"The controls are for Debian {' and '.join(RELEASES)}, but this host has "
+            f"{system.get('PRETTY_NAME', 'another system')}. Nothing was changed. Harden it in another way."
+        )
+    return system["VERSION_ID"]
+
+
+def _conditions() -> Iterator[str]:
+    if packages_io.installed("debian", OTHER_TIME_SERVICES):
+        yield "other_time_service"
+    if any(int(line.split()[8], 16) & ADVERTISED for line in text_of("/proc/net/ipv6_route").splitlines()):
+        yield "advertised_routes"
+
+
+def _items(needs: Needs, formats: Mapping[str, edits.Format]) -> Iterator[dict[str, Any]]:
+    """Yield the files as they should be."""
+    for path, form in formats.items():
+        settings, lines = needs.settings.get(path, {}), needs.lines.get(path, [])
+        if not edits.is_ours(path):
+            yield from _edited(path, form, partial(edits.edited, form=form, settings=settings, lines=lines))
+        elif settings or lines:
+            yield _file(path, edits.own_text(form, settings, lines), form)
+        else:
+            yield {"path": path, "state": files.ABSENT}
+    for path, word in needs.drops.items():
+        yield from _edited(path, {}, partial(edits.without_word, word=word))
+    for path in needs.of("creates"):
+        if not Path(path).exists():
+            yield _file(path, "", {"mode": "0640"})
+
+
+def _file(path: str, content: str, form: edits.Format) -> dict[str, Any]:
+    attributes = {"owner": "root", "group": "root", "mode": "0644", "validate": ""}
+    return {
+        "path": path,
+        "state": files.FILE,
+        "content": content,
+        **{key: form.get(key, attributes[key]) for key in attributes},
+    }
+
+
+def _edited(path: str, form: edits.Format, edit: Callable[[str], str]) -> Iterator[dict[str, Any]]:
+    """Yield a file of the distribution if an edit changes it, with the owner and mode that it has."""
+    # Configuration management may have made it a link, which stays.
+    real = Path(path).resolve()
+    text = real.read_bytes().decode("utf-8", "surrogateescape") if real.exists() else ""
+    if edit(text) != text:
+        status = real.stat() if real.exists() else None
+        kept = (
+            {"owner": str(status.st_uid), "group": str(status.st_gid), "mode": f"{status.st_mode & 0o7777:04o}"}
+            if status
+            else {}
+        )
+        yield _file(str(real), edit(text), {**form, **kept})
