@@ -30,6 +30,31 @@
     - name: Prepare the host
       ansible.builtin.import_role: {name: plainkube.cluster.host, rolespec_validate: false, public: true}
 
+- name: Harden the hosts
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless hardening is turned on
+      ansible.builtin.meta: end_play
+      when: not plainkube_hardening
+    - name: Harden the operating system
+      ansible.builtin.import_role: {name: plainkube.cluster.host_hardening, rolespec_validate: false, public: true}
+
+# Before anything runs on a new host, all others must accept its connections.
+- name: Run the host firewall
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless the firewall is turned on, or has to be removed
+      ansible.builtin.meta: end_play
+      when: not (plainkube_firewall or cluster_preflight['_has_firewall'])
+    - name: Run the host firewall
+      ansible.builtin.import_role: {name: plainkube.cluster.host_firewall, rolespec_validate: false, public: true}
+
 - name: Run etcd
   hosts: _plainkube_etcd
   gather_facts: false

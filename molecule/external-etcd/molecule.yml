@@ -11,5 +11,6 @@ scenario:
     - converge
     - idempotence
     - verify
-    - side_effect ../shared/reset.yml
+    - side_effect firewall.yml
+    - side_effect reset.yml
     - destroy

@@ -11,7 +11,7 @@
           - -m
           - pytest
           - --durations=0
-          - "{{ playbook_dir }}/../../tests/promises/{{ hostvars[groups['all'] | first].scenario_promises }}"
+          - "{{ playbook_dir }}/../../tests/promises/{{ scenario_file | default(hostvars[groups['all'] | first].scenario_promises) }}"
       environment:
         LAB_INVENTORY: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory"
       register: tests

@@ -81,7 +81,9 @@ class ActionModule(BaseAction):
             raise Faults(f"The hosts have {number_of(len(faults), 'error')}; nothing was changed.", faults)
         msg = f"{number_of(len(hosts), 'host')} checked without errors."
         complete = [host for host in hosts if said[host].get("complete")]
-        return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, "_held": held}
+        firewall = any(said[host].get("inspected", {}).get("has_firewall") for host in hosts)
+        internal = {"_held": held, "_has_firewall": firewall}
+        return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, **internal}
 
     @staticmethod
     def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> tuple[Choice, dict[str, dict[str, str]]]:

@@ -32,6 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contra
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.firewall import firewall_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
     GROUP_VARIABLES,
     Inventory,
@@ -220,6 +221,7 @@ class ActionModule(ActionBase):
             *role_input_faults(specification, values),
             *meaning_faults(specification, values, spellings.place),
             *router_password_faults(values, hosts, edge_hosts),
+            *firewall_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
         return faults, [

@@ -66,6 +66,8 @@ limit:
   - ingress_traefik_tracing_sample_rate
 0..15:
   - dns_ndots
+10..3600:
+  - plainkube_confirm_seconds
 1..255:
   - edge_router_id
 -1000..1000:
@@ -134,6 +136,13 @@ address:
   - node_dns_address
   - node_dns_cluster_dns
   - node_dns_hosts.*[]
+network:
+  - host_firewall_*_networks[]
+  - host_firewall_pod_clients[]
+firewall_source:
+  - host_firewall_ports[].from[]
+port_range:
+  - host_firewall_ports[].port
 listen_address:
   - edge_metrics_address
 name_server:
@@ -172,6 +181,10 @@ namespace:
   - control_plane_pod_security_exempt_namespaces[]
   - ingress_traefik_reserved_hosts[].namespaces[]
   - verify_namespace
+hardening_switch:
+  - host_hardening_skip[]
+group_name:
+  - host_hardening_ssh_groups[]
 label_key:
   - control_plane_spread_constraints[].topologyKey
   - ingress_*_tolerations[].key?
@@ -241,6 +254,7 @@ line:
   - etcd_backup_environment.*
   - etcd_backup_repository
   - etcd_cluster_token
+  - host_firewall_ports[].purpose
   - host_sysctls.*
   - plainkube_backup_environment.*
 

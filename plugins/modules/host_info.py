@@ -67,6 +67,12 @@ host:
     routes: {description: Routes., type: list}
     routing_rules: {description: Rules that select a routing table., type: list}
     tables: {description: Tables of the packet filter with the reasons for their number of rules., type: list}
+    firewall:
+      description:
+        - What the host firewall has C(allowed), who was C(dropped) at which port during the last day, and the number
+          of C(dropped_packets) since it was loaded. Empty without the firewall.
+      type: dict
+      version_added: 0.4.0
     mounts: {description: Mounts by purpose., type: list}
     certificates: {description: Certificates with the days until they expire., type: list}
 wrong:
@@ -101,7 +107,7 @@ from typing import Any, Callable
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading import ReadError, run, run_json
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain import host_views, proxy_rules
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain import firewall_view, host_views, proxy_rules
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import listeners
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
@@ -147,6 +153,14 @@ def filter_tables() -> list[host_views.FilterTable]:
         counts = proxy_rules.count(table) if name == "kube-proxy" else None
         found.append(host_views.FilterTable(family, name, chains, counts))
     return found
+
+
+def firewall(tables: Iterable[host_views.FilterTable]) -> dict[str, Any]:
+    """Return what the host firewall allows and has dropped, or nothing if it is not among the tables."""
+    if firewall_view.TABLE not in {(table.family, table.name) for table in tables}:
+        return {}
+    entries = run_json(["nft", "-j", "list", "table", *firewall_view.TABLE])["nftables"]
+    return firewall_view.view(entries, run(["nft", "list", "chain", *firewall_view.TABLE, "allowed"]))
 
 
 def target_of(rule: dict[str, Any]) -> str:
@@ -207,6 +221,7 @@ def gather(families: Sequence[str], expected: Mapping[str, Any]) -> host_views.F
             unreadable.append(f"{what}: {error}")
             return otherwise
 
+    tables = tried("packet filter", filter_tables, [])
     return host_views.Facts(
         now=time.time(),
         units=tried("units", partial(units, expected.get("units", {}), expected.get("idle", [])), {}),
@@ -217,7 +232,8 @@ def gather(families: Sequence[str], expected: Mapping[str, Any]) -> host_views.F
         links=tried("interfaces", lambda: run_json(["ip", "-j", "-d", "address", "show"]) or [], []),
         routes=[route for family in families for route in tried("routes", partial(routes_of, family), [])],
         rules=tried("routing rules", lambda: run_json(["ip", "-j", "rule", "show"]) or [], []),
-        tables=tried("packet filter", filter_tables, []),
+        tables=tables,
+        firewall=tried("firewall", partial(firewall, tables), {}),
         mounts=tried("mounts", mounts, []),
         certificates=tried("certificates", partial(certificates, expected.get("certificates", {})), {}),
         old_tables=old_tables(),

@@ -58,6 +58,9 @@ def rendered(role: str, template: str, folder: Path, workers: dict[str, dict[str
     (folder / "hosts.json").write_text(json.dumps(groups))
     (folder / "play.yml").write_text(json.dumps([play]))
     command = [sys.executable, "-m", "ansible.cli.playbook", "-i", f"{folder}/hosts.json", f"{folder}/play.yml"]
+    # The play's files would win over the inventory.
+    inputs = {name: value for name, value in next(iter(workers.values())).items() if name.startswith(f"{role}_")}
+    command += ["--extra-vars", json.dumps(inputs)]
     done = subprocess.run(command, cwd=CHECKOUT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return result.read_text()

@@ -33,6 +33,7 @@ EXPOSURES = {
     "plainkube-api-proxy": 2.8,
     "plainkube-edge": 2.8,
     "plainkube-edge-address": 8.9,
+    "plainkube-firewall": 2.0,
     "plainkube-undo": 1.9,
     "pod-routes": 2.0,
 }

@@ -13,5 +13,6 @@ def test_the_next_run_completes_a_killed_installation(lab: Lab) -> None:
     assert running & {"etcd.service", "kubelet.service"} == {"etcd.service"}, "the run was not killed halfway"
     # This includes the smoke test.
     lab.converge()
+    hosts = [host for group in ("etcd", "control_plane", "workers") for host in lab.members(group)]
     unfinished = "find /etc /opt /usr/local -name '*plainkube-new*'; find /var/lib/plainkube/undo -mindepth 1"
-    assert lab.each([*lab.nodes], unfinished) == dict.fromkeys(lab.nodes, "")
+    assert lab.each(hosts, unfinished) == dict.fromkeys(hosts, "")

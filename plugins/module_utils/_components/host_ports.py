@@ -102,7 +102,7 @@ def expected_on(cluster: Cluster, host: str) -> dict[str, Any]:
     The result has ports (the rows of ports_of), units (name -> purpose), idle (the units that need not run), and for
     each kind of purposes() the names or patterns with their component and purpose.
     """
-    held, kinds = conditions(cluster), ["hosts", *kinds_of(complete(cluster)["topology"], host)]
+    held, kinds = conditions(cluster), ["hosts", "and_edge", *kinds_of(complete(cluster)["topology"], host)]
 
     def nearness(entry: tuple[str, Mapping[str, Any]]) -> tuple[bool, bool]:
         """Sort the components that run on this host last: their purpose counts if several have the same thing."""
@@ -157,7 +157,7 @@ def ports_of(cluster: Cluster, host: str) -> list[dict[str, Any]]:
     connects).
     """
     cluster = complete(cluster)
-    return [_row(cluster, defined, host, *port) for defined, port in _needed(cluster, host)]
+    return [_row(cluster, defined, host, *port) for defined, port in needed(cluster, host)]
 
 
 def listeners(cluster: Cluster, host: str) -> list[dict[str, Any]]:
@@ -168,7 +168,7 @@ def listeners(cluster: Cluster, host: str) -> list[dict[str, Any]]:
     cluster = complete(cluster)
     return [
         {"port": int(port), "address": address, "process": defined.program or cluster["ingress"]}
-        for defined, (port, address, _note) in _needed(cluster, host)
+        for defined, (port, address, _note) in needed(cluster, host)
         if defined.protocol == "tcp" and port.isdecimal() and defined.program != "sshd"
     ]
 
@@ -188,7 +188,7 @@ def node_ports() -> range:
     return range(first, last + 1)
 
 
-def _needed(cluster: Cluster, host: str) -> Iterator[tuple[Port, tuple[str, str, str]]]:
+def needed(cluster: Cluster, host: str) -> Iterator[tuple[Port, tuple[str, str, str]]]:
     """Yield the ports that are needed on a host, each with its definition. cluster: as complete() returns it."""
     held, kinds = conditions(cluster), ["hosts", *kinds_of(cluster["topology"], host)]
     addresses = (

@@ -13,11 +13,14 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.host
     Port,
     all_ports,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS, PLACES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import (
+    GROUPS,
+    PLACES,
+    PROTOCOL_NUMBERS,
+)
 
 # The sources of the records that have IPv6 addresses too.
 WITH_IPV6 = ("controller", "clients", "nodes", "pods")
-PROTOCOL_NUMBERS = {"vrrp": "112", "ipip": "4"}
 
 DEFINITIONS = """\
 #!/usr/sbin/nft -f

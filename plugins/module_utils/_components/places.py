@@ -22,6 +22,9 @@ PLACES: dict[str, str] = {
     "itself": "the host itself",
 }
 GROUPS = ("etcd", "control_plane", "nodes", "ingress", "edge")
+# The protocols that have ports, and the numbers of those whose names nftables only knows from /etc/protocols.
+WITH_PORTS = ("tcp", "udp", "sctp")
+PROTOCOL_NUMBERS = {"vrrp": "112", "ipip": "4", "gre": "47", "esp": "50"}
 
 
 def kinds_of(topology: Mapping[str, Any], host: str) -> list[str]:

@@ -90,6 +90,7 @@ class Facts:
     routes: Sequence[Mapping[str, Any]] = ()
     rules: Sequence[Mapping[str, Any]] = ()
     tables: Sequence[FilterTable] = ()
+    firewall: Mapping[str, Any] = field(default_factory=dict)
     mounts: Sequence[str] = ()
     certificates: Mapping[str, float] = field(default_factory=dict)
     old_tables: Sequence[str] = ()
@@ -394,6 +395,7 @@ def explain(
         "routes": routes(facts, cluster),
         "routing_rules": routing_rules(facts),
         "tables": filter_tables(facts, expected),
+        "firewall": dict(facts.firewall),
         "mounts": mounts(facts, expected),
         "certificates": certificates(facts, expected),
         "unreadable": list(facts.unreadable),

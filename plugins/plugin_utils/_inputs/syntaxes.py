@@ -9,16 +9,19 @@ import re
 from collections.abc import Callable
 from typing import NamedTuple
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import (
     WRONG_LABEL_KEY,
     WRONG_LABEL_VALUE,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import switches
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
     QuantityError,
     parse_quantity,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.calendars import is_calendar
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_text import FLAG_NAME
 
 DECIMAL = r"([0-9]+\.?[0-9]*|\.[0-9]+)"
@@ -31,6 +34,7 @@ HAPROXY_TIMEOUTS = (
 )
 # A size below this lacks its unit, or has m (thousandths) instead of M.
 SMALLEST_BYTES = 2**20
+FIREWALL_SOURCES = ("hosts", *GROUPS, "pods", "controller", "clients")
 RANGE = re.compile(r"(-?[0-9]+)\.\.([0-9]*)")
 
 
@@ -60,6 +64,15 @@ def _is_cidr(text: str) -> bool:
     except ValueError:
         return False
     return text.partition("/")[2].isdigit()
+
+
+def _is_network(text: str) -> bool:
+    return "%" not in text and (names.is_address(text) or _is_cidr(text))
+
+
+def _is_port_range(text: str) -> bool:
+    found = re.fullmatch(r"([1-9][0-9]{0,4})(?:-([1-9][0-9]{0,4}))?", text)
+    return bool(found and int(found[1]) < int(found[2] or 65536) and int(found[2] or 0) < 65536)
 
 
 def _is_host(text: str) -> bool:
@@ -154,6 +167,19 @@ SYNTAXES = {
     "absolute_path": Syntax(_like("/.*"), "is not an absolute path", "Write the path on the host, beginning with /."),
     "url": Syntax(_like(r"https?://[^/\s]+\S*"), "is not a URL", "Begin it with https:// or http://."),
     "address": Syntax(names.is_address, "is not an IP address", "Write only the address, without port or prefix."),
+    "network": Syntax(_is_network, "is not an IP address or network", "Write it like 192.0.2.7 or 192.0.2.0/24."),
+    "firewall_source": Syntax(
+        lambda text: text in FIREWALL_SOURCES or _is_network(text),
+        f"is neither an IP address or network nor one of {', '.join(FIREWALL_SOURCES)}",
+        "A firewall cannot use DNS names.",
+    ),
+    "hardening_switch": Syntax(
+        lambda text: text in switches(shipped("controls")),
+        "is neither a topic nor a control",
+        "docs/hardening-controls.md lists them.",
+    ),
+    "group_name": Syntax(_like(r"[\w][\w.@-]*"), "is not the name of a group"),
+    "port_range": Syntax(_is_port_range, "is not a port or a range of ports", "Write it like 9100 or 7000-7010."),
     "listen_address": Syntax(
         lambda text: _is_host(text.rpartition("@")[2]) or text in ("*", ""),
         "is not an address to listen on",

@@ -14,7 +14,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text
     paragraph,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import PLACES
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain.firewall_view import TABLE
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_views import SOMEBODY_ELSE, place_of
+
+DROPS_SHOWN = 15
 
 
 def _port_rows(found: Sequence[Mapping[str, Any]]) -> list[tuple[str, str, str]]:
@@ -55,6 +58,7 @@ def text(answer: Mapping[str, Any], host: str, address: str) -> str:
     ):
         found = [port for port in answer["ports"] if port["local"] == local and port["known"]]
         lines += _section(title, columns(_port_rows(found)))
+    lines += _firewall_lines(answer["firewall"])
     lines += _section(
         "Interfaces",
         columns(
@@ -99,3 +103,18 @@ def _table_lines(tables: Sequence[Mapping[str, Any]]) -> list[str]:
         lines += paragraph(f"{table['family']} {table['name']}: {size}, by {table['owner']}{what_for}")
         lines += [line for words in table["details"] for line in paragraph(words, 4)]
     return lines
+
+
+def _firewall_lines(firewall: Mapping[str, Any]) -> list[str]:
+    if not firewall:
+        return []
+    allowed = ((rule["traffic"], f"from {', '.join(rule['from'])}: {rule['what_for']}") for rule in firewall["allowed"])
+    dropped = columns(
+        (f"{row['protocol']} {row['port']}", f"from {row['from']}", number_of(row["packets"], "packet"))
+        for row in firewall["dropped"][:DROPS_SHOWN]
+    )
+    if len(firewall["dropped"]) > DROPS_SHOWN:
+        more = len(firewall["dropped"]) - DROPS_SHOWN
+        dropped += paragraph(f"and {more} more: nft list table {' '.join(TABLE)}")
+    total = f"The host firewall has dropped {number_of(firewall['dropped_packets'], 'packet')} since it was loaded"
+    return [*_section("The host firewall allows", columns(allowed)), "", total, *dropped]

@@ -1,9 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The nftables example of docs/firewall.md with real packets, in network namespaces. Needs root."""
+"""The host firewall, and the example for a firewall of your own, with real packets between network namespaces."""
 
 from __future__ import annotations
 
+import json
 import re
 import socket
 from collections.abc import Iterator
@@ -12,7 +13,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain import firewall_view
 from network_namespaces import MARK, inside, ip, namespaces
+from role_templates import rendered
 from test_node_routes import in_network
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/firewall.md"
@@ -28,8 +31,8 @@ TRANSLATIONS = f"""
 table inet cluster {{
   chain prerouting {{
     type nat hook prerouting priority dstnat;
-    meta nfproto ipv4 tcp dport {{ 30080, 80, 8099 }} dnat ip to {SERVER[0]}:8080
-    meta nfproto ipv6 tcp dport {{ 30080, 80, 8099 }} dnat ip6 to [{SERVER[1]}]:8080
+    meta nfproto ipv4 tcp dport {{ 30080, 80, 8099, 8100 }} dnat ip to {SERVER[0]}:8080
+    meta nfproto ipv6 tcp dport {{ 30080, 80, 8099, 8100 }} dnat ip6 to [{SERVER[1]}]:8080
     ip daddr 10.96.0.1 tcp dport 443 dnat ip to {OWN[0]}:6443
   }}
 }}
@@ -84,7 +87,7 @@ def host() -> Iterator[None]:
         configure(NEIGHBOUR, "eth0", [*OTHER], BRIDGE)
         configure(OUTSIDE, "eth0", [*NODE, *CLIENT, *STRANGER, *FAR_POD], OWN)
         inside(HOST, "nft", "-f", "-", stdin=TRANSLATIONS)
-        for name, port in ((HOST, 53), (HOST, 2379), (HOST, 6443), (HOST, 10250), (POD, 8080)):
+        for name, port in (*((HOST, port) for port in (22, 53, 2379, 6443, 9100, 10250)), (POD, 8080)):
             server = stack.enter_context(socket_in(name, ipv6=True))
             server.bind(("::", port))
             server.listen()
@@ -114,3 +117,48 @@ def test_the_example_passes_the_cluster_s_traffic_and_nothing_else() -> None:
     assert [case for case, passed in reached(CLOSED, 1).items() if passed] == []
     inside(HOST, "nft", "delete", "table", "inet", "host_firewall")
     assert [case for case, passed in reached(CLOSED, 20).items() if not passed] == []
+
+
+SITE = {
+    "plainkube_address_ipv6": OWN[1],
+    "ansible_host": OWN[0],
+    "plainkube_ingress_group": "workers",
+    "plainkube_pod_cidr_ipv6": IPV6["PODS_IPV6"],
+    "plainkube_service_cidr_ipv6": "fd00:10:96::/112",
+    # Overlapping networks, and host bits, are an error for nftables.
+    "host_firewall_client_networks": ["203.0.113.7/24", CLIENT[0], CLIENT[1]],
+    "host_firewall_admin_networks": ["198.51.100.0/24"],
+    "host_firewall_ports": [
+        {"port": 9100, "from": [*STRANGER], "purpose": 'the "node" exporter\\ #1; drop'},
+        {"port": "8100-8101", "from": ["nodes"]},
+        {"protocol": "gre", "from": ["nodes"]},
+        {"protocol": "any", "from": ["192.0.2.200"]},
+    ],
+}
+OF_THE_SITE = [(OUTSIDE, STRANGER, OWN, 9100), (OUTSIDE, NODE, OWN, 8100)]
+NOT_OF_THE_SITE = [(OUTSIDE, CLIENT, OWN, 9100), (OUTSIDE, CLIENT, OWN, 8100), (OUTSIDE, CLIENT, OWN, 22)]
+
+
+@pytest.mark.usefixtures("host")
+def test_the_host_firewall_passes_the_cluster_s_and_the_site_s_traffic_and_tells_what_it_has_dropped(tmp_path):
+    hosts = {"own": SITE, "other": {"ansible_host": NODE[0], "plainkube_address_ipv6": NODE[1]}}
+    rules = rendered("host_firewall", "etc/plainkube/firewall.nft.j2", tmp_path, hosts)
+    for _first_and_reload in range(2):
+        inside(HOST, "nft", "-f", "-", stdin=rules)
+    assert [case for case, passed in reached(OPEN + OF_THE_SITE, 20).items() if not passed] == []
+    assert [case for case, passed in reached(CLOSED + NOT_OF_THE_SITE, 1).items() if passed] == []
+
+    table = json.loads(inside(HOST, "nft", "-j", "list", "table", *firewall_view.TABLE))["nftables"]
+    told = firewall_view.view(table, inside(HOST, "nft", "list", "chain", *firewall_view.TABLE, "allowed"))
+    allowed = {rule["traffic"]: (rule["from"], rule["what_for"]) for rule in told["allowed"]}
+    assert allowed["tcp 22"][0] == ["198.51.100.0/24"]
+    assert allowed["tcp 2380"] == (["etcd members"], "etcd peer traffic")
+    assert allowed["tcp 9100"] == ([*STRANGER], "the 'node' exporter' #1; drop")
+    assert (allowed["gre"][0], allowed["everything"][0]) == (["nodes"], ["192.0.2.200"])
+    # A host port is shown with its own number, not with that of its pod.
+    dropped = {(row["from"], row["protocol"], row["port"]) for row in told["dropped"]}
+    assert {(NODE[0], "tcp", 2379), (CLIENT[0], "tcp", 8099), (STRANGER[1], "tcp", 30080)} <= dropped
+    assert told["dropped_packets"] >= len(dropped)
+
+    inside(HOST, "nft", "delete", "table", *firewall_view.TABLE)
+    assert [case for case, passed in reached(CLOSED + NOT_OF_THE_SITE, 20).items() if not passed] == []

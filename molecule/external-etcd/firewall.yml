@@ -1,0 +1,4 @@
+---
+- name: Test the host firewall, and add a worker
+  ansible.builtin.import_playbook: ../shared/promises.yml
+  vars: {scenario_file: test_firewall.py}

@@ -1,0 +1,134 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The sets and rules of the host firewall, from the ports in the records and the site's own. Runs on the controller."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import Cluster, complete, needed
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import (
+    GROUPS,
+    PROTOCOL_NUMBERS,
+    WITH_PORTS,
+)
+
+FAMILIES = {4: "ip", 6: "ip6"}
+# nftables allows 128 bytes.
+COMMENT_BYTES = 120
+
+
+class Rule(NamedTuple):
+    """Traffic that may enter. sources: names of sets, or networks. forwarded: also if the kernel hands it to a pod."""
+
+    sources: tuple[str, ...]
+    protocol: str
+    port: str
+    purpose: str
+    forwarded: bool
+
+
+def ruleset(cluster: Cluster, host: str, site: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a host's sets (name, family, elements), and the lines of its chains allowed and forwarded.
+
+    site: the networks of admins, clients and pod_clients, the addresses of peers, and ports: the site's own rules.
+    """
+    cluster = complete(cluster)
+    places = _places(cluster, site)
+    rules = list(dict.fromkeys([*_of_records(cluster, host), *map(_of_site, site["ports"])]))
+    used = {"pods", "pod_clients", *(source for rule in rules for source in rule.sources)}
+    return {
+        "sets": [
+            {"name": f"{name}_ipv{family}", "family": family, "elements": _of_family(networks, family)}
+            for name, networks in places.items()
+            for family in FAMILIES
+            # The base chains refer to the first two, even if they are empty.
+            if name in ("pods", "pod_clients") or (name in used and _of_family(networks, family))
+        ],
+        "allowed": [line for rule in rules for line in _lines(rule, places, _traffic(rule))],
+        "forwarded": [line for rule in rules if rule.forwarded for line in _lines(rule, places, _before_nat(rule))],
+    }
+
+
+def _places(cluster: Cluster, site: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the addresses and networks of everybody who may connect."""
+    of_group = {
+        group: [
+            address
+            for host in cluster["topology"].get(group, ())
+            for address in (host["address"], host.get("address_ipv6"))
+            if address
+        ]
+        for group in GROUPS
+    }
+    return {
+        "controller": list(site["admins"]),
+        "clients": list(site["clients"]),
+        "hosts": [address for addresses in of_group.values() for address in addresses],
+        **of_group,
+        "peers": list(site["peers"]),
+        "pods": list(cluster["pod_cidrs"]),
+        "pod_clients": [*of_group["nodes"], *of_group["edge"], *site["pod_clients"]],
+    }
+
+
+def _of_records(cluster: Cluster, host: str) -> Iterator[Rule]:
+    for defined, (port, _address, note) in needed(cluster, host):
+        # The base chains accept ICMPv6, and traffic between pods.
+        if defined.sources != ("itself",) and defined.protocol not in ("any", "icmpv6"):
+            purpose = defined.purpose + (f" ({note})" if note else "")
+            # Pods and nodes reach the edge from the addresses of nodes, as any other client would.
+            sources = (*defined.sources, *(["nodes"] if defined.port == "{edge}" else []))
+            yield Rule(sources, defined.protocol, port, purpose, not defined.program and "clients" in sources)
+
+
+def _of_site(entry: Mapping[str, Any]) -> Rule:
+    sources = tuple(map(str, entry.get("from") or ["clients"]))
+    purpose = str(entry.get("purpose") or "from host_firewall_ports")
+    protocol = entry.get("protocol") or "tcp"
+    return Rule(sources, protocol, str(entry.get("port") or ""), purpose, protocol in (*WITH_PORTS, "any"))
+
+
+def _of_family(networks: Iterable[str], family: int) -> list[str]:
+    """Return the networks of an address family in one spelling, sorted, without those that another one contains."""
+    parsed = {ipaddress.ip_network(network, strict=False) for network in networks}
+    own: list[Any] = sorted(
+        (each for each in parsed if each.version == family), key=lambda each: (int(each[0]), each.prefixlen)
+    )
+    kept: list[Any] = []
+    for network in own:
+        if not (kept and network.subnet_of(kept[-1])):
+            kept.append(network)
+    return [str(network[0] if network.num_addresses == 1 else network) for network in kept]
+
+
+def _lines(rule: Rule, places: Mapping[str, Sequence[str]], traffic: str) -> Iterator[str]:
+    named = [source for source in rule.sources if source in places]
+    for family, word in FAMILIES.items():
+        if rule.protocol == "icmp" and family == 6:
+            continue
+        sources = [f"@{name}_ipv{family}" for name in named if _of_family(places[name], family)]
+        if networks := _of_family((source for source in rule.sources if source not in places), family):
+            sources.append(f"{{ {', '.join(networks)} }}")
+        for source in sources:
+            yield " ".join(filter(None, [word, "saddr", source, traffic, f'accept comment "{_comment(rule.purpose)}"']))
+
+
+def _traffic(rule: Rule) -> str:
+    if rule.port:
+        return f"{rule.protocol} dport {rule.port}"
+    return "" if rule.protocol == "any" else f"meta l4proto {PROTOCOL_NUMBERS.get(rule.protocol, rule.protocol)}"
+
+
+def _before_nat(rule: Rule) -> str:
+    """Return the match for the port that the client asked for: the kernel has replaced it with that of a pod."""
+    return f"meta l4proto {rule.protocol} ct original proto-dst {rule.port}" if rule.port else _traffic(rule)
+
+
+def _comment(text: str) -> str:
+    """Return a text without what would end a comment of nftables, which has no escapes."""
+    plain = " ".join(re.sub(r'["\\]', "'", text).split())
+    return plain.encode()[:COMMENT_BYTES].decode(errors="ignore")

@@ -1,0 +1,44 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Checks of the host firewall's inputs that concern more than one value."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import WITH_PORTS
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each, together
+
+PORTS = "host_firewall_ports"
+
+
+def firewall_faults(inputs: Mapping[str, Variables], contract: Variables) -> Iterator[Fault]:
+    """Yield settings that would cut the controller or the pods off, or open more than was meant.
+
+    inputs: the inputs of roles that each host sets. Wrong types are reported elsewhere.
+    """
+    if contract.get("plainkube_firewall") is not True:
+        return
+    for hosts, networks in each(inputs, "host_firewall_admin_networks"):
+        if networks == []:
+            remedy = "List the addresses from which the controller and your administrators connect."
+            yield Fault(hosts, "host_firewall_admin_networks", "", "is empty, so nobody could use SSH", remedy)
+    if contract.get("plainkube_network") == "none" and not any(PORTS in given for given in inputs.values()):
+        problem = "is not set, but the firewall does not know the protocols of your own pod network"
+        remedy = "List them, such as {protocol: udp, port: 4789, from: [nodes]}, or [] if it needs none."
+        yield Fault(together(list(inputs), inputs), PORTS, "", problem, remedy)
+    for hosts, entries in each(inputs, PORTS):
+        for number, entry in enumerate(entries if isinstance(entries, list) else ()):
+            if isinstance(entry, Mapping):
+                yield from (Fault(hosts, f"{PORTS}[{number}]", "", *words) for words in _entry_faults(entry))
+
+
+def _entry_faults(entry: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    protocol = entry.get("protocol", "tcp")
+    if "port" in entry and protocol not in WITH_PORTS:
+        yield f"the protocol {protocol} has no ports", "Remove port, or use tcp or udp."
+    if entry.get("from") == []:
+        yield "from is empty", "List who may connect, or remove the entry."
+    elif "port" not in entry and "from" not in entry:
+        yield "has neither port nor from, so it would open all ports to all clients", "Add one of them."
