@@ -250,6 +250,7 @@ line:
   - authorities_admin_organizations[]
   - authorities_admin_user
   - authorities_cluster_name
+  - certificate_list_ignore[]
   - etcd_backup_cluster
   - etcd_backup_environment.*
   - etcd_backup_repository
@@ -262,6 +263,7 @@ line:
 checked_elsewhere:
   - "*_confirm"
   - awx_setup_*
+  - certificate_list_endpoints
   - container_runtime_registr*
   - control_plane_pod_security
   - edge_router_password
@@ -283,6 +285,7 @@ free:
   - "*_extra_config"
   - "*_kubeconfig"
   - "*_state_dir"
+  - certificate_list_report_*
   - control_plane_audit_rules
   - edge_services
   - etcd_backup_password

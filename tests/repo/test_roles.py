@@ -141,6 +141,7 @@ def all_task_files() -> list[Path]:
 
 # In these roles, a later task handles failed or unreachable hosts: it stops the run or rolls all hosts back.
 JUDGED = {
+    "certificate_list": {"ignore_unreachable", "ignore_errors"},
     "cluster": {"ignore_unreachable"},
     "etcd_restore": {"ignore_unreachable", "ignore_errors"},
     "remove_node": {"ignore_unreachable"},

@@ -220,6 +220,12 @@ controller_templates:
       {{ lookup('plainkube.cluster.survey', 'ingress_audit_fail_on', 'ingress_audit_namespaces', 'ingress_audit_destination', 'ingress_audit_compare',
       'ingress_audit_configured_options') }}
   - <<: *common
+    name: "{{ awx_setup_name }}: list certificates"
+    description: List all certificates, and fail if one expires soon
+    playbook: "{{ awx_setup_playbooks }}/list_certificates.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'certificate_list_minimum_days') }}"
+  - <<: *common
     name: "{{ awx_setup_name }}: explain a host"
     description: List what is on a host, and what it is for
     playbook: "{{ awx_setup_playbooks }}/explain_host.yml"
@@ -330,6 +336,9 @@ controller_schedules:
   - name: "{{ awx_setup_name }}: certificates, weekly"
     unified_job_template: "{{ awx_setup_name }}: site"
     rrule: DTSTART:20260101T053000Z RRULE:FREQ=WEEKLY;INTERVAL=1;BYDAY=TU
+  - name: "{{ awx_setup_name }}: expiry of certificates, daily"
+    unified_job_template: "{{ awx_setup_name }}: list certificates"
+    rrule: DTSTART:20260101T063000Z RRULE:FREQ=DAILY;INTERVAL=1
   - name: "{{ awx_setup_name }}: audit, weekly"
     unified_job_template: "{{ awx_setup_name }}: audit workloads"
     rrule: DTSTART:20260101T060000Z RRULE:FREQ=WEEKLY;INTERVAL=1;BYDAY=MO

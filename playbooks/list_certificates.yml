@@ -1,0 +1,15 @@
+---
+# Lists all certificates, soonest expiry first: ansible-playbook playbooks/list_certificates.yml
+# Those on hosts and their ports, in the state folder, in the API, and of the third parties that the inventory names. Changes nothing.
+# It fails if one has less than certificate_list_minimum_days left, or cannot be read.
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: List the certificates
+  hosts: _plainkube_and_edge
+  strategy: linear
+  gather_facts: false
+  order: sorted
+  tasks:
+    - name: List the certificates
+      ansible.builtin.import_role: {name: plainkube.cluster.certificate_list, public: true}
