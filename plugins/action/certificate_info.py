@@ -34,7 +34,7 @@ ENDPOINT = {
     "self_signed": {"type": "bool", "default": False},
 }
 ARGUMENTS = {
-    "paths": {"type": "list", "elements": "str", "default": []},
+    "paths": {"type": "list", "elements": "str"},
     "endpoints": {"type": "list", "elements": "dict", "options": ENDPOINT, "default": []},
     "timeout": {"type": "int", "default": 10},
     "texts": {"type": "dict", "default": {}},
@@ -59,7 +59,8 @@ class ActionModule(ApiAction):
     def _on_host(self, given: dict[str, Any], task_vars: dict[str, Any]) -> list[Entry]:
         host, endpoints = str(task_vars["inventory_hostname"]), given["endpoints"]
         own = [path for endpoint in endpoints for path in endpoint["files"]]
-        for path in (*given["paths"], *own):
+        paths = list(dict.fromkeys([*(given["paths"] or ()), *own]))
+        for path in paths:
             if not path.startswith("/") or "**" in path or (path in own and "*" in path):
                 raise PlainkubeError(
                     f"{path} is not an absolute path. Only the option paths takes patterns, with one *"
@@ -68,8 +69,7 @@ class ActionModule(ApiAction):
             if not 0 < endpoint["port"] < 65536:
                 raise PlainkubeError(f"port {endpoint['port']} of {endpoint['address']} is not from 1 to 65535")
             endpoint["name"] = endpoint["name"] or at(endpoint["address"], endpoint["port"])
-        paths = list(dict.fromkeys([*given["paths"], *own]))
-        files = self.call(task_vars, partial(in_files, paths))[0] if paths else {}
+        files = self.call(task_vars, partial(in_files, paths))[0] if own or given["paths"] is not None else {}
         found = [entry for path, one in files.items() for entry in entries.of_bundle(entries.FILE, path, one, host)]
         if asked := [named for endpoint in endpoints for named in entries.with_server_names(endpoint, files)]:
             # The URL of a proxy may have a password.

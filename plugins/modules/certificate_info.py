@@ -14,13 +14,12 @@ description:
     also lists those that have expired.
   - A place that cannot be read becomes an entry with a problem, and does not fail the task.
   - The host reads O(paths) and asks O(endpoints). It sends back only certificates, even if a file also has a key.
-    The controller handles the other options.
+    The controller handles the other options, and without these two, does not connect to the host.
 options:
   paths:
     description: Absolute paths of PEM files on the host. A pattern with C(*) may match nothing.
     type: list
     elements: str
-    default: []
   endpoints:
     description: TLS servers that the host asks. They may demand a client certificate.
     type: list

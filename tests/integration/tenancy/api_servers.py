@@ -128,14 +128,16 @@ class ApiServer:
         trusted_clients: str = "",
         audit_policy: str = json.dumps(AUDIT_POLICY),
         arguments: Sequence[str] = (),
+        lifetime: timedelta = timedelta(hours=12),
     ) -> None:
         """Start both and wait until the API is ready.
 
         durable: etcd syncs to disk as it does in a cluster. authority: the CA that signs all certificates; defaults to
         a new one. trusted_clients: the CA bundle for client authentication; defaults to that CA. arguments:
-        further ones for kube-apiserver.
+        further ones for kube-apiserver. lifetime: of its certificates.
         """
         self.folder = folder
+        self._lifetime = lifetime
         self.version = version or os.environ.get(VERSION) or kubernetes_versions(load())[0]
         self._programs = programs(self.version, folder)
         self._processes: list[subprocess.Popen[bytes]] = []
@@ -255,7 +257,7 @@ class ApiServer:
             authority="tests",
             common_name=name,
             usages=usages,
-            lifetime=timedelta(hours=12),
+            lifetime=self._lifetime,
             organizations=groups,
             dns_names=("localhost",),
             ip_addresses=("127.0.0.1",),
