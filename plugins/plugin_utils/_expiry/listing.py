@@ -93,10 +93,12 @@ def failure(lines: Sequence[Line], minimum_days: int) -> str:
     words = [f"{title}: {number_of(count, thing)}." for count, title, thing in counts if count]
     if due := expired + expiring:
         first = due[0]
-        words.append(f"The first is {first['subject']} in {first['places'][0]['place']}, at {first['not_after']}.")
+        words.append(f"Soonest expiry: {first['subject']} ({first['places'][0]['place']}), {first['not_after']}.")
         words.append(
             "site.yml renews the cluster's own certificates, except for its CAs. Get others from their issuers."
         )
+    if unread:
+        words.append("The lines UNKNOWN say why a place cannot be read.")
     if words:
         words.append("To accept a place as it is, add it to certificate_list_ignore. See docs/certificates.md")
     return " ".join(words)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
@@ -114,7 +114,8 @@ def _urls(variable: Variable) -> Iterator[tuple[str, str, str, Proxy]]:
         environment = variable("etcd_backup_environment", variable("plainkube_backup_environment"))
         yield "backup repository", "plainkube_backup_repository", _url_of(repository), _proxy_in(environment)
     for provider in variable(OIDC, []) if "control_plane" in kinds else ():
-        yield "OpenID provider", OIDC, provider["issuer_url"], proxy
+        # API servers use no proxy.
+        yield "OpenID provider", OIDC, provider["issuer_url"], NONE
     for number, given in enumerate(map(str, variable(FURTHER, []))):
         if "://" in given and not given.lower().startswith("https://"):
             raise PlainkubeError(f"{FURTHER}[{number}] is not an https URL. For other protocols, write host:port")

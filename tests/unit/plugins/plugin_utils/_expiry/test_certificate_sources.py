@@ -59,7 +59,7 @@ def test_only_what_the_inventory_names_is_asked():
         "registry mirror m.inside.test:443": "",
         "registry r.test:5000": "http://proxy.test",
         "artifact mirror files.test:443": "http://proxy.test",
-        "OpenID provider login.test:443": "http://proxy.test",
+        "OpenID provider login.test:443": "",
         "endpoint [2001:db8::1]:636": "http://proxy.test",
     }
 
