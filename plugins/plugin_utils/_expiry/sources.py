@@ -12,13 +12,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxi
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import MIRRORS, REGISTRIES, SERVERS
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import in_file, in_text
 
 # Returns a variable of the host, or the default that follows its name.
 Variable = Callable[..., Any]
 Endpoint = dict[str, Any]
-KUBELET_PORT = 10250
 FURTHER = "certificate_list_endpoints"
 OIDC = "plainkube_oidc_providers"
 
@@ -40,7 +40,9 @@ def ports(variable: Variable) -> Iterator[Endpoint]:
         for name in ("kube-controller-manager", "kube-scheduler"):
             yield port(name, LOOPBACK, numbers[name]["health"], self_signed=True)
     if "nodes" in kinds:
-        yield port("kubelet", own, KUBELET_PORT, files=["/etc/kubernetes/pki/kubelet.crt"])
+        # Its port has no name, because no template can move it.
+        number = next(entry["port"] for entry in records()["kubelet"]["ports"] if "from" in entry)
+        yield port("kubelet", own, number, files=["/etc/kubernetes/pki/kubelet.crt"])
     is_nginx = variable("plainkube_ingress") == "nginx"
     for instance in variable("cluster_facts")["ingress_instances"]:
         # Without a default certificate, NGINX refuses a handshake for an unknown name, and Traefik makes one up.

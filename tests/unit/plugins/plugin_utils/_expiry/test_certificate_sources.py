@@ -31,7 +31,6 @@ def asked(**variables):
 def test_ports_and_their_files_are_those_of_the_records():
     found = list(sources.ports(HOST.get))
     assert [endpoint["port"] for endpoint in found] == [2379, 2380, 6443, 10257, 10259, 10250]
-    assert sources.KUBELET_PORT in [port.get("port") for port in records()["kubelet"]["ports"]]
     known = {path for record in records().values() for path in purposes(record)["certificates"]}
     assert {path for endpoint in found for path in endpoint.get("files", ())} <= known
 
