@@ -69,7 +69,7 @@ class ActionModule(ChangingAction):
         most = max(1, len(task_vars["ansible_play_hosts"]) // 4)
         # Packages can change how logins work too, so they belong into the turn.
         with growing_turn(C.DEFAULT_LOCAL_TMP, COMPONENT, self._task._uuid, host, most):
-            steps = [
+            steps: list[partial[Any]] = [
                 partial(install, [{"Debian": found["packages"]}], False),
                 partial(hardening_io.switch, order, run, seconds),
             ]
