@@ -50,6 +50,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
             "name": {"type": "str", "required": True},
             "common_name": {"type": "str", "required": True},
             "days": {"type": "int", "default": 3650},
+            "parent": {"type": "bool", "default": False},
         },
     },
     "signer": {
@@ -93,6 +94,8 @@ def check(arguments: dict[str, Any]) -> None:
             faults.append(f"authority {item['name']}: common_name is empty")
         if item["days"] < 1:
             faults.append(f"authority {item['name']}: days is {item['days']}, but must be at least 1")
+    if sum(item["parent"] for item in arguments["authorities"]) > 1:
+        faults.append("parent is set for more than one authority")
     if arguments["signer"] and CLIENTS not in named:
         faults.append(f"signer: requires the authority {CLIENTS}, which signs the certificates of all other clients")
     if arguments["signer"] and arguments["signer"]["days"] < SIGNER_DAYS:

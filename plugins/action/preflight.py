@@ -22,7 +22,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import Choice, choose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import compare, hosts_from
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
+    compare,
+    format_faults,
+    hosts_from,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.lost_keys import is_lost
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
@@ -72,7 +77,9 @@ class ActionModule(BaseAction):
         hosts = {host: _without(leaving, said[host].get("facts")) for host in names if host not in left_out}
         report = evaluate(hosts, left_out, arguments["hosts"])
         choice, held = self._versions(arguments, hosts)
-        faults = [*map(str, report.faults), *choice.faults, *self._state_faults(arguments, hostvars)]
+        # rotate_keys.yml then proves in its own way that the hosts are one cluster.
+        recovers = self._templar.template(task_vars.get("__cluster_recovering", False)) is True
+        faults = [*map(str, report.faults), *choice.faults, *self._state_faults(arguments, hostvars, recovers)]
         # The upgrade says more about versions itself.
         about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer
         for warning in [*map(str, report.warnings), *filter(None, [about_versions])]:
@@ -109,12 +116,15 @@ class ActionModule(BaseAction):
         return replace(choice, versions=versions, newer=releases.pause_warning(running.values())), held
 
     @staticmethod
-    def _state_faults(arguments: dict[str, Any], hostvars: Any) -> tuple[str, ...]:
+    def _state_faults(arguments: dict[str, Any], hostvars: Any, recovers: bool) -> tuple[str, ...]:
         """Return the differences between the controller's state folder and the cluster that the hosts belong to."""
         if arguments["hosts"] is None:
             return ()
         hosts, unknown = hosts_from(arguments["hosts"], hostvars, arguments["facts"])
         try:
-            return compare(StateFolder(arguments["state_dir"]), arguments["cluster_name"], hosts, unknown).faults
+            folder = StateFolder(arguments["state_dir"])
+            if recovers and is_lost(folder):
+                return tuple(format_faults(hosts))
+            return compare(folder, arguments["cluster_name"], hosts, unknown).faults
         except CertificateError as error:
             return (str(error),)

@@ -63,6 +63,13 @@ options:
         description: Lifetime of a new CA in days.
         type: int
         default: 3650
+      parent:
+        description:
+          - Whether your own CA signs a new CA. The task then writes C(parent-request.csr) into the folder, and fails
+            until C(parent-answer.pem) has the certificate and its chain. For one of the CAs at most.
+        type: bool
+        default: false
+        version_added: 0.4.0
   signer:
     description:
       - The CA for the kubelets' client certificates, C(pki/signer.crt). Its key is used on control-plane hosts, so it

@@ -340,8 +340,9 @@ facts:
         - C(format) is the version of the format of the collection's files on the host.
         - The identity of the host's cluster, empty if it belongs to none. C(authorities), C(kubelet) and
           C(signer) are certificates, C(service_account) is a public key, and C(encryption_keys) are digests of the keys
-          that encrypt Secrets. C(encrypts_otherwise) is true if their name or provider is not the one that this
-          collection uses. C(trusted_clients) is the list of CAs that API servers trust for clients.
+          that encrypt Secrets. C(encrypts_otherwise) is true if their name or provider is not that of a new cluster,
+          and C(encryption_names) then has their names. C(trusted_clients) is the list of CAs that API servers trust for
+          clients. C(generation) counts the stages of key rotations.
       type: dict
     firewall_flushed_by:
       description: >-

@@ -119,7 +119,7 @@ def test_a_state_folder_keeps_its_keys_and_whom_it_trusts(samples: Samples) -> N
     signers = b"".join(content for name, content in before.items() if "signer" in name and name.endswith(".crt"))
     assert set(x509.load_certificates(signers)) < set(x509.load_certificates(after["pki/trusted-clients.crt"]))
     assert credentials(admin, StateFolder(str(samples.path / "state")).authority("cluster")).by_authority
-    assert after["pki/format"] == b"%d\n" % formats.STATE_FOLDER.version
+    assert after["pki/format"] == b"2\n", "earlier releases can use it until its keys are rotated"
     assert converge(samples) == set()
 
 

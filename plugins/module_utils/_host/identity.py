@@ -29,13 +29,16 @@ PROOF_LINE = "# Proof of the signer: "
 PROOF = re.compile(PROOF_LINE + "([0-9a-f]{64})")
 # The version of the format of all our files on the host.
 FORMAT = "/var/lib/plainkube/format"
+# The number of the last stage of a key rotation that has reached the host.
+GENERATION = "/var/lib/plainkube/key-generation"
 # Certificate and key in one file, renewed by the kubelet.
 KUBELET = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 
 # The words of the file that the role control_plane writes. Each Secret in etcd records provider and key name.
 OUR_ENCRYPTION = re.compile(
     r"apiVersion: apiserver\.config\.k8s\.io/v1 kind: EncryptionConfiguration "
-    r"resources: - resources: - secrets providers: - secretbox: keys: - name: key1 secret: \S+ - identity: {}"
+    r"resources: - resources: - secrets providers: - secretbox: keys: (- name: key[0-9]+ secret: \S+ )+"
+    r"- identity: {}"
 )
 
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
@@ -46,10 +49,18 @@ def encryption_keys(text: str) -> list[str]:
     return re.findall(r"(?m)^\s*secret:\s*[\"']?([A-Za-z0-9+/]+=*)", text)
 
 
+def _words(text: str) -> str:
+    return " ".join(re.sub(r"(?m)(^|\s)#.*$|^---$|[\"']", "", text).split())
+
+
+def encryption_names(text: str) -> list[str]:
+    """Return the names of the keys in an encryption configuration, if it has our provider and resource."""
+    return re.findall(r"name: (\S+)", _words(text)) if OUR_ENCRYPTION.fullmatch(_words(text)) else []
+
+
 def encrypts_otherwise(text: str) -> bool:
-    """Return whether an encryption configuration has another key name, provider or resource than ours."""
-    words = " ".join(re.sub(r"(?m)(^|\s)#.*$|^---$|[\"']", "", text).split())
-    return bool(words) and not OUR_ENCRYPTION.fullmatch(words)
+    """Return whether an encryption configuration differs from that of a new cluster in more than its key."""
+    return bool(_words(text)) and encryption_names(text) != ["key1"]
 
 
 def digest(secret: str) -> str:
@@ -87,6 +98,9 @@ def identity(read: Callable[[str], str]) -> dict[str, Any]:
         found["encryption_keys"] = keys
     if encrypts_otherwise(encryption):
         found["encrypts_otherwise"] = True
+        found["encryption_names"] = encryption_names(encryption)
+    if (generation := version_in(read(GENERATION)) or "").isdecimal():
+        found["generation"] = int(generation)
     if version := version_in(read(FORMAT)):
         found["format"] = version
     return found

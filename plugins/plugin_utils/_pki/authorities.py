@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Creating the files that only the controller may have: CAs, shared secrets and the admin kubeconfig.
 
-CAs and shared secrets are created once and never replaced, because the whole cluster depends on them. Files are written
-atomically, and in an order that lets the next run distinguish an interrupted creation from a lost file.
+CAs and shared secrets are created once, and only a rotation replaces them. Files are written atomically, and in an
+order that lets the next run distinguish an interrupted creation from a lost file.
 """
 
 from __future__ import annotations
@@ -33,6 +33,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import kubeconfig
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.parent import forget_request, signed_by_parent
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
@@ -43,6 +44,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
     StateFolder,
     authority_certificate,
     authority_key,
+    files_of,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import yaml_text
 from cryptography.hazmat.primitives.asymmetric import rsa
@@ -59,6 +61,7 @@ ENCRYPTION_KEY_BYTES = 32
 SERVICE_ACCOUNT_KEY_BITS = 3072
 # No certificate has a longer lifetime. A CA with more time left than this shortens none.
 WARN_BEFORE = timedelta(days=365)
+WITHOUT_GENERATIONS = 2
 # Used instead of a host name to stagger lifetimes.
 CONTROLLER = "controller"
 RESTORE_SECRET = (
@@ -69,11 +72,12 @@ RESTORE_SECRET = (
 
 @dataclass(frozen=True)
 class AuthoritySpec:
-    """A desired CA."""
+    """A desired CA. parent: the company's own CA signs it."""
 
     name: str
     common_name: str
     lifetime: timedelta
+    parent: bool = False
 
 
 @dataclass(frozen=True)
@@ -139,7 +143,10 @@ class StateMaker:
 
     def record_format(self) -> None:
         """Record the version of the folder's format, so that a release that is too old for it refuses the folder."""
-        found, version = self.folder.version(), str(STATE_FOLDER.version)
+        found = self.folder.version()
+        # Earlier releases can use a folder until it has something that they would misread.
+        is_plain = not self.folder.generations.number and not self.folder.key("cluster").parents
+        version = str(WITHOUT_GENERATIONS if is_plain else STATE_FOLDER.version)
         if found != version:
             self.write(FORMAT, f"{version}\n".encode(), 0o644)
             self.outcomes.append(Outcome(FORMAT, (f"was {found}" if found else MISSING,)))
@@ -179,7 +186,10 @@ class StateMaker:
     def make_authorities(self, specs: Sequence[AuthoritySpec]) -> None:
         """Create missing CAs, and check the existing ones."""
         for spec in specs:
-            self._authority(spec)
+            if self.folder.generations.rotates(spec.name):
+                self.authorities[spec.name] = self.folder.authority(spec.name)
+            else:
+                self._authority(spec)
 
     def _authority(self, spec: AuthoritySpec) -> None:
         certificate_name, key_name = authority_certificate(spec.name), authority_key(spec.name)
@@ -214,8 +224,11 @@ class StateMaker:
             if self.check_mode:
                 self.outcomes.append(Outcome(certificate_name, tuple(reasons), moment(self.now + spec.lifetime)))
                 return
-            authority = x509.make_authority(spec.name, spec.common_name, spec.lifetime, 0, None, self.now)
+            authority = new_authority(self.folder, spec, self.now)
             self.write_authority(authority)
+            if spec.parent:
+                forget_request(self.folder)
+                self.record_format()
         self.authorities[spec.name] = authority
         self.outcomes.append(
             Outcome(
@@ -227,6 +240,8 @@ class StateMaker:
         """Write both files of a CA. The certificate is renamed last, so that the next run can complete this."""
         certificate_name = authority_certificate(authority.name)
         pending = certificate_name + PENDING_SUFFIX
+        if authority.parents:
+            self.write(files_of(authority.name)["parents"], x509.certificate_pem(authority.chain).encode(), 0o644)
         self.write(pending, x509.certificate_pem([authority.certificate]).encode(), 0o644)
         self.write(authority_key(authority.name), x509.key_pem(authority.key))
         self.rename(pending, certificate_name)
@@ -241,6 +256,8 @@ class StateMaker:
             )
         if not x509.is_issued_by(authority.certificate, authority.certificate):
             raise CertificateError(f"{path} is not a self-signed CA: {RESTORE}")
+        if spec.parent and not authority.parents:
+            self.warnings.append(f"CA {spec.name} is not signed by your own CA yet: run playbooks/rotate_keys.yml.")
         left = authority.not_after - self.now
         lifetime = authority.not_after - authority.certificate.not_valid_before_utc
         if left <= timedelta(0):
@@ -250,12 +267,14 @@ class StateMaker:
         elif left < min(WARN_BEFORE, lifetime / 3):
             self.warnings.append(
                 f"CA {spec.name} expires in {left.days} days, on {moment(authority.not_after)}, and its certificates "
-                "with it. Plan its replacement."
+                "with it. Replace it with playbooks/rotate_keys.yml."
             )
 
     def make_service_account_key(self) -> None:
         """Create the key that signs service-account tokens, and the file with its public key."""
         reasons: tuple[str, ...] = ()
+        if self.folder.generations.rotates("service-account"):
+            return
         if self.folder.exists(SERVICE_ACCOUNT_KEY):
             try:
                 key = x509.load_key(self.folder.read(SERVICE_ACCOUNT_KEY), str(self.folder.file(SERVICE_ACCOUNT_KEY)))
@@ -274,7 +293,7 @@ class StateMaker:
                     Outcome(name, reasons) for name in (SERVICE_ACCOUNT_KEY, SERVICE_ACCOUNT_PUBLIC_KEY)
                 )
                 return
-            key = rsa.generate_private_key(public_exponent=65537, key_size=SERVICE_ACCOUNT_KEY_BITS)
+            key = new_service_account_key()
             self.write(SERVICE_ACCOUNT_KEY, x509.key_pem(key))
         self.outcomes.append(Outcome(SERVICE_ACCOUNT_KEY, reasons))
         public = x509.public_pem(key)
@@ -290,6 +309,8 @@ class StateMaker:
     def make_encryption_key(self) -> None:
         """Create the key that encrypts Secrets. It is never overwritten: without it the data is lost."""
         reasons: tuple[str, ...] = ()
+        if self.folder.generations.rotates("encryption"):
+            return
         if self.folder.exists(ENCRYPTION_KEY):
             try:
                 size = len(base64.b64decode(self.folder.read(ENCRYPTION_KEY).strip(), validate=True))
@@ -304,9 +325,13 @@ class StateMaker:
                 reasons = (OPEN_TO_OTHERS,)
         else:
             reasons = (MISSING,)
-            # Without a line break at the end, since the value is used inside quotes.
-            self.write(ENCRYPTION_KEY, base64.b64encode(secrets.token_bytes(ENCRYPTION_KEY_BYTES)))
+            self.write(ENCRYPTION_KEY, new_encryption_key())
         self.outcomes.append(Outcome(ENCRYPTION_KEY, reasons))
+
+    def trusted(self, name: str) -> str:
+        """Return the certificates of a CA that are trusted: its own, or those of the stage of its rotation."""
+        rotates = self.folder.generations.rotates(name)
+        return x509.certificate_pem(self.folder.certificates(name) if rotates else [self.authorities[name].certificate])
 
     def make_admin_kubeconfig(self, cluster: str, spec: AdminSpec) -> None:
         """Create or renew the admin kubeconfig."""
@@ -326,7 +351,7 @@ class StateMaker:
             self.outcomes.append(Outcome(str(path), (MISSING,), moment(self.now + spec.lifetime)))
             return
         authority = self.authorities[spec.authority]
-        authority_pem = x509.certificate_pem([authority.certificate]).encode()
+        authority_pem = self.trusted(spec.authority).encode()
         reasons: list[str] = []
         not_after = None
         if not path.exists():
@@ -385,6 +410,22 @@ class StateMaker:
         return is_open
 
 
+def new_authority(folder: StateFolder, spec: AuthoritySpec, now: datetime, unit: str = "") -> x509.Authority:
+    """Return a new CA. Raises CertificateError while the company's CA has not signed it, if that has to."""
+    if spec.parent:
+        return signed_by_parent(folder, spec.name, spec.common_name, unit, now)
+    return x509.make_authority(spec.name, spec.common_name, spec.lifetime, 0, None, now, unit=unit)
+
+
+def new_service_account_key() -> rsa.RSAPrivateKey:
+    return rsa.generate_private_key(public_exponent=65537, key_size=SERVICE_ACCOUNT_KEY_BITS)
+
+
+def new_encryption_key() -> bytes:
+    """Return a key in base64, without a line break at the end, since the value is used inside quotes."""
+    return base64.b64encode(secrets.token_bytes(ENCRYPTION_KEY_BYTES))
+
+
 def credentials(present: kubeconfig.Kubeconfig, authority: x509.Authority) -> Present:
     """Return the certificate and key of a kubeconfig in the form that differences() compares."""
     certificates = x509.load_certificates(present.certificate)
@@ -420,4 +461,7 @@ def in_git_work_tree(path: Path) -> bool:
 
 def specs_from(authorities: Sequence[Mapping[str, Any]]) -> list[AuthoritySpec]:
     """Return the CAs in the arguments of a task."""
-    return [AuthoritySpec(item["name"], item["common_name"], timedelta(days=item["days"])) for item in authorities]
+    return [
+        AuthoritySpec(item["name"], item["common_name"], timedelta(days=item["days"]), bool(item.get("parent")))
+        for item in authorities
+    ]

@@ -33,7 +33,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     SERVICE_ACCOUNT_KEY,
-    SERVICE_ACCOUNT_PUBLIC_KEY,
     StateFolder,
     authority_certificate,
     authority_key,
@@ -47,8 +46,8 @@ WHERE = (
     "(its path is plainkube_state_dir). If the hosts have a sealed copy, set plainkube_state_passphrase."
 )
 GONE = (
-    "Without it, the cluster keeps running until its certificates expire. To start over without the cluster's data, "
-    "run playbooks/reset.yml first."
+    "If no copy is left, playbooks/rotate_keys.yml gives the running cluster new keys: see "
+    '"Replace lost keys" in docs/certificates.md.'
 )
 
 
@@ -58,6 +57,7 @@ class Host:
 
     encrypts_otherwise: its API server has another key name, provider or resource than this collection configures.
     trusted_clients: its list of the CAs that API servers trust. format: the version of our files on it.
+    generation: the last stage of a key rotation that has reached it.
     """
 
     name: str
@@ -69,6 +69,8 @@ class Host:
     encrypts_otherwise: bool = False
     trusted_clients: str = ""
     format: str | None = None
+    encryption_names: Sequence[str] = ()
+    generation: int = 0
 
 
 @dataclass(frozen=True)
@@ -110,6 +112,8 @@ def read_host(name: str, identity: Mapping[str, Any]) -> Host:
         bool(identity.get("encrypts_otherwise")),
         identity.get("trusted_clients") or "",
         identity.get("format"),
+        tuple(identity.get("encryption_names") or ()),
+        identity.get("generation") or 0,
     )
 
 
@@ -189,13 +193,15 @@ class _Comparer:
 
     def compare(self) -> Comparison:
         """Compare all files, except those that are derived from others."""
+        if outdated := self.outdated():
+            return Comparison((*self.faults, outdated))
         self._name()
         for authority in AUTHORITIES:
             self._authority(authority)
         if not self.folder.exists(authority_certificate(SIGNER)) and not self.folder.exists(authority_key(SIGNER)):
             self.lost += [authority_certificate(SIGNER), authority_key(SIGNER)]
-        self._secret(SERVICE_ACCOUNT_KEY, self._service_account(), lambda host: [host.service_account])
-        self._secret(ENCRYPTION_KEY, self._encryption_key(), lambda host: host.encryption_keys)
+        self._secret(SERVICE_ACCOUNT_KEY, self._service_accounts(), lambda host: [host.service_account])
+        self._secret(ENCRYPTION_KEY, self._encryption_keys(), lambda host: host.encryption_keys)
         self._encryption()
         if self.lost and self.members:
             self._note_lost()
@@ -211,6 +217,16 @@ class _Comparer:
         reports = [Report(host.name, host.signer, host.kubelet, host.trusted_clients) for host in self.members]
         signers = compare_signers(self.folder, reports, not self.unknown, datetime.now(timezone.utc))
         return Comparison(signers.faults, self.certificates, self.secrets, signers)
+
+    def outdated(self) -> str:
+        """Return the fault if a rotation has gone further on the hosts than in the folder."""
+        ahead = [host.name for host in self.members if host.generation > self.folder.generations.number]
+        if not ahead or not any(self.own.values()):
+            return ""
+        return (
+            f"{listed(ahead)}: the keys of the cluster have been rotated since the state folder {self.folder.path} was "
+            f"last used, so this run would put old keys back. {WHERE} {GONE}"
+        )
 
     def _name(self) -> None:
         if self.folder.exists(CLUSTER_NAME):
@@ -236,10 +252,11 @@ class _Comparer:
             return
         if own is None:
             self.lost.append(authority_certificate(authority))
-        if not self.folder.exists(key):
+        if not self.folder.exists(key) and not self.folder.is_lost(authority):
             self.lost.append(key)
+        known = set(map(shown, self.folder.certificates(authority, trusted=False)))
         for digits, names in theirs.items():
-            if own is not None and digits != shown(own):
+            if own is not None and digits not in known:
                 self.faults.append(
                     f"{listed(names)}: the CA '{x509.common_name(certificates[digits].subject)}' has another key there "
                     f"(SHA-256 {digits}) than in {self.folder.path} ({shown(own)}). The folder was probably lost and "
@@ -254,30 +271,28 @@ class _Comparer:
         except CertificateError:
             return False
 
-    def _service_account(self) -> str | None:
+    def _service_accounts(self) -> set[str]:
         try:
-            if self.folder.exists(SERVICE_ACCOUNT_KEY):
+            if self.folder.exists(SERVICE_ACCOUNT_KEY) and not self.folder.generations.rotates("service-account"):
                 key = x509.load_key(self.folder.read(SERVICE_ACCOUNT_KEY), SERVICE_ACCOUNT_KEY)
-                return x509.public_digest(key.public_key())
-            if self.folder.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
-                public = x509.load_public_key(self.folder.read(SERVICE_ACCOUNT_PUBLIC_KEY), SERVICE_ACCOUNT_PUBLIC_KEY)
-                return x509.public_digest(public)
+                return {x509.public_digest(key.public_key())}
+            return set(map(x509.public_digest, x509.load_public_keys(self.folder.bundle("service-account", False))))
         except CertificateError:
             # StateMaker reports damaged files.
-            pass
-        return None
+            return set()
 
-    def _encryption_key(self) -> str | None:
+    def _encryption_keys(self) -> set[str]:
         if not self.folder.exists(ENCRYPTION_KEY):
-            return None
-        return digest(self.folder.read(ENCRYPTION_KEY).decode("utf-8", "replace"))
+            return set()
+        # An empty file is not the key of any host either.
+        return {"", *map(digest, self.folder.encryption_keys(trusted=False).values())}
 
-    def _secret(self, name: str, own: str | None, of: Callable[[Host], Sequence[str]]) -> None:
-        """Compare a secret by its digest. own: that of the folder; of: returns a host's, the one in use first."""
+    def _secret(self, name: str, own: set[str], of: Callable[[Host], Sequence[str]]) -> None:
+        """Compare a secret by its digest. own: those of the folder; of: returns a host's, the one in use first."""
         holders = {host.name: [held for held in of(host) if held] for host in self.members}
         holders = {host: held for host, held in holders.items() if held}
-        strangers = [host for host, held in holders.items() if own is not None and own not in held]
-        several = [host for host, held in holders.items() if len(set(held)) > 1]
+        strangers = [host for host, held in holders.items() if own and own.isdisjoint(held)]
+        several = [host for host, held in holders.items() if len(set(held)) > 1 and not own.issuperset(held)]
         if several:
             self.faults.append(
                 f"{listed(several)}: the API server uses several keys for {USES[name]}. This run would keep only one, "
@@ -301,14 +316,26 @@ class _Comparer:
 
     def _encryption(self) -> None:
         """Refuse to replace a configuration without which the API servers could not decrypt what is in etcd."""
-        # Several keys are a fault of their own.
-        changed = [host.name for host in self.members if host.encrypts_otherwise and len(set(host.encryption_keys)) < 2]
+        changed = [host.name for host in self.members if not self._has_our_names(host)]
         if changed:
             self.faults.append(
-                f"{listed(changed)}: {ENCRYPTION} has another key name than key1, another provider or other resources. "
+                f"{listed(changed)}: {ENCRYPTION} has another key name than {self.folder.key('encryption').name}, "
+                "another provider or other resources. "
                 "This run would replace it, and what is encrypted that way would be lost, even with the same key. "
                 "docs/state.md shows how to finish the change."
             )
+
+    def _has_our_names(self, host: Host) -> bool:
+        own = {name: digest(key) for name, key in self.folder.encryption_keys(trusted=False).items()}
+        if not host.encrypts_otherwise:
+            # Another key under the first name is a fault of its own.
+            return not host.encryption_keys or "key1" in {*own, self.folder.key("encryption").name}
+        # So are several keys that the folder does not have.
+        if len(set(host.encryption_keys)) > 1 and not set(host.encryption_keys) <= set(own.values()):
+            return True
+        # A lost key is recovered under the name that the folder still has.
+        own.setdefault(self.folder.key("encryption").name, "".join(host.encryption_keys[:1]))
+        return [own.get(name) for name in host.encryption_names] == list(host.encryption_keys) != []
 
     def _note_lost(self) -> None:
         names = listed(host.name for host in self.members)
@@ -339,6 +366,8 @@ def compare_soundly(folder: StateFolder, cluster: str, hosts: Sequence[Host], un
 def stranger_faults(folder: StateFolder, cluster: str, hosts: Sequence[Host]) -> list[str]:
     """Return which hosts belong to another cluster than the state folder. What the folder lacks is not a fault here."""
     comparer = _Comparer(folder, cluster, hosts, ())
+    if outdated := comparer.outdated():
+        return [*comparer.faults, outdated]
     for authority in AUTHORITIES:
         comparer._authority(authority)
     return comparer.faults

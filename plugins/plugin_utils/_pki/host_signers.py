@@ -115,7 +115,8 @@ def _key(folder: StateFolder, authority: str) -> x509.PrivateKey | None:
 def compare_signers(folder: StateFolder, reports: Sequence[Report], complete: bool, now: datetime) -> HostSigners:
     """Return what the hosts know about signers. complete: whether all hosts have reported."""
     authority = _key(folder, CLIENTS)
-    if authority is None:
+    # A rotation decides alone which signers are trusted.
+    if authority is None or folder.generations.rotates(SIGNER):
         return HostSigners()
     # Nodes only count after the loss of the control plane: the list of one that was switched off is outdated.
     witnesses = [report for report in reports if report.signer] or reports
@@ -126,6 +127,7 @@ def compare_signers(folder: StateFolder, reports: Sequence[Report], complete: bo
     known = (
         trusted | retired | {x509.public_digest(key.public_key()) for key in (authority, _key(folder, SIGNER)) if key}
     )
+    known |= set(map(key_of, folder.certificates(CLIENTS, trusted=False)))
     proofs = {found for report in witnesses for found in PROOF.findall(report.trusted)}
     accepted = folder.read(ACCEPTED_SIGNERS).decode(errors="replace").split() if folder.exists(ACCEPTED_SIGNERS) else []
     proven = [
@@ -190,3 +192,12 @@ def is_locked_out(folder: StateFolder, kubelet: Certificate, now: datetime) -> b
     if not own or not trusted or time_reason(own[0].not_valid_before_utc, own[0].not_valid_after_utc, now):
         return False
     return now < kubelet.not_valid_after_utc and not any(x509.is_issued_by(kubelet, found) for found in trusted)
+
+
+def has_wrong_signer(folder: StateFolder, kubelet: Certificate) -> bool:
+    """Return whether a kubelet's certificate is from the signer that a rotation is about to drop or withdraw."""
+    rotation = folder.generations.rotation
+    if rotation is None or SIGNER not in rotation.new:
+        return False
+    [new] = x509.load_certificates(rotation.new[SIGNER].public.encode())
+    return x509.is_issued_by(kubelet, new) != rotation.issues_new

@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
+    ISSUER_DIFFERS,
+    LONGER_THAN_ASKED,
+    NEARLY_OVER,
     Attributes,
     CertificateError,
     Difference,
@@ -27,6 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
     StateFolder,
     authority_certificate,
 )
+from cryptography.x509 import Certificate
 
 
 def present_from(answer: Mapping[str, Any], authority: x509.Authority | None) -> Present:
@@ -53,6 +57,17 @@ def _attributes(answer: Mapping[str, Any] | None) -> Attributes | None:
     return Attributes(answer["mode"], tuple(answer["owners"]), tuple(answer["groups"])) if answer else None
 
 
+def _is_from(answer: Mapping[str, Any], authorities: Sequence[Certificate]) -> bool:
+    own = x509.load_certificates((answer["certificate"] or "").encode())[:1]
+    return any(x509.is_issued_by(leaf, authority) for leaf in own for authority in authorities)
+
+
+def _kept_if_it_works(difference: Difference) -> Difference:
+    """Return the difference of a certificate whose CA has lost its key. Not all hosts trust the new CA yet."""
+    can_wait = (ISSUER_DIFFERS, NEARLY_OVER, LONGER_THAN_ASKED)
+    return replace(difference, issue=()) if set(difference.issue) <= set(can_wait) else difference
+
+
 class LeafCertificates:
     """The changes that a list of certificates needs on one host. answers: their present state, in the same order."""
 
@@ -76,13 +91,22 @@ class LeafCertificates:
         new_keys = {leaf.certificate: answer["new_key"] for leaf, answer in zip(wanted, answers, strict=True)}
         self.new_keys = {path: key for path, key in new_keys.items() if key}
         self.found = [differences(leaf, there, self.now) for leaf, there in zip(wanted, self.present, strict=True)]
-        self._refuse_strangers(state_dir)
+        # The other generation of a rotation has the same name, on purpose.
+        rotated = [
+            folder.generations.rotates(leaf.authority) and _is_from(answer, folder.certificates(leaf.authority, False))
+            for leaf, answer in zip(wanted, answers, strict=True)
+        ]
+        for number, leaf in enumerate(wanted):
+            if rotated[number] and folder.is_lost(leaf.authority):
+                self.found[number] = _kept_if_it_works(self.found[number])
+        self._refuse_strangers(state_dir, rotated)
 
-    def _refuse_strangers(self, state_dir: str) -> None:
+    def _refuse_strangers(self, state_dir: str, rotated: Sequence[bool]) -> None:
         strangers = [
             f"{leaf.certificate} on {self.host}"
-            for leaf, there, difference in self._rows()
+            for (leaf, there, difference), is_known in zip(self._rows(), rotated, strict=True)
             if leaf.authority in self.authorities
+            and not is_known
             and signed_by_a_namesake(difference, there, self.authorities[leaf.authority].common_name)
         ]
         if strangers:

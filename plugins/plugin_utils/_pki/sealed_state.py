@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -29,11 +30,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats im
     STATE_FOLDER,
     version_in,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import generations_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
     ADMIN_KUBECONFIG,
     CLUSTER_NAME,
     FORMAT,
+    GENERATIONS,
     StateFolder,
     authority_key,
 )
@@ -44,7 +49,7 @@ FOLDERS = ("pki", "secrets")
 # The copy that the folder last matched, and one that is being extracted into the folder.
 LAST = "sealed-state"
 ARRIVING = "sealed-state.arriving"
-# A cluster never changes them.
+# Only a rotation changes them.
 AUTHORITY_KEYS = tuple(map(authority_key, AUTHORITIES))
 
 
@@ -121,6 +126,31 @@ def takes_place(present: Mapping[str, str], last: State | None, copy: State) -> 
     return True if copy.files == present or (last and last.files == present) else None
 
 
+def same_cluster(one: Mapping[str, str], other: Mapping[str, str]) -> bool:
+    """Return whether two states have the same CA keys, or one has replaced those of the other by a rotation."""
+    differing = [name for name in AUTHORITY_KEYS if name in one and name in other and one[name] != other[name]]
+    return all(_digest(one[name]) in _history(other) or _digest(other[name]) in _history(one) for name in differing)
+
+
+def _digest(key: str) -> str:
+    try:
+        return x509.public_digest(x509.load_key(key.encode(), "").public_key())
+    except CertificateError:
+        return ""
+
+
+def _history(files: Mapping[str, str]) -> set[str]:
+    """Return the digests of the CAs that a state has replaced, or is rotating."""
+    if GENERATIONS not in files:
+        return set()
+    generations = generations_of(json.loads(files[GENERATIONS]))
+    keys = [*generations.rotation.old.values(), *generations.rotation.new.values()] if generations.rotation else []
+    rotating = x509.load_certificates(
+        "".join(key.public + key.also for key in keys if "CERTIFICATE" in key.public).encode()
+    )
+    return {*generations.former, *(x509.public_digest(found.public_key()) for found in rotating)}
+
+
 class SealedFolder:
     """A state folder with its encrypted copy."""
 
@@ -178,7 +208,7 @@ class SealedFolder:
                     f"The state folder {self.folder.path} differs from {where} in {', '.join(sorted(names))}, and it "
                     "is unknown which one is newer. To use the sealed state, move the folder away."
                 )
-            if any(present.get(name, key) != key for name, key in copy.files.items() if name in AUTHORITY_KEYS):
+            if not same_cluster(present, copy.files):
                 raise SealedStateError(
                     f"{where} has other CA keys than the state folder {self.folder.path}. One of them is from a former "
                     "cluster with this name: find out which, and remove it."

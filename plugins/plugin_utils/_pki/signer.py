@@ -79,7 +79,10 @@ def make_signer(
     kubelets = [host.kubelet for host in hosts if host.kubelet]
     in_use = [host.signer for host in hosts if host.signer and control_plane.checked]
     signer = SignerMaker(maker, spec, kubelets, complete, in_use, control_plane)
-    signer.make()
+    if maker.folder.generations.rotates(spec.name):
+        maker.authorities[spec.name] = maker.folder.authority(spec.name)
+    else:
+        signer.make()
     signer.list_clients([CLIENTS])
 
 
@@ -237,8 +240,10 @@ class SignerMaker:
         # In check mode, a CA or the signer can still be missing.
         if {CLIENTS, self.spec.name} <= set(authorities):
             present = authorities[self.spec.name].certificate
-            listed = x509.certificate_pem([authorities[name].certificate for name in others])
-            text = (listed + with_proofs(authorities[CLIENTS].key, [present, *self._former(present)])).encode()
+            listed = "".join(map(self.maker.trusted, others))
+            rotates = self.folder.generations.rotates(self.spec.name)
+            signers = self.folder.certificates(self.spec.name) if rotates else [present, *self._former(present)]
+            text = (listed + with_proofs(authorities[CLIENTS].key, signers)).encode()
         reasons: tuple[str, ...] = ()
         if not self.folder.exists(TRUSTED_CLIENTS):
             reasons = (MISSING,)

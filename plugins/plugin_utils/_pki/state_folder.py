@@ -5,20 +5,27 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import stat
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import locked_within
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import locked_within, write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER, version_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+    Generations,
+    Key,
+    generations_of,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import (
     Authority,
     load_certificates,
     load_key,
     public_digest,
 )
+from cryptography.x509 import Certificate
 
 CLUSTER_NAME = "cluster-name"
 # The version of the folder's format. It is in pki because older releases refuse a sealed state with other new names.
@@ -33,11 +40,15 @@ FORMER = "pki/former"
 TRUSTED_CLIENTS = "pki/trusted-clients.crt"
 # The user writes the SHA-256 of signers into it that the hosts use without a proof.
 ACCEPTED_SIGNERS = "pki/accepted-signers"
+# Only exists once keys have been rotated.
+GENERATIONS = "secrets/generations.json"
 LOCK_SECONDS = 60
 RESTORE = (
     "a CA is never replaced automatically, since the whole cluster trusts it. "
     "Restore both of its files from a backup of the state folder"
 )
+# Stands for a file in check mode.
+NOT_YET = "(created on the controller in the first run)\n"
 MADE_BY = "the role plainkube.cluster.authorities creates it"
 
 
@@ -49,8 +60,26 @@ def authority_key(name: str) -> str:
     return f"pki/{name}.key"
 
 
+def files_of(kind: str) -> dict[str, str]:
+    """Return the file for each part of a key, such as public and secret."""
+    if kind == "encryption":
+        return {"secret": ENCRYPTION_KEY}
+    if kind == "service-account":
+        return {"public": SERVICE_ACCOUNT_PUBLIC_KEY, "secret": SERVICE_ACCOUNT_KEY}
+    return {"public": authority_certificate(kind), "secret": authority_key(kind), "parents": f"pki/{kind}-chain.pem"}
+
+
+def authority_of(name: str, key: Key) -> Authority:
+    """Return a generation of a CA."""
+    certificate, parents = load_certificates(key.public.encode())[0], load_certificates(key.parents.encode())
+    return Authority(name, certificate, load_key(key.secret.encode(), f"the key of the CA {name}"), tuple(parents))
+
+
 class StateFolder:
-    """Reads the files in the folder. Its path may start with ~, and does not have to exist yet."""
+    """Reads the files in the folder. Its path may start with ~, and does not have to exist yet.
+
+    The keys of a rotation that has not ended are in one file. Their usual names then read as the keys that issue.
+    """
 
     def __init__(self, path: str) -> None:
         """Raises CertificateError if the path is relative, or if the folder is from a newer release."""
@@ -59,6 +88,38 @@ class StateFolder:
             raise CertificateError(f"state_dir '{path}' is not an absolute path on the controller")
         if fault := STATE_FOLDER.fault(self.version(), str(self.file(FORMAT))):
             raise CertificateError(fault)
+        self.generations = self._generations()
+
+    def _generations(self) -> Generations:
+        if not self.file(GENERATIONS).exists():
+            return Generations()
+        try:
+            return generations_of(json.loads(self._read(GENERATIONS)))
+        except (ValueError, TypeError, KeyError, AttributeError):
+            raise CertificateError(
+                f"{self.file(GENERATIONS)} is damaged: restore it from a backup of the state folder"
+            ) from None
+
+    def save(self, generations: Generations) -> None:
+        """Replace the generations. Call it with the lock. Raises CertificateError if another run has changed them."""
+        if self._generations() != self.generations:
+            raise CertificateError("another run has changed the keys of the cluster: wait until it has ended")
+        for part in ("pki", "secrets"):
+            self.file(part).mkdir(mode=0o700, exist_ok=True)
+        # First, so that no earlier release uses a folder that it would misread.
+        write_atomically(str(self.file(FORMAT)), f"{STATE_FOLDER.version}\n".encode(), 0o644)
+        write_atomically(str(self.file(GENERATIONS)), json.dumps(generations.as_data(), indent=1).encode(), 0o600)
+        self.generations = self._generations()
+
+    def in_rotation(self) -> dict[str, str]:
+        """Return the text of the files that a rotation stands in for. It is empty for those that do not exist."""
+        rotation = self.generations.rotation
+        return {
+            name: getattr(rotation.issuing(kind), part)
+            for kind in (rotation.new if rotation else ())
+            for part, name in files_of(kind).items()
+            if rotation
+        }
 
     def version(self) -> str | None:
         """Return the version of the folder's format, None if it has none. Raises CertificateError."""
@@ -74,6 +135,10 @@ class StateFolder:
 
     def read(self, name: str) -> bytes:
         """Return a file's content. Raises CertificateError if it is missing or unreadable."""
+        rotating = self.in_rotation()
+        return rotating[name].encode() if name in rotating else self._read(name)
+
+    def _read(self, name: str) -> bytes:
         path = self.file(name)
         try:
             return path.read_bytes()
@@ -83,11 +148,49 @@ class StateFolder:
             raise CertificateError(f"{path} on the controller cannot be read: {error.strerror}") from error
 
     def exists(self, name: str) -> bool:
-        return self.file(name).exists()
+        rotating = self.in_rotation()
+        return bool(rotating[name]) if name in rotating else self.file(name).exists()
+
+    def key(self, kind: str) -> Key:
+        """Return the generation of a key that issues. Parts that the folder lacks are empty."""
+        if self.generations.rotation and self.generations.rotates(kind):
+            return self.generations.rotation.issuing(kind)
+        parts = {
+            part: self.read(name).decode(errors="replace") for part, name in files_of(kind).items() if self.exists(name)
+        }
+        return Key(**parts, name=self.generations.encryption_name if kind == "encryption" else "")
+
+    def keys(self, kind: str, trusted: bool = True) -> list[Key]:
+        """Return the generations of a key that hosts trust, or else all that some host may have."""
+        rotation = self.generations.rotation
+        if rotation is None or kind not in rotation.new:
+            return [self.key(kind)]
+        return rotation.trusted(kind) if trusted else [rotation.old[kind], rotation.new[kind]]
+
+    def bundle(self, kind: str, trusted: bool = True) -> str:
+        """Return the certificates or public keys of keys() as one PEM text."""
+        return "".join(key.public + key.also for key in self.keys(kind, trusted))
+
+    def certificates(self, kind: str, trusted: bool = True) -> list[Certificate]:
+        """Return the certificates of a CA's bundle()."""
+        return load_certificates(self.bundle(kind, trusted).encode())
+
+    def encryption_keys(self, trusted: bool = True) -> dict[str, str]:
+        """Return the keys that API servers have by name, the one that encrypts first. Or else all that there were."""
+        known = {**{key.name: key.secret for key in self.keys("encryption", False)}, **self.generations.retired}
+        names = [*(key.name for key in self.keys("encryption")), *self.generations.needed] if trusted else known
+        return {name: known[name].strip() for name in names if known[name]}
+
+    def is_lost(self, kind: str) -> bool:
+        """Return whether the CA that hosts expect certificates from has lost its key, and is being replaced."""
+        return self.generations.rotates(kind) and not self.key(kind).secret
 
     def authority(self, name: str) -> Authority:
         """Return a CA. Raises CertificateError if its certificate or key is missing, damaged or does not match."""
         certificate_name, key_name = authority_certificate(name), authority_key(name)
+        if self.generations.rotation and self.generations.rotates(name):
+            # Nothing else can sign what a host cannot do without.
+            return authority_of(name, self.generations.rotation.new[name] if self.is_lost(name) else self.key(name))
         if self.exists(certificate_name) and not self.exists(key_name):
             raise CertificateError(
                 f"{self.file(key_name)} is missing, but {self.file(certificate_name)} exists: {RESTORE}"
@@ -102,7 +205,7 @@ class StateFolder:
             raise CertificateError(f"{error}: {RESTORE}") from error
         if public_digest(key.public_key()) != public_digest(certificates[0].public_key()):
             raise CertificateError(f"{self.file(key_name)} is not the key of {self.file(certificate_name)}: {RESTORE}")
-        return Authority(name, certificates[0], key)
+        return Authority(name, certificates[0], key, tuple(load_certificates(self.key(name).parents.encode())))
 
     def mode(self, name: str = "") -> int:
         """Return the mode of a file, or of the folder itself."""

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
+import re
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import TypeVar
@@ -43,11 +44,12 @@ Extension = TypeVar("Extension", bound=x509.ExtensionType)
 
 @dataclass(frozen=True)
 class Authority:
-    """A certificate authority (CA) with its key."""
+    """A certificate authority (CA) with its key. parents: its certificate from the company's CA, and that chain."""
 
     name: str
     certificate: x509.Certificate
     key: PrivateKey
+    parents: tuple[x509.Certificate, ...] = ()
 
     @property
     def is_root(self) -> bool:
@@ -56,7 +58,7 @@ class Authority:
     @property
     def chain(self) -> list[x509.Certificate]:
         """The intermediate certificates that a certificate file must include, for clients that trust only the root."""
-        return [] if self.is_root else [self.certificate]
+        return list(self.parents) if self.is_root else [self.certificate]
 
     @property
     def common_name(self) -> str:
@@ -81,7 +83,12 @@ def key_pem(key: PrivateKey) -> bytes:
 
 def public_pem(key: PrivateKey) -> bytes:
     """Return the public key of a private key as PEM."""
-    return key.public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
+    return pem_of_public(key.public_key())
+
+
+def pem_of_public(key: PublicKey) -> bytes:
+    """Return a public key as PEM."""
+    return key.public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
 
 
 def certificate_pem(certificates: list[x509.Certificate]) -> str:
@@ -122,6 +129,12 @@ def load_public_key(pem: bytes, where: str) -> PublicKey:
     if not isinstance(key, (ec.EllipticCurvePublicKey, rsa.RSAPublicKey)):
         raise CertificateError(f"{where} is neither an EC nor an RSA key")
     return key
+
+
+def load_public_keys(text: str) -> list[PublicKey]:
+    """Return the public keys in a PEM text. Raises CertificateError."""
+    blocks = re.findall(r"-----BEGIN PUBLIC KEY-----.*?-----END PUBLIC KEY-----", text, flags=re.DOTALL)
+    return [load_public_key(block.encode(), "a service-account key") for block in blocks]
 
 
 def load_certificates(pem: bytes) -> list[x509.Certificate]:
@@ -188,10 +201,11 @@ def is_key_of(key: PrivateKey, certificate: x509.Certificate) -> bool:
     return public_digest(key.public_key()) == public_digest(certificate.public_key())
 
 
-def _name(common: str, organizations: tuple[str, ...] = ()) -> x509.Name:
+def _name(common: str, organizations: tuple[str, ...] = (), unit: str = "") -> x509.Name:
     return x509.Name(
         [
             *(x509.NameAttribute(NameOID.ORGANIZATION_NAME, organization) for organization in organizations),
+            *([x509.NameAttribute(NameOID.ORGANIZATIONAL_UNIT_NAME, unit)] if unit else []),
             x509.NameAttribute(NameOID.COMMON_NAME, common),
         ]
     )
@@ -277,17 +291,19 @@ def make_authority(
     now: datetime,
     usages: tuple[str, ...] = (),
     key: PrivateKey | None = None,
+    unit: str = "",
 ) -> Authority:
     """Return a new CA, self-signed or signed by issuer. It does not outlive its issuer.
 
     usages: the permitted usages of the certificates that it signs; empty for all. key: its key, by default a new one.
+    unit: a part of its name that tells it from other generations.
     """
     key = key or new_key()
     not_before = now.replace(microsecond=0) - BACKDATE
     not_after = not_before + lifetime
     builder = _authority_builder(
-        _name(common),
-        issuer.certificate.subject if issuer else _name(common),
+        _name(common, unit=unit),
+        issuer.certificate.subject if issuer else _name(common, unit=unit),
         not_before,
         min(not_after, issuer.not_after) if issuer else not_after,
         path_length,
@@ -309,6 +325,39 @@ def without_intermediates(authority: Authority) -> Authority:
         old.subject, old.subject, old.not_valid_before_utc, old.not_valid_after_utc, path_length=0
     )
     return Authority(authority.name, _sign(builder, authority.key.public_key(), authority.key, None), authority.key)
+
+
+def request_pem(common: str, unit: str, key: PrivateKey) -> bytes:
+    """Return a request for the certificate of a CA that cannot sign other CAs."""
+    builder = (
+        x509.CertificateSigningRequestBuilder()
+        .subject_name(_name(common, unit=unit))
+        .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
+        .add_extension(_key_usage(authority=True), critical=True)
+    )
+    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
+
+
+def below(name: str, chain: list[x509.Certificate], key: PrivateKey) -> Authority:
+    """Return the CA whose certificate from another CA is the first of the chain.
+
+    Hosts and pods get a self-signed certificate with the same name and key, so they trust nothing else of that CA.
+    Whoever trusts that CA follows the chain, which comes with every certificate.
+    """
+    signed = chain[0]
+    identifier = _extension(signed, x509.SubjectKeyIdentifier) or x509.SubjectKeyIdentifier.from_public_key(
+        key.public_key()
+    )
+    end = min(link.not_valid_after_utc for link in chain)
+    builder = (
+        _authority_builder(signed.subject, signed.subject, signed.not_valid_before_utc - BACKDATE, end, path_length=0)
+        .public_key(key.public_key())
+        .serial_number(x509.random_serial_number())
+        .add_extension(identifier, critical=False)
+        .add_extension(x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(identifier), critical=False)
+    )
+    parents = tuple(link for link in chain if link.subject != link.issuer)
+    return Authority(name, builder.sign(key, hashes.SHA256()), key, parents)
 
 
 def path_length(certificate: x509.Certificate) -> int | None:

@@ -14,19 +14,8 @@
   plainkube.cluster.authorities:
     state_dir: "{{ authorities_state_dir }}"
     cluster_name: "{{ authorities_cluster_name }}"
-    authorities:
-      - name: etcd
-        common_name: "{{ authorities_cluster_name }} etcd"
-        days: "{{ authorities_days }}"
-      - name: cluster
-        common_name: "{{ authorities_cluster_name }} cluster"
-        days: "{{ authorities_days }}"
-      - name: front-proxy
-        common_name: "{{ authorities_cluster_name }} front-proxy"
-        days: "{{ authorities_days }}"
-    signer:
-      common_name: "{{ authorities_cluster_name }} signer"
-      days: "{{ authorities_signer_days }}"
+    authorities: "{{ __authorities_wanted }}"
+    signer: "{{ __authorities_wanted_signer }}"
     service_account_key: true
     encryption_key: true
     admin_kubeconfig:

@@ -11,3 +11,9 @@ __authorities_has_all_secrets: >-
      and (authorities_state_dir | expanduser ~ '/secrets/encryption-key') is exists
      and __authorities_signer is exists
      and __authorities_signer_in_use in ['', lookup('ansible.builtin.file', __authorities_signer)] }}
+
+__authorities_wanted:
+  - {name: etcd, common_name: "{{ authorities_cluster_name }} etcd", days: "{{ authorities_days }}"}
+  - {name: cluster, common_name: "{{ authorities_cluster_name }} cluster", days: "{{ authorities_days }}", parent: "{{ plainkube_parent_ca }}"}
+  - {name: front-proxy, common_name: "{{ authorities_cluster_name }} front-proxy", days: "{{ authorities_days }}"}
+__authorities_wanted_signer: {common_name: "{{ authorities_cluster_name }} signer", days: "{{ authorities_signer_days }}"}

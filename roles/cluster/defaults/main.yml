@@ -57,6 +57,9 @@ plainkube_backup_repository: ""
 plainkube_backup_password: ""
 plainkube_backup_environment: {}
 
+# Whether your own CA signs the CA of the cluster
+plainkube_parent_ca: false
+
 # Lifetimes of certificates
 plainkube_certificate_days: 365
 plainkube_kubelet_certificate_minutes: 129600

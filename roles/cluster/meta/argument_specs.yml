@@ -257,6 +257,10 @@ argument_specs:
           - Environment variables for the server of the repository, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY). Keep the values in a vault.
         type: dict
         default: {}
+      plainkube_parent_ca:
+        description: Whether your own CA signs the CA of the cluster, when that is created or rotated. See C(docs/certificates.md).
+        type: bool
+        default: false
       plainkube_certificate_days:
         description: Lifetime in days of the certificates that the controller issues. A run renews them when less than a third is left.
         type: int
@@ -266,18 +270,15 @@ argument_specs:
         type: int
         default: 129600
       plainkube_hardening:
-        description:
-          - Whether C(site.yml) hardens the operating system of the hosts, as C(playbooks/harden_hosts.yml) does. See C(docs/hardening.md).
+        description: Whether C(site.yml) hardens the operating system of the hosts, as C(playbooks/harden_hosts.yml) does. See C(docs/hardening.md).
         type: bool
         default: false
       plainkube_firewall:
-        description:
-          - Whether each host drops incoming connections that the cluster does not need. See C(docs/host-firewall.md).
+        description: Whether each host drops incoming connections that the cluster does not need. See C(docs/host-firewall.md).
         type: bool
         default: false
       plainkube_confirm_seconds:
-        description:
-          - Seconds after which a host rolls back a change of its firewall or hardening, unless the controller has logged in again.
+        description: Seconds after which a host rolls back a change of its firewall or hardening, unless the controller has logged in again.
         type: int
         default: 60
       plainkube_drain_seconds:

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-import re
 import shutil
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
+import jinja2
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
@@ -60,7 +60,9 @@ def host(name: str, state: Path, *paths: str, encryption: tuple[str, str] = ("",
     encryption: a replacement (old, new) to apply to the API server's encryption configuration.
     """
     key = (state / "secrets/encryption-key").read_text()
-    template = re.sub("{{.*}}", lambda _found: key, TEMPLATE.read_text())
+    template = (
+        jinja2.Template(TEMPLATE.read_text(), trim_blocks=True).render(lookup=lambda *_terms: {"key1": key}) + "\n"
+    )
     assert encryption[0] in template
     texts = {
         "/etc/kubernetes/pki/ca.crt": (state / "pki/cluster.crt").read_text(),

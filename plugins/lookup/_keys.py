@@ -1,0 +1,76 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The lookup _keys."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _keys
+short_description: "[INTERNAL] What hosts trust, in the present stage of a key rotation"
+version_added: 0.4.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Reads the state directory C(plainkube_state_dir). In check mode, returns placeholders for what is missing.
+options:
+  _terms:
+    description:
+      - V(cluster), V(etcd), V(front-proxy) or V(service-account) for a PEM bundle.
+      - V(encryption) for the keys of the API servers by name, the one that encrypts first.
+      - V(encryption_names) for the names of all keys that a backup may have. It is empty without a state directory.
+      - V(number) for the count of stages so far, and V(kubelets) for the last at which tokens changed.
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the CAs that clients of the API trust
+  ansible.builtin.debug:
+    msg: "{{ lookup('plainkube.cluster._keys', 'cluster') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: One value for each term.
+  type: list
+"""
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+    ENCRYPTION_KEY,
+    NOT_YET,
+    StateFolder,
+    files_of,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
+
+
+def value_of(folder: StateFolder, term: str, check_mode: bool) -> Any:
+    """Return what a term stands for. Raises CertificateError if the folder lacks it."""
+    if term in ("number", "kubelets"):
+        return getattr(folder.generations, term)
+    if term == "encryption_names":
+        return [*folder.encryption_keys(trusted=False)] if folder.exists(ENCRYPTION_KEY) else []
+    name = files_of(term)["secret" if term == "encryption" else "public"]
+    if check_mode and not folder.exists(name):
+        return {"key1": NOT_YET.strip()} if term == "encryption" else NOT_YET
+    folder.read(name)
+    return folder.encryption_keys() if term == "encryption" else folder.bundle(term)
+
+
+class LookupModule(LookupBase):
+    """The lookup plugin."""
+
+    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[Any]:
+        """Return the value of each term."""
+        variables = variables or {}
+        try:
+            folder = StateFolder(
+                argument_or_variable(None, "plainkube_state_dir", "state_dir", self._templar, variables)
+            )
+            return [value_of(folder, term, variables.get("ansible_check_mode", False)) for term in terms]
+        except PlainkubeError as error:
+            raise AnsibleLookupError(str(error)) from error
