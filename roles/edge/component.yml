@@ -15,7 +15,7 @@ edge:
     - {port: "{edge}", program: haproxy, from: [clients], address: "{edge}", only: edge, purpose: services of the edge load balancer}
     - {name: metrics, port: 8404, program: haproxy, only: edge, purpose: metrics of the edge load balancer}
   files:
-    - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt') }}", mode: "0644"}
+    - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
     - {path: /etc/plainkube/edge/certificates, state: directory, mode: "0700"}
     - {template: etc/systemd/system/plainkube-edge.service.j2, mode: "0600"}
     - {template: etc/plainkube/edge/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}

@@ -42,7 +42,7 @@ etcd-files:
       usages: [client]
       days: "{{ etcd_certificate_days }}"
   files:
-    - {path: /etc/etcd/pki/ca.crt, content: "{{ lookup('plainkube.cluster.state_file', 'pki/etcd.crt') }}", mode: "0644"}
+    - {path: /etc/etcd/pki/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'etcd') }}", mode: "0644"}
     - {template: etc/etcd/etcdctl.env.j2, mode: "0644"}
     - {template: etc/systemd/system/etcd.service.j2, mode: "0600"}
   explained:

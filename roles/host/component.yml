@@ -39,6 +39,11 @@ rollback:
     - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
     # It is part of this component because every host has it. The number is HOST_FILES of module_utils/_base/formats.py.
     - {path: /var/lib/plainkube/format, content: "# Managed by plainkube.cluster. The format of its files on this host.\n2\n", mode: "0644"}
+    # Preflight refuses a state directory with a lower number, which would put old keys back.
+    - path: /var/lib/plainkube/key-generation
+      content: "# Managed by plainkube.cluster. The last stage of a key rotation on this host.\n{{ __host_key_generation }}\n"
+      mode: "0644"
+      when: "{{ __host_key_generation > 0 }}"
   units:
     # Only runs at boot, and only if there is a change to roll back.
     - {name: plainkube-undo.service, state: stopped, enabled: true, inputs: []}

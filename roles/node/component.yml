@@ -42,6 +42,14 @@ kubelet:
     - path: /etc/kubernetes/pki/trusted-clients
       content: "{{ lookup('plainkube.cluster.state_file', 'pki/trusted-clients.crt', errors='ignore') or '' }}"
       mode: "0644"
+    # A kubelet fetches new tokens for all its pods when it starts, and otherwise only as they expire.
+    - path: /var/lib/kubelet/token-generation
+      content: "# Managed by plainkube.cluster. Restarts the kubelet when another key signs tokens.\n{{ __node_token_generation }}\n"
+      mode: "0644"
+      when: "{{ __node_token_generation > 0 }}"
+    # Without this link, a kubelet requests a new certificate when it starts. The copy makes it restart.
+    - {path: /var/lib/kubelet/pki/kubelet-client-current.pem, state: absent, when: "{{ __node_has_wrong_signer }}"}
+    - {path: /var/lib/kubelet/pki/replaced.crt, content: "{{ __node_client_certificate }}", mode: "0644", when: "{{ __node_has_wrong_signer }}"}
     - {template: etc/kubernetes/bootstrap-kubelet.conf.j2, mode: "0600"}
     - {template: etc/kubernetes/resolv.conf.j2, mode: "0644", state: "{{ 'file' if plainkube_dns_servers else 'absent' }}"}
     - {template: var/lib/kubelet/config.yaml.j2, mode: "0600"}

@@ -58,7 +58,8 @@ def named(role_path: str, names: list[str], renderer: Renderer) -> dict[str, lis
 
 def _completed(record: dict[str, list[Any]]) -> dict[str, list[Any]]:
     """Return the lists of one component with the files of its programs, and the inputs of its units."""
-    return with_inputs({**record, "files": expanded(record["files"])})
+    files = [{key: item[key] for key in item if key != "when"} for item in record["files"] if item.get("when", True)]
+    return with_inputs({**record, "files": expanded(files)})
 
 
 def of_host(task: Renderer, *keys: str) -> Iterator[tuple[dict[str, Any], Renderer]]:
@@ -152,6 +153,7 @@ def _places(items: Any, renderer: Renderer) -> list[dict[str, Any]]:
         "inputs",
         "also_reads",
         "ignores",
+        "when",
     )
     if isinstance(items, str):
         items = renderer.template(items)

@@ -15,3 +15,5 @@ __host_users: "{{ query('plainkube.cluster.components', 'users') }}"
 __host_users_missing: "{{ __host_users | map(attribute='name') | difference(__cluster_inspected.existing_users | default([])) }}"
 
 __host_lacks_something: "{{ __host_lacks_packages or __host_users_missing | length > 0 }}"
+
+__host_key_generation: "{{ lookup('plainkube.cluster._keys', 'number') }}"

@@ -17,3 +17,7 @@ __node_sets_shutdown_delay: "{{ __node_shutdown_seconds | int > 30 }}"
 # Only used at registration. The API server does not allow a kubelet to set any other labels.
 __node_registration_labels: "{{ {'topology.kubernetes.io/zone': node_zone} if node_zone else {} }}"
 __node_registration_taints: "{{ node_taints + ([] if cluster_is_worker else [{'key': 'node-role.kubernetes.io/control-plane', 'effect': 'NoSchedule'}]) }}"
+
+__node_client_certificate: "{{ __preflight_facts.facts.identity.kubelet | default('') }}"
+__node_has_wrong_signer: "{{ __node_client_certificate | plainkube.cluster._wrong_signer(plainkube_state_dir) }}"
+__node_token_generation: "{{ lookup('plainkube.cluster._keys', 'kubelets') }}"
