@@ -1,0 +1,24 @@
+---
+# Replaces the CAs, the signer, the service-account key and the encryption key of a running cluster:
+#
+#   ansible-playbook playbooks/rotate_keys.yml -e confirm=NAME
+#
+# With --check it only shows its plan. After a pause, a failure or a killed run, the same command goes on: docs/certificates.md.
+
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: Run the preflight checks
+  ansible.builtin.import_playbook: included/preflight.yml
+  vars: {__cluster_recovering: "{{ rotate_keys_lost | default(false) }}"}
+
+- name: Rotate the keys
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Plan the rotation
+      ansible.builtin.import_role: {name: plainkube.cluster.rotate_keys, public: true}
+    - name: Run the stages
+      ansible.builtin.import_role: {name: plainkube.cluster.rotate_keys, tasks_from: _run, rolespec_validate: false, public: true}

@@ -1,0 +1,10 @@
+---
+- name: Encrypt the restored Secrets with the present key
+  ansible.builtin.import_tasks: _rewrite.yml
+
+- name: Take the retired keys away from the API servers
+  ansible.builtin.import_tasks: _before_api.yml
+
+- name: Remove former CAs from those that API extensions trust
+  plainkube.cluster._rotation_step: {step: tidy}
+  run_once: true

@@ -1,0 +1,10 @@
+---
+- name: Count the Secrets before
+  ansible.builtin.import_tasks: _census.yml
+
+- name: Write all Secrets again
+  plainkube.cluster._rotation_step: {step: rewrite, counts: "{{ __rotate_keys_census.counts }}"}
+  run_once: true
+
+- name: Count the Secrets afterwards
+  ansible.builtin.import_tasks: _census.yml

@@ -1,0 +1,30 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Read the keys that control-plane hosts still have
+  plainkube.cluster._key_facts: {read: secrets}
+  register: __rotate_keys_secrets
+  no_log: true
+  when: rotate_keys_lost and cluster_is_control_plane
+
+- name: Plan the rotation
+  plainkube.cluster._rotation_plan:
+    only: "{{ rotate_keys_only }}"
+    confirm: "{{ rotate_keys_confirm }}"
+    stop_after: "{{ rotate_keys_stop_after }}"
+    roll_back: "{{ rotate_keys_roll_back }}"
+    lost: "{{ rotate_keys_lost }}"
+    minimum_age_hours: "{{ rotate_keys_minimum_age_hours }}"
+  run_once: true
+  register: __rotate_keys_plan
+
+- name: Check that the cluster is healthy before a rotation begins
+  plainkube.cluster.health:
+    checks: "{{ query('plainkube.cluster.components', 'verify') }}"
+  when: __rotate_keys_plan.begins
+
+- name: Show the plan
+  ansible.builtin.debug:
+    msg: "{{ __rotate_keys_plan.lines }}"
+  run_once: true
