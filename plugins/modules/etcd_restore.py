@@ -119,6 +119,12 @@ options:
     type: list
     elements: str
     default: []
+  encryption_keys:
+    description: If set, a O(snapshot) with Secrets under a C(secretbox) key of another name than these is refused.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.4.0
   revision:
     description: The newest revision that clients may have seen. The restored data gets a higher one.
     type: int
@@ -265,6 +271,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.present im
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_host_io as host_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import secret_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     connection_from,
@@ -300,6 +307,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "bump_revision": {"type": "int", "default": 1_000_000_000},
     "sha256": {"type": "str"},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
+    "encryption_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
     "revision": {"type": "int", "default": 0},
     "quota_bytes": {"type": "int", "default": 2 * 1024**3},
     "owner": {"type": "str"},
@@ -477,7 +485,7 @@ class Restore:
                 f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only and lacks "
                 f"the latest writes: {reason}"
             )
-        self.describe(proof)
+        self.answer.update(host_io.described(proof))
         self.answer["raw"] = bool(reason)
 
     def state_set_aside(self) -> None:
@@ -564,27 +572,16 @@ class Restore:
         if plan.is_copied(self.journal, fingerprint):
             host = replace(host, copied=True)
         faults += plan.proof_faults(request, expected, path, proof, manifest, host)
+        faults += secret_keys.unknown_in(path, params["encryption_keys"])
         if faults:
             raise RestoreError("; ".join(faults))
         for warning in plan.warnings(request, expected, path, proof, manifest, host):
             self.module.warn(warning)
         request = plan.with_whole_bump(request, expected, proof)
-        self.describe(proof)
+        self.answer.update(host_io.described(proof))
         self.answer["taken_at"] = manifest.get("taken_at") or ""
         self.answer["cluster_id"] = plan.plain_id(manifest.get("cluster_id") or "")
         return Proven(proof, manifest, request, host)
-
-    def describe(self, proof: SnapshotProof) -> None:
-        """Add the facts about a file to the result."""
-        version = plan.data_version(proof)
-        self.answer.update(
-            sha256=proof.digest,
-            size=proof.size,
-            revision=proof.revision,
-            key_count=proof.key_count,
-            version=plan.shown(version) if version else "",
-            old_members=sorted(member["name"] for member in proof.members),
-        )
 
 
 def main() -> None:

@@ -103,6 +103,14 @@ manifest:
   description: The content of the manifest. Empty if there is none.
   returned: when it is sound
   type: dict
+encryption_keys:
+  description:
+    - The number of Kubernetes Secrets by the name of the key that has encrypted them. A restore needs these keys.
+    - V(other) counts those that are not encrypted, or by another provider than C(secretbox).
+  returned: when it is sound
+  type: dict
+  version_added: 0.4.0
+  sample: {key1: 12}
 entries:
   description: The requested keys, sorted.
   returned: with O(keys), or O(prefix) without O(compare_with)
@@ -180,6 +188,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import KeyValue
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import verify_snapshot
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_snapshot
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import content_of, difference
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
@@ -249,6 +258,7 @@ def gather(options: dict[str, Any]) -> dict[str, Any]:
         return {**answer, "fault": str(error)}
     facts = asdict(proof)
     answer.update(sound=True, snapshot={"sha256": facts.pop("digest"), **facts}, manifest=manifest or {})
+    answer["encryption_keys"] = in_snapshot(path)
     if options["compare_with"]:
         verify_snapshot(options["compare_with"])
         answer["difference"] = compare(path, options["compare_with"], options["prefix"] or "")

@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore, salvage_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import salvage_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, connection_from
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import hexadecimal
@@ -175,3 +175,16 @@ def revision_of(data_dir: str) -> int:
         with open_database(io.database_path(places), complete=False) as database:
             return database.revision
     return 0
+
+
+def described(proof: SnapshotProof) -> dict[str, Any]:
+    """Return the facts about a file for the result of a task."""
+    version = restore.data_version(proof)
+    return {
+        "sha256": proof.digest,
+        "size": proof.size,
+        "revision": proof.revision,
+        "key_count": proof.key_count,
+        "version": restore.shown(version) if version else "",
+        "old_members": sorted(member["name"] for member in proof.members),
+    }

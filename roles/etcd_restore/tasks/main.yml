@@ -63,6 +63,10 @@
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         ansible_become: false
 
+- name: Give the API servers the keys of the restored Secrets
+  ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _before_api, rolespec_validate: false}
+  when: &has_rotated not ansible_check_mode and lookup('plainkube.cluster._keys', 'number') > 0
+
 # The restore has already told them to start.
 - name: Start the API servers and wait until they are ready
   plainkube.cluster.units:
@@ -84,3 +88,7 @@
     names: "{{ etcd_restore_lost_nodes }}"
   run_once: true
   when: etcd_restore_lost_nodes | length > 0
+
+- name: Bring the restored data to the present keys
+  ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _after_restore, rolespec_validate: false}
+  when: *has_rotated

@@ -75,6 +75,7 @@
     bump_revision: "{{ etcd_restore_bump_revision }}"
     revision: "{{ __etcd_restore_next.revision }}"
     cluster_ids: "{{ __etcd_restore_cluster_ids }}"
+    encryption_keys: "{{ lookup('plainkube.cluster._keys', 'encryption_names') }}"
   register: __etcd_restore_result
   # In check mode, no decision follows that could report it.
   ignore_errors: "{{ not ansible_check_mode }}"
