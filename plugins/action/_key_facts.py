@@ -15,6 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_key
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import keys_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import BOTH
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.rotation_api import going_key_ids
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.sources import kubelet_port
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import lost_keys, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
@@ -27,7 +28,6 @@ ARGUMENTS = {
     "deadline": {"type": "int", "default": 180},
 }
 PAUSE_SECONDS = 3
-KUBELET_PORT = 10250
 
 
 def faults_of(folder: StateFolder, found: Mapping[str, Any], authorities: Mapping[str, str]) -> Iterator[str]:
@@ -94,6 +94,6 @@ class ActionModule(BaseAction):
         by_kind = {
             "etcd": {f"etcd's {name} port": ("etcd", address, ports()["etcd"][name]) for name in ("client", "peer")},
             "control_plane": {"the API server": ("cluster", address, api)},
-            "nodes": {"the kubelet": ("cluster", address, KUBELET_PORT)},
+            "nodes": {"the kubelet": ("cluster", address, kubelet_port())},
         }
         return {name: port for kind in kinds for name, port in by_kind.get(kind, {}).items()}

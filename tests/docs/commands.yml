@@ -286,6 +286,12 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> --check
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name>
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name> -e remove_node_lost=true
+  tests/faults/test_rotation.py::test_a_rotation_that_is_killed_in_each_stage_disturbs_no_client:
+    - ansible-playbook -i <inventory> playbooks/rotate_keys.yml -e confirm=<cluster name>
+  tests/faults/test_rotation.py::test_a_cluster_that_has_lost_its_keys_gets_new_ones_from_the_company:
+    - ansible-playbook -i <inventory> playbooks/rotate_keys.yml -e confirm=<cluster name> -e rotate_keys_lost=true
+  tests/faults/test_hardening.py::test_only_listed_exceptions_fail_and_the_cluster_survives_a_reboot:
+    - ansible-playbook -i <inventory> playbooks/harden_hosts.yml
   tests/faults/test_maintenance.py::test_a_machine_is_updated_and_rebooted_in_one_drain:
     - ansible-playbook -i <inventory> playbooks/maintain_hosts.yml
   tests/faults/test_etcd_restore.py::test_a_survivor_gives_what_it_has:

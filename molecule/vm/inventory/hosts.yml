@@ -23,4 +23,4 @@ all:
     workers:
       hosts:
         alpha:
-        machine: {ansible_host: 10.89.85.12, lab_kind: vm}
+        machine: {ansible_host: 10.89.85.12, lab_kind: vm, ansible_timeout: 60}

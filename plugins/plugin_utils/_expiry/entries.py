@@ -12,11 +12,13 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import in_file, in_text
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import AUTHORITIES, SIGNER
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
     ADMIN_KUBECONFIG,
     FORMER,
     StateFolder,
+    authority_certificate,
 )
 from cryptography.x509 import Certificate, DNSName, ExtensionNotFound, SubjectAlternativeName
 
@@ -103,14 +105,24 @@ def of_state(path: str) -> list[Entry]:
     """Return the entries of the CAs, the signers and the admin kubeconfig in a state folder."""
     try:
         folder = StateFolder(path)
-        files = [file for pattern in ("pki/*.crt", f"{FORMER}/*.crt") for file in sorted(folder.path.glob(pattern))]
+        files = [
+            file
+            for pattern in ("pki/*.crt", "pki/*-chain.pem", f"{FORMER}/*.crt")
+            for file in sorted(folder.path.glob(pattern))
+        ]
     except (PlainkubeError, OSError) as error:
         return [unknown(STATE, path, str(error))]
+    # Both generations of a rotation are in one file of their own.
+    rotating = [
+        of_certificate(STATE, authority_certificate(kind), certificate)
+        for kind in (*AUTHORITIES, SIGNER)
+        for certificate in (folder.certificates(kind) if folder.generations.rotates(kind) else ())
+    ]
     if not files:
         problem = "it has no certificates. If the state is sealed, set plainkube_state_passphrase"
         return [unknown(STATE, path, problem)]
     bundles = (of_bundle(STATE, str(file.relative_to(folder.path)), in_file(str(file))) for file in files)
-    return [*(entry for bundle in bundles for entry in bundle), *_of_kubeconfig(folder)]
+    return [*rotating, *(entry for bundle in bundles for entry in bundle), *_of_kubeconfig(folder)]
 
 
 def _of_kubeconfig(folder: StateFolder) -> Sequence[Entry]:

@@ -23,6 +23,11 @@ FURTHER = "certificate_list_endpoints"
 OIDC = "plainkube_oidc_providers"
 
 
+def kubelet_port() -> int:
+    """Return the port of the kubelet's API. It has no name in the record, because no template can move it."""
+    return int(next(entry["port"] for entry in records()["kubelet"]["ports"] if "from" in entry))
+
+
 def ports(variable: Variable) -> Iterator[Endpoint]:
     """Yield the TLS ports of a host, as endpoints of the module certificate_info."""
     kinds, numbers, own = variable("cluster_kinds"), variable("cluster_ports"), variable("plainkube_address")
@@ -40,9 +45,7 @@ def ports(variable: Variable) -> Iterator[Endpoint]:
         for name in ("kube-controller-manager", "kube-scheduler"):
             yield port(name, LOOPBACK, numbers[name]["health"], self_signed=True)
     if "nodes" in kinds:
-        # Its port has no name, because no template can move it.
-        number = next(entry["port"] for entry in records()["kubelet"]["ports"] if "from" in entry)
-        yield port("kubelet", own, number, files=["/etc/kubernetes/pki/kubelet.crt"])
+        yield port("kubelet", own, kubelet_port(), files=["/etc/kubernetes/pki/kubelet.crt"])
     is_nginx = variable("plainkube_ingress") == "nginx"
     for instance in variable("cluster_facts")["ingress_instances"]:
         # Without a default certificate, NGINX refuses a handshake for an unknown name, and Traefik makes one up.

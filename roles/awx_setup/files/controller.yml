@@ -153,6 +153,19 @@ controller_templates:
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'maintain_reboot') }}
   - <<: *common
+    name: "{{ awx_setup_name }}: harden hosts"
+    description: Apply the CIS controls to the operating system, and show the exceptions
+    playbook: "{{ awx_setup_playbooks }}/harden_hosts.yml"
+    diff_mode: true
+  - <<: *common
+    name: "{{ awx_setup_name }}: rotate keys"
+    description: Replace the CAs and keys, or go on with a rotation, or take it back
+    playbook: "{{ awx_setup_playbooks }}/rotate_keys.yml"
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'rotate_keys_confirm', 'rotate_keys_only', 'rotate_keys_stop_after', 'rotate_keys_roll_back',
+      'rotate_keys_accept_dependents', 'rotate_keys_lost', 'rotate_keys_minimum_age_hours') }}
+  - <<: *common
     name: "{{ awx_setup_name }}: back up etcd"
     description: Back up etcd now
     playbook: "{{ awx_setup_playbooks }}/backup_etcd.yml"

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import KEYS
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import of_state
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import GENERATIONS, files_of
@@ -90,6 +91,11 @@ def test_a_damaged_list_of_generations_is_refused(state):
     (state.begin().path / GENERATIONS).write_text('{"number": 1}')
     with pytest.raises(PlainkubeError, match="json is damaged"):
         state.converge()
+
+
+def test_the_list_of_certificates_has_both_generations(state):
+    listed = {entry["sha256"] for entry in of_state(str(state.begin(["etcd"]).path)) if entry["subject"] == "lab etcd"}
+    assert len(listed) == 2
 
 
 def sealed(state):
