@@ -295,7 +295,7 @@ logs:
       /etc/systemd/journald.conf: {Compress: "yes", Storage: persistent}
   log-files:
     does: Only root and the groups of the logs can read those in `/var/log`.
-    rules: [permissions_local_var_log, file_permissions_var_log_*]
+    rules: [file_permissions_var_log_*]
     modes:
       - {at_most: "0640", paths: [/var/log/*], except: ["/var/log/[bw]tmp*", /var/log/lastlog*]}
       - {at_most: "0664", paths: ["/var/log/[bw]tmp*", /var/log/lastlog*]}

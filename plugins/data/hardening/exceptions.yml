@@ -54,6 +54,9 @@ exceptions:
   - for: scanner
     reason: udev applies the sysctls to each new interface, without the unit that the rule looks for.
     rules: [sysctl_reapply_after_network]
+  - for: scanner
+    reason: The benchmark lets everybody read wtmp, lastlog and the logs of apt. This rule allows no such file.
+    rules: [permissions_local_var_log]
 
 # Why a control with `unless` is left out on a host. Its rules are then exceptions too.
 conditions:
