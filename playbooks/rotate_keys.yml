@@ -10,7 +10,7 @@
 
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
-  vars: {__cluster_recovering: "{{ rotate_keys_lost | default(false) }}"}
+  vars: {__cluster_recovering: "{{ rotate_keys_lost | default(false) | bool }}"}
 
 - name: Rotate the keys
   hosts: _plainkube_and_edge

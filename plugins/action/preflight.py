@@ -78,7 +78,7 @@ class ActionModule(BaseAction):
         report = evaluate(hosts, left_out, arguments["hosts"])
         choice, held = self._versions(arguments, hosts)
         # rotate_keys.yml then proves in its own way that the hosts are one cluster.
-        recovers = self._templar.template(task_vars.get("__cluster_recovering", False)) is True
+        recovers = "__cluster_recovering" in task_vars and self._templar.template(task_vars["__cluster_recovering"])
         faults = [*map(str, report.faults), *choice.faults, *self._state_faults(arguments, hostvars, recovers)]
         # The upgrade says more about versions itself.
         about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer

@@ -286,7 +286,7 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> --check
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name>
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name> -e remove_node_lost=true
-  tests/faults/test_rotation.py::test_a_rotation_that_is_killed_in_each_stage_disturbs_no_client:
+  tests/faults/test_rotation.py::test_it_is_killed_in_the_last_stage_and_finished:
     - ansible-playbook -i <inventory> playbooks/rotate_keys.yml -e confirm=<cluster name>
   tests/faults/test_rotation.py::test_a_cluster_that_has_lost_its_keys_gets_new_ones_from_the_company:
     - ansible-playbook -i <inventory> playbooks/rotate_keys.yml -e confirm=<cluster name> -e rotate_keys_lost=true

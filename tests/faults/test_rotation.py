@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import http.client
 import json
 import shutil
@@ -22,7 +23,7 @@ from plainkube_lab.access import lab_folder
 from procedures import NAMESPACE, any_api, pod_spec, said, web_service
 
 PLAYBOOK = "playbooks/rotate_keys.yml"
-SEALED = {"plainkube_state_passphrase": "a passphrase for the rotation drill"}
+SEALED = {"plainkube_state_passphrase": hashlib.sha256(b"drill").hexdigest()}
 READER = "reader"
 SUBORDINATE = "basicConstraints=critical,CA:true,pathlen:0\nkeyUsage=critical,keyCertSign,cRLSign\n"
 
@@ -162,15 +163,18 @@ def test_a_check_shows_the_stages_and_changes_nothing(lab, before):
     assert (run.code, run.changed, (state(lab) / "secrets/generations.json").exists()) == (0, set(), False)
 
 
-def test_a_rotation_that_is_killed_in_each_stage_disturbs_no_client(lab, urls, before):
+def test_a_rotation_is_killed_in_two_stages_and_names_a_pod(lab, urls, before):
     with undisturbed(lab, urls):
         killed(lab, "trust", "Run etcd", 6)
         waiting = said(rotate(lab))
         assert "The rotation waits before the stage issue" in waiting
         assert f"Pod {READER}/{READER} may use the API" in waiting
         killed(lab, "issue", "Run the control plane", 15, rotate_keys_accept_dependents=True)
+
+
+def test_it_is_killed_in_the_last_stage_and_finished(lab, urls, before):
     with undisturbed(lab, urls):
-        killed(lab, "drop", "Run the kubelet", 4)
+        killed(lab, "drop", "Run the kubelet", 4, rotate_keys_accept_dependents=True)
         assert "These keys are replaced" in said(rotate(lab))
     assert stage(lab) is None
 

@@ -177,7 +177,7 @@ accounts:
     drops: {/etc/pam.d/common-auth: nullok}
   password-quality:
     does: New passwords need 14 characters of all four kinds.
-    rules: [package_pam_pwquality_installed, accounts_password_pam_?credit, accounts_password_pam_di*, accounts_password_pam_enforc*, accounts_password_pam_m*]
+    rules: [package_pam_pwquality_installed, "accounts_password_pam_?credit", accounts_password_pam_di*, accounts_password_pam_enf*, accounts_password_pam_m*]
     packages: [libpam-pwquality, cracklib-runtime]
     settings:
       /etc/security/pwquality.conf:

@@ -352,9 +352,9 @@ class Api:
             if status == 200 and not token:
                 return
 
-    def get(self, path: str) -> Object | None:
+    def get(self, path: str, accept: str = JSON) -> Object | None:
         """Return an object, or None if it does not exist. Raises ApiError."""
-        status, body = self.ask("get", path)
+        status, body = self._ask("get", path, None, {}, accept)
         if status == 404:
             return None
         if status != 200:

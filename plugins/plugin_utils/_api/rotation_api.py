@@ -78,7 +78,7 @@ def _unpublished(api: Api, folder: StateFolder) -> Iterator[str]:
         if found != wanted and published["metadata"]["namespace"] not in leaving:
             yield f"ConfigMap {dependents.title(published)} has other CAs"
     # Users can make the API servers trust further keys.
-    known = {key["kid"] for key in (api.get("/openid/v1/jwks") or {"keys": []})["keys"]}
+    known = {key["kid"] for key in (api.get("/openid/v1/jwks", "application/jwk-set+json") or {"keys": []})["keys"]}
     if known & key_ids(folder.bundle(SERVICE_ACCOUNT, trusted=False)) != key_ids(folder.bundle(SERVICE_ACCOUNT)):
         yield "/openid/v1/jwks has other service-account keys"
 

@@ -6,7 +6,7 @@
   plainkube.cluster._key_facts: {read: secrets}
   register: __rotate_keys_secrets
   no_log: true
-  when: rotate_keys_lost and cluster_is_control_plane
+  when: rotate_keys_lost | bool and cluster_is_control_plane
 
 - name: Plan the rotation
   plainkube.cluster._rotation_plan:
