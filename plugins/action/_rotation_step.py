@@ -50,6 +50,10 @@ KUBECONFIGS = (
     "Copies of admin.conf, and certificates that you have signed for people, stop working with the new CA. The state "
     "directory has the present admin.conf."
 )
+RESTORED = (
+    "The backup is from before the cluster's CA was rotated. Pods that the restore has started may have read the old "
+    "CA: restart those that use the API. CoreDNS and the ingress controller are being restarted."
+)
 
 
 def now() -> datetime:
@@ -134,8 +138,9 @@ class ActionModule(ProcedureAction):
     def _readers(self, api: Api, since: str) -> tuple[list[str], bool]:
         """Restart the cluster's own pods that need it. Return lines about the others, and whether any pod is left."""
         pods, own = rotation_api.early_readers(api, since), rotation_api.own_workloads(api)
-        early = [workload for workload in own if any(rotation_api.is_pod_of(pod, workload) for pod in pods)]
-        rotation_api.restart(api, early, since, self._given["deadline"])
+        for workload in own:
+            if not rotation_api.reloads(workload) and any(rotation_api.is_pod_of(pod, workload) for pod in pods):
+                rotation_api.restart(api, workload, since, self._given["deadline"])
         pods = rotation_api.early_readers(api, since)
         lines = [
             f"Pod {dependents.title(pod)} may use the API, and has started before it was given both CAs. Restart it, "
@@ -200,6 +205,12 @@ class ActionModule(ProcedureAction):
         return self._save(replace(folder.generations, needed=needed))
 
     def _tidy(self) -> bool:
+        """Kubelets start restored pods before the controllers have replaced the restored CA in the ConfigMaps."""
         with self.api(self._task_vars) as api:
+            if rotation_api.knows_former_ca(api, self._folder):
+                rotation_api.prove(api, self._folder, self._given["deadline"], extensions=False)
+                for workload in rotation_api.own_workloads(api):
+                    rotation_api.restart(api, workload, moment(now()))
+                self._warnings.append(RESTORED)
             rotation_api.tidy_extensions(api, self._folder)
             return api.writes > 0

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from datetime import datetime, timezone
 from functools import partial
 from itertools import islice
@@ -60,10 +60,20 @@ def going_key_ids(rotation: Rotation) -> set[str]:
     return key_ids(every) - key_ids(rotation.issuing(SERVICE_ACCOUNT).public)
 
 
-def prove(api: Api, folder: StateFolder, seconds: float) -> None:
-    """Wait until the API tells pods and extensions to trust what the folder does. Raises PlainkubeError."""
-    if missing := wait_for(lambda: [*_unpublished(api, folder), *tidy_extensions(api, folder)], seconds, PAUSE_SECONDS):
+def prove(api: Api, folder: StateFolder, seconds: float, extensions: bool = True) -> None:
+    """Wait until the API tells pods, and extensions, to trust what the folder does. Raises PlainkubeError."""
+
+    def faults() -> list[str]:
+        return [*_unpublished(api, folder), *(tidy_extensions(api, folder) if extensions else ())]
+
+    if missing := wait_for(faults, seconds, PAUSE_SECONDS):
         raise RotationError(f"The API has not taken the keys within {seconds:g} s: {shortened('; '.join(missing))}")
+
+
+def knows_former_ca(api: Api, folder: StateFolder) -> bool:
+    """Return whether the data is from before a rotation of the cluster's CA, and its extensions are not tidied yet."""
+    listed = x509.load_certificates((api.get(EXTENSIONS) or {}).get("data", {}).get("client-ca-file", "").encode())
+    return any(x509.public_digest(one.public_key()) in folder.generations.former for one in listed)
 
 
 def _unpublished(api: Api, folder: StateFolder) -> Iterator[str]:
@@ -123,15 +133,17 @@ def is_pod_of(pod: dependents.Object, workload: Object) -> bool:
     return same_namespace and selects(workload["spec"]["selector"], pod["metadata"].get("labels") or {})
 
 
-def restart(api: Api, workloads: Sequence[Object], since: str, seconds: float) -> None:
-    """Restart those of the cluster's own workloads that read the CA only once, and wait for their new pods."""
-    for workload in workloads:
-        if not RELOADS.items() <= workload["spec"]["template"]["metadata"].get("labels", {}).items():
-            change = {"spec": {"template": {"metadata": {"annotations": {RESTARTED: since}}}}}
-            api.apply({**objects.identity(workload), **change}, FIELD_MANAGER, force=True)
-            missing = wait_for(partial(_missing_pods, api, workload), seconds, PAUSE_SECONDS)
-            if missing:
-                raise RotationError(f"{title(workload)} has not restarted with both CAs: {missing}")
+def reloads(workload: Object) -> bool:
+    """Return whether one of the cluster's own workloads reads the CA again by itself."""
+    return bool(RELOADS.items() <= workload["spec"]["template"]["metadata"].get("labels", {}).items())
+
+
+def restart(api: Api, workload: Object, since: str, seconds: float = 0) -> None:
+    """Begin a rolling restart, once for each time since. With seconds, wait for the new pods."""
+    change = {"spec": {"template": {"metadata": {"annotations": {RESTARTED: since}}}}}
+    api.apply({**objects.identity(workload), **change}, FIELD_MANAGER, force=True)
+    if seconds and (missing := wait_for(partial(_missing_pods, api, workload), seconds, PAUSE_SECONDS)):
+        raise RotationError(f"{title(workload)} has not restarted with both CAs: {missing}")
 
 
 def _missing_pods(api: Api, workload: Object) -> str:

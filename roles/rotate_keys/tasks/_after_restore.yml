@@ -5,6 +5,6 @@
 - name: Take the retired keys away from the API servers
   ansible.builtin.import_tasks: _before_api.yml
 
-- name: Remove former CAs from those that API extensions trust
+- name: Replace former CAs in the restored objects
   plainkube.cluster._rotation_step: {step: tidy}
   run_once: true
