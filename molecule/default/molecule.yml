@@ -13,4 +13,5 @@ scenario:
     - idempotence
     - side_effect ../shared/unchanged.yml
     - verify
+    - side_effect keys.yml
     - destroy
