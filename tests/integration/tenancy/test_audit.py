@@ -390,6 +390,7 @@ def test_a_rule_of_ones_own(api_server: ApiServer, namespace: str, audit: Audit)
 def own_objects() -> list[Object]:
     """Return the CoreDNS Deployment and the binding for root on control-plane hosts, as the roles apply them."""
     access = (ROOT / "roles/control_plane/templates/objects/control-plane.yml.j2").read_text(encoding="utf-8")
+    access = plain_jinja().from_string(access).render(plainkube_oidc_providers=[])
     (binding,) = [one for one in yaml.safe_load_all(access) if one["metadata"]["name"] == "plainkube:host-admins"]
     parts = (ROOT / "roles/dns/templates/objects/coredns.yml.j2").read_text(encoding="utf-8").split("\n---\n")
     (template,) = [part for part in parts if "\nkind: Deployment\n" in f"\n{part}"]

@@ -19,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import preflight_io
 from api_servers import ApiServer
+from role_templates import plain_jinja
 from test_access import signing_request
 
 PATIENCE = 30
@@ -27,10 +28,11 @@ Object = dict[str, Any]
 
 
 def access_objects() -> list[Object]:
-    """Return the RBAC and admission rules of all components. These templates have no variables."""
+    """Return the RBAC and admission rules of all components. There is no OpenID provider."""
     names = [name for record in records().values() for name in record.get("rights", ())]
     files = [path for name in names for path in ROLES.glob(f"*/templates/{name}")]
-    return [thing for path in files for thing in yaml.safe_load_all(path.read_text(encoding="utf-8"))]
+    texts = (plain_jinja().from_string(path.read_text("utf-8")).render(plainkube_oidc_providers=[]) for path in files)
+    return [thing for text in texts for thing in yaml.safe_load_all(text)]
 
 
 def node(name: str, address: str = "192.0.2.11", **spec: Any) -> Object:
