@@ -35,7 +35,7 @@ ENCRYPTION = {
     "secret": True,
 }
 RECORDS = yaml.safe_load((CONTROL_PLANE / "component.yml").read_text(encoding="utf-8"))
-SHARED = [item for record in RECORDS.values() for item in record["files"] if "state_file" in item.get("content", "")]
+SHARED = [item for record in RECORDS.values() for item in record["files"] if "lookup(" in item.get("content", "")]
 HAND_OUT = [
     CONTRACT,
     {"plainkube.cluster.files": {"items": SHARED}, "run_once": True},
