@@ -15,7 +15,9 @@ RULE = re.compile(r'^\s*ip6? saddr (\{[^}]*\}|\S+) (.*?) ?accept comment "(.*)"$
 # Their addresses do not follow from the hosts of the inventory, so the addresses say more than the name.
 OF_THE_SITE = ("controller", "clients", "peers")
 ANYWHERE = ("0.0.0.0/0", "::/0")
-PROTOCOL_NAMES = {number: name for name, number in PROTOCOL_NUMBERS.items()}
+# Without /etc/protocols, nft only knows numbers.
+NUMBERS = {"icmp": "1", "tcp": "6", "udp": "17", "icmpv6": "58", "sctp": "132", **PROTOCOL_NUMBERS}
+PROTOCOL_NAMES = {number: name for name, number in NUMBERS.items()}
 
 
 def view(entries: Sequence[Mapping[str, Any]], allowed: str) -> dict[str, Any]:
@@ -28,7 +30,12 @@ def view(entries: Sequence[Mapping[str, Any]], allowed: str) -> dict[str, Any]:
     for source, traffic, purpose in RULE.findall(allowed):
         rules.setdefault((_traffic(traffic), purpose), {}).update(dict.fromkeys(_sources(source, sets)))
     dropped = [
-        {"from": address, "protocol": protocol, "port": port, "packets": item["elem"]["counter"]["packets"]}
+        {
+            "from": address,
+            "protocol": _traffic(str(protocol)),
+            "port": port,
+            "packets": item["elem"]["counter"]["packets"],
+        }
         for name in ("dropped_ipv4", "dropped_ipv6")
         for item in sets.get(name, ())
         for address, protocol, port in [item["elem"]["val"]["concat"]]
