@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import re
@@ -48,6 +49,10 @@ KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "ku
 ALL = os.environ.get("FAULTS") == "all"
 # Timeout in seconds for a run of site.yml, long enough for a busy machine.
 RUN_AT_MOST = 1800
+# Base64 prefixes of PEM private keys.
+ENCODED_KEYS = [
+    base64.b64encode(f"-----BEGIN {kind}PRIVATE KE".encode()).decode().rstrip("=")[:-1] for kind in ("", "EC ", "RSA ")
+]
 LOST_LEASE = re.compile(r"failed to renew lease.*deadline exceeded", re.IGNORECASE)
 RECAP = re.compile(r"^(\S+)\s+: ok=\d+\s+changed=(\d+)", re.MULTILINE)
 
@@ -262,6 +267,11 @@ def run_command(command: list[str], folder: Path, variables: Mapping[str, str]) 
     output = done.stdout + done.stderr
     changed = {match[1] for match in RECAP.finditer(output) if match[2] != "0"}
     return Run(done.returncode, output, time.monotonic() - begin, changed)
+
+
+def printed_keys(run: Run) -> list[str]:
+    """Return the headers of private keys in a run's output, also in base64, in which files are transferred."""
+    return [word for word in ("PRIVATE KEY-", *ENCODED_KEYS) if word in run.output]
 
 
 def api_at(lab: Lab, host: str) -> client.CoreV1Api:

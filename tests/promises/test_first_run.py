@@ -7,13 +7,9 @@ from __future__ import annotations
 import base64
 import re
 
-from faults_lab import Lab, Run
+from faults_lab import Lab, printed_keys
 from plainkube_lab.access import lab_folder
 
-# Base64 prefixes of PEM private keys.
-ENCODED_KEYS = [
-    base64.b64encode(f"-----BEGIN {kind}PRIVATE KE".encode()).decode().rstrip("=")[:-1] for kind in ("", "EC ", "RSA ")
-]
 # Every file with its change time, except for those that systemd's timers and Python's imports write by themselves.
 HOST_STATE = """set -e
 find /etc /opt /usr /var/lib -xdev -name __pycache__ -prune -o -path /var/lib/systemd -prune \\
@@ -30,11 +26,6 @@ def secrets_of(text: str) -> set[str]:
     keys = re.findall(r"-BEGIN [A-Z ]*PRIVATE KEY-+\n(.+?)\n-+END", whole, re.DOTALL)
     # A key's last line may contain only the public key, which also appears in certificates and CSRs.
     return {line for key in keys for line in key.splitlines()[:-1]}.union(encoded)
-
-
-def printed_keys(run: Run) -> list[str]:
-    """Return the headers of private keys in a run's output, also in base64, in which files are transferred."""
-    return [word for word in ("PRIVATE KEY-", *ENCODED_KEYS) if word in run.output]
 
 
 def state_of_hosts(lab: Lab) -> set[str]:

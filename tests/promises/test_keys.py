@@ -4,9 +4,8 @@
 
 from __future__ import annotations
 
-from faults_lab import Lab
+from faults_lab import Lab, printed_keys
 from plainkube_lab.access import lab_folder
-from test_first_run import printed_keys
 
 PLAYBOOK = "playbooks/rotate_keys.yml"
 KEYS = {"rotate_keys_only": ["etcd", "front-proxy", "signer", "encryption"], "verify_workload": False}
