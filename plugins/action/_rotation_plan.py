@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+    ENCRYPTION,
     END,
     KEYS,
     STAGES,
@@ -70,11 +71,9 @@ class ActionModule(ProcedureAction):
         refuse_to_lose(folder, passphrases_of(task_vars, self._templar)[0], task_vars)
         ends = bool(stages) and (given["roll_back"] or given["stop_after"] == END)
         lines = [f"Keys: {', '.join(kinds)}", *(f"Stage {stage}: {STAGES[stage]}" for stage in stages)]
-        lines += (
-            [f"End: delete the {'new' if given['roll_back'] else 'old'} keys, but keep the encryption key for backups"]
-            if ends
-            else []
-        )
+        if ends:
+            kept = ", but keep the encryption key for backups" if ENCRYPTION in kinds else ""
+            lines.append(f"End: delete the {'new' if given['roll_back'] else 'old'} keys{kept}")
         acts = bool(stages) and not self._task.check_mode
         return {
             "changed": False,
