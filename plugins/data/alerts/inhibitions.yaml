@@ -1,0 +1,2 @@
+---
+inhibit_rules: []
