@@ -59,14 +59,21 @@ def binaries(version: str) -> Path:
 
 
 def promtool() -> Path:
-    """Return the path of promtool, the Prometheus rule checker, from Debian's package."""
+    """Return the path of promtool, the Prometheus rule checker."""
+    return _debian_program("prometheus", "promtool")
+
+
+def alertmanager() -> Path:
+    """Return the path of Alertmanager."""
+    return _debian_program("prometheus-alertmanager", "prometheus-alertmanager")
+
+
+def _debian_program(package: str, name: str) -> Path:
     folder = made_once(
-        CACHE / "etcd" / "promtool",
-        lambda target: (unpack_debian("bookworm", target.parent, "prometheus") / "usr/bin/promtool").rename(
-            target / "promtool"
-        ),
+        CACHE / "etcd" / name,
+        lambda target: (unpack_debian("bookworm", target.parent, package) / "usr/bin" / name).rename(target / name),
     )
-    return folder / "promtool"
+    return folder / name
 
 
 def made_once(folder: Path, make: Callable[[Path], object]) -> Path:

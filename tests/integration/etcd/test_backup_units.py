@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -43,6 +44,15 @@ def test_the_service_is_sandboxed_and_the_units_are_sound(tmp_path: Path) -> Non
     assert judged.returncode == 0, judged.stdout
 
 
+def alert_of(rule: dict[str, Any], **labels: str) -> dict[str, Any]:
+    """Return the alert that promtool must see for a rule, with the labels filled into its annotations."""
+    texts = {
+        key: re.sub(r"\{\{ \$labels\.(\w+) \}\}", lambda match: labels[match[1]], text)
+        for key, text in rule["annotations"].items()
+    }
+    return {"exp_labels": {**rule["labels"], "cluster": NAME, **labels}, "exp_annotations": texts}
+
+
 def test_prometheus_takes_the_rules_and_they_fire_when_they_should(tmp_path: Path) -> None:
     template = ROLE / "templates/etc/plainkube/etcd-backup/prometheus-rules.yml.j2"
     values = {"etcd_backup_cluster": NAME, "etcd_backup_alert_hours": 3}
@@ -72,12 +82,7 @@ def test_prometheus_takes_the_rules_and_they_fire_when_they_should(tmp_path: Pat
     assert rules.keys() == wanted.keys()
     checks: list[dict[str, Any]] = []
     for name, (silent, fires) in wanted.items():
-        labels = {**rules[name]["labels"]}
-        if "max(" not in rules[name]["expr"]:
-            # Per-host alerts have an instance label; max() over all hosts drops the labels.
-            labels["cluster"] = NAME
-            labels.update({} if "absent(" in rules[name]["expr"] else {"instance": "etcd-1"})
-        fired = {"exp_labels": labels, "exp_annotations": rules[name]["annotations"]}
+        fired = alert_of(rules[name], **({} if name.endswith(("TooOld", "Absent")) else {"instance": "etcd-1"}))
         checks.append({"eval_time": f"{silent}h", "alertname": name, "exp_alerts": []})
         checks.append({"eval_time": f"{fires}h", "alertname": name, "exp_alerts": [fired]})
     test = {"interval": "5m", "input_series": given, "alert_rule_test": checks}
@@ -101,13 +106,13 @@ def test_a_certificate_that_nobody_renews_is_an_alert_a_month_before_its_end(tmp
     }
     given = [
         {
-            "series": f'plainkube_certificate_{end}_timestamp_seconds{{cluster="{NAME}",path="{path}"}}',
+            "series": f'plainkube_certificate_{end}_timestamp_seconds{{cluster="{NAME}",instance="a",path="{path}"}}',
             "values": numbers,
         }
         for path, pair in ends.items()
         for end, numbers in zip(("not_before", "not_after"), pair, strict=True)
     ]
-    fired = {"exp_labels": {**rule["labels"], "cluster": NAME, "path": "etcd"}, "exp_annotations": rule["annotations"]}
+    fired = alert_of(rule, instance="a", path="etcd")
     checks = [
         {"eval_time": f"{day}d", "alertname": "CertificateExpiresSoon", "exp_alerts": alerts}
         for day, alerts in ((334, []), (335, [fired]))

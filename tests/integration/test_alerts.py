@@ -1,0 +1,230 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The alerting rules in promtool, and their inhibitions in Alertmanager, with the cases of alerts/incidents.yml.
+
+Each case is a cluster in one shared Prometheus, so a rule that mixes up clusters fails too.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+import subprocess
+from pathlib import Path
+from urllib.request import ProxyHandler, Request, build_opener
+
+import pytest
+import yaml
+from alert_metrics import INCIDENT_METRICS, names, selectors
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts
+from etcd_servers import alertmanager, promtool
+from role_templates import CHECKOUT, plain_jinja
+from server_ports import free_port
+
+DATA = Path(__file__).with_name("alerts")
+CASES = yaml.safe_load((DATA / "incidents.yml").read_bytes())
+HEALTHY = {
+    series.replace("HOST", host): value
+    for series, value in yaml.safe_load((DATA / "healthy.yml").read_bytes()).items()
+    for host in "abc"
+}
+BACKUP_RULES = CHECKOUT / "roles/etcd_backup/templates/etc/plainkube/etcd-backup/prometheus-rules.yml.j2"
+# In minutes from the start of an incident. There are two scrapes in a minute.
+FIRST, LAST = -5, 29
+
+
+def backup_groups(cluster):
+    template = plain_jinja().from_string(BACKUP_RULES.read_text(encoding="utf-8"))
+    return yaml.safe_load(template.render(etcd_backup_cluster=cluster, etcd_backup_alert_hours=3))["groups"]
+
+
+RULES = {rule["alert"]: rule for group in alerts.groups() + backup_groups("any") for rule in group["rules"]}
+
+
+def parsed(series):
+    return series.partition("{")[0], dict(re.findall(r'(\w+)="([^"]*)"', series))
+
+
+def written(name, labels):
+    return name + "{" + ",".join(f'{key}="{value}"' for key, value in labels.items()) + "}"
+
+
+def matches(selector, series):
+    (pattern, wanted), (name, labels) = parsed(selector), parsed(series)
+    return re.fullmatch(pattern, name) and all(re.fullmatch(wanted[key], labels.get(key, "")) for key in wanted)
+
+
+def samples(healthy, change):
+    """Return the values of a series in the notation of promtool."""
+    steps = change if isinstance(change, dict) else {0: change}
+    values, step, value = ["_"], healthy, 0
+    for scrape in range(FIRST * 2, LAST * 2 + 1):
+        step = steps.get(scrape / 2, step)
+        step = healthy if step == "healthy" else step
+        if step == "gone":
+            values.append("_" if values[-1] in ("_", "stale") else "stale")
+        else:
+            value = value + int(step) if isinstance(step, str) else step
+            values.append(str(value))
+    return " ".join(values[1:])
+
+
+def input_series(cluster, case):
+    changes = {series: {} for series in HEALTHY}
+    for selector, change in case.get("series", {}).items():
+        changes |= dict.fromkeys([series for series in HEALTHY if matches(selector, series)] or [selector], change)
+    for series, change in changes.items():
+        name, labels = parsed(series)
+        yield {
+            "series": written(name, {**labels, "cluster": cluster}),
+            "values": samples(HEALTHY.get(series, "gone"), change),
+        }
+
+
+def firing(cluster, case):
+    """Yield the labels of each alert of a case, and its first and last minute."""
+    for alert, minutes in case.get("fires", {}).items():
+        name, labels = parsed(alert)
+        first, last = minutes if isinstance(minutes, list) else (minutes, LAST)
+        yield {"alertname": name, "cluster": cluster, **labels, **RULES[name]["labels"]}, first, last
+
+
+def check(expression, minute, expected):
+    found = [{"labels": written("", labels), "value": 1} for labels in expected]
+    return {
+        "expr": f"group without (alertstate) ({expression})",
+        "eval_time": f"{minute - FIRST}m",
+        "exp_samples": found,
+    }
+
+
+def checks(cluster, case):
+    expected = list(firing(cluster, case))
+    ever = f'count_over_time(ALERTS{{alertstate="firing", cluster="{cluster}"}}[1h])'
+    yield check(ever, LAST, [labels for labels, _first, _last in expected])
+    for labels, first, last in expected:
+        alert = written("ALERTS", {**labels, "alertstate": "firing"})
+        yield check(f"count_over_time({alert}[1h])", first - 2, [])
+        yield check(f"count_over_time({alert}[{(last - first) * 60 + 1}s]) == {(last - first) * 2 + 1}", last, [labels])
+        if last < LAST:
+            yield check(alert, last + 2, [])
+
+
+def run_promtool(folder, groups, series, expected):
+    test = {"interval": "30s", "input_series": series, "promql_expr_test": expected}
+    (folder / "rules.yml").write_text(json.dumps({"groups": groups}))
+    (folder / "test.yml").write_text(
+        json.dumps({"rule_files": ["rules.yml"], "evaluation_interval": "30s", "tests": [test]})
+    )
+    command = [promtool(), "test", "rules", "test.yml"]
+    done = subprocess.run(command, check=False, cwd=folder, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_each_incident_fires_its_alerts_in_time_and_no_others(tmp_path):
+    groups = alerts.with_runbook(alerts.groups(), "https://example.org/alerts.html")
+    for cluster, case in CASES.items():
+        if not case or "plainkube_" in str(case):
+            groups += backup_groups(cluster)
+    series = [one for cluster, case in CASES.items() for one in input_series(cluster, case)]
+    run_promtool(tmp_path, groups, series, [one for cluster, case in CASES.items() for one in checks(cluster, case)])
+
+
+def test_a_prometheus_without_any_cluster_says_so(tmp_path):
+    blind = {"alertname": "MonitoringBlind", "job": "any job", "severity": "critical"}
+    series = [{"series": 'up{job="another", node="a"}', "values": "0x20"}]
+    run_promtool(tmp_path, alerts.groups(), series, [check('ALERTS{alertstate="firing"}', 1, [blind])])
+
+
+def test_each_rule_has_an_incident_and_healthy_series():
+    fired = {labels["alertname"] for case in CASES.values() for labels, *_minutes in firing("", case)}
+    assert [rule["alert"] for group in alerts.groups() for rule in group["rules"] if rule["alert"] not in fired] == []
+    used = {name for rule in RULES.values() for selector in selectors(rule["expr"]) for name in names(selector)}
+    healthy = {parsed(series)[0] for series in HEALTHY}
+    assert healthy <= used
+    assert [name for name in used - healthy if not INCIDENT_METRICS.fullmatch(name)] == []
+
+
+def test_each_alert_names_its_object_its_effect_and_what_to_do():
+    for name, rule in RULES.items():
+        assert rule["labels"] in ({"severity": "critical"}, {"severity": "warning"}), name
+        assert list(rule["annotations"]) == ["summary", "description", "action"], name
+    for case in CASES.values():
+        for labels, *_minutes in firing("", case):
+            text = " ".join(RULES[labels["alertname"]]["annotations"].values())
+            assert set(re.findall(r"\$labels\.(\w+)", text)) <= labels.keys(), labels
+
+
+def test_inhibitions_name_alerts_that_exist():
+    named = "|".join(re.findall(r'alertname[!=~]+"([^"]+)"', str(alerts.inhibitions())))
+    assert set(named.split("|")) <= RULES.keys()
+
+
+@pytest.fixture
+def ask_alertmanager(tmp_path):
+    """Start an Alertmanager with the inhibitions, and return a function that calls its API."""
+    settings = {"route": {"receiver": "none"}, "receivers": [{"name": "none"}], "inhibit_rules": alerts.inhibitions()}
+    (tmp_path / "settings.yml").write_text(json.dumps(settings))
+    address = f"127.0.0.1:{free_port()}"
+
+    def ask(path, body=None):
+        data = body and json.dumps(body).encode()
+        request = Request(f"http://{address}/api/v2/{path}", data, {"Content-Type": "application/json"})
+        with build_opener(ProxyHandler({})).open(request, timeout=60) as answer:
+            return json.loads(answer.read() or "null")
+
+    def is_starting():
+        with contextlib.suppress(OSError):
+            return not ask("status")
+        return True
+
+    options = ["--config.file=settings.yml", "--storage.path=.", "--cluster.listen-address="]
+    with subprocess.Popen([alertmanager(), *options, f"--web.listen-address={address}"], cwd=tmp_path) as process:
+        try:
+            assert not wait_for(is_starting, 60, 0.1)
+            yield ask
+        finally:
+            process.kill()
+
+
+def test_a_cause_holds_back_its_consequences_and_nothing_else(ask_alertmanager):
+    """Each minute at which an alert starts is a cluster of its own, so a late cause holds nothing back."""
+    sent, wanted = [], {}
+    for name, case in CASES.items():
+        if expected := list(firing(name, case)):
+            wanted[name] = set(case.get("pages") or (labels["alertname"] for labels, *_minutes in expected))
+        for minute in {first for _labels, first, _last in expected}:
+            active = [labels for labels, first, last in expected if first <= minute <= last]
+            sent += [{"labels": {**labels, "cluster": f"{name} {minute}", "case": name}} for labels in active]
+    ask_alertmanager("alerts", sent)
+
+    def pages():
+        found = {}
+        for alert in ask_alertmanager("alerts?inhibited=false"):
+            found.setdefault(alert["labels"]["case"], set()).add(alert["labels"]["alertname"])
+        return found
+
+    wait_for(lambda: pages() != wanted, 30, 0.1)
+    assert pages() == wanted
+
+
+def test_each_link_leads_to_a_section_without_templates():
+    groups = alerts.groups() + backup_groups("any")
+    linked = [rule for group in alerts.with_runbook(groups, "/alerts.html") for rule in group["rules"]]
+    page = alerts.page(groups)
+    sections = [f"/alerts.html#{anchor}" for anchor in re.findall(r'<section id="(\w+)"', page)]
+    assert [rule["annotations"]["runbook_url"] for rule in linked] == sections
+    assert len(set(sections)) == len(sections)
+    assert "runbook_url" not in str(groups)
+    assert "{{" not in page
+    assert "<code>kubectl describe node &lt;node&gt;</code>" in page
+
+
+def test_the_text_of_a_rule_stays_text_on_the_page():
+    text = '<script>"'
+    rule = {"alert": text, "expr": text, "for": text, "labels": {"severity": text}, "annotations": {"action": text}}
+    page = alerts.page([{"name": text, "rules": [rule, {"record": "sum", "expr": "1"}]}])
+    assert "<script" not in page.lower()
+    assert page.count("<section") == 1
