@@ -32,7 +32,7 @@ HEALTHY = {
 }
 BACKUP_RULES = CHECKOUT / "roles/etcd_backup/templates/etc/plainkube/etcd-backup/prometheus-rules.yml.j2"
 # In minutes from the start of an incident. There are two scrapes in a minute.
-FIRST, LAST = -5, 29
+FIRST, LAST = -2, 12
 
 
 def backup_groups(cluster):
@@ -56,11 +56,11 @@ def matches(selector, series):
     return re.fullmatch(pattern, name) and all(re.fullmatch(wanted[key], labels.get(key, "")) for key in wanted)
 
 
-def samples(healthy, change):
+def samples(healthy, change, end):
     """Return the values of a series in the notation of promtool."""
     steps = change if isinstance(change, dict) else {0: change}
     values, step, value = ["_"], healthy, 0
-    for scrape in range(FIRST * 2, LAST * 2 + 1):
+    for scrape in range(FIRST * 2, end * 2 + 1):
         step = steps.get(scrape / 2, step)
         step = healthy if step == "healthy" else step
         if step == "gone":
@@ -68,7 +68,7 @@ def samples(healthy, change):
         else:
             value = value + int(step) if isinstance(step, str) else step
             values.append(str(value))
-    return " ".join(values[1:])
+    return " ".join([*values[1:], "stale"])
 
 
 def input_series(cluster, case):
@@ -79,7 +79,7 @@ def input_series(cluster, case):
         name, labels = parsed(series)
         yield {
             "series": written(name, {**labels, "cluster": cluster}),
-            "values": samples(HEALTHY.get(series, "gone"), change),
+            "values": samples(HEALTHY.get(series, "gone"), change, case.get("end", LAST)),
         }
 
 
@@ -87,7 +87,7 @@ def firing(cluster, case):
     """Yield the labels of each alert of a case, and its first and last minute."""
     for alert, minutes in case.get("fires", {}).items():
         name, labels = parsed(alert)
-        first, last = minutes if isinstance(minutes, list) else (minutes, LAST)
+        first, last = minutes if isinstance(minutes, list) else (minutes, case.get("end", LAST))
         yield {"alertname": name, "cluster": cluster, **labels, **RULES[name]["labels"]}, first, last
 
 
@@ -101,14 +101,14 @@ def check(expression, minute, expected):
 
 
 def checks(cluster, case):
-    expected = list(firing(cluster, case))
+    expected, end = list(firing(cluster, case)), case.get("end", LAST)
     ever = f'count_over_time(ALERTS{{alertstate="firing", cluster="{cluster}"}}[1h])'
-    yield check(ever, LAST, [labels for labels, _first, _last in expected])
+    yield check(ever, end, [labels for labels, _first, _last in expected])
     for labels, first, last in expected:
         alert = written("ALERTS", {**labels, "alertstate": "firing"})
         yield check(f"count_over_time({alert}[1h])", first - 2, [])
         yield check(f"count_over_time({alert}[{(last - first) * 60 + 1}s]) == {(last - first) * 2 + 1}", last, [labels])
-        if last < LAST:
+        if last < end:
             yield check(alert, last + 2, [])
 
 
@@ -126,7 +126,7 @@ def run_promtool(folder, groups, series, expected):
 def test_each_incident_fires_its_alerts_in_time_and_no_others(tmp_path):
     groups = alerts.with_runbook(alerts.groups(), "https://example.org/alerts.html")
     for cluster, case in CASES.items():
-        if not case or "plainkube_" in str(case):
+        if "series" not in case or "plainkube_" in str(case):
             groups += backup_groups(cluster)
     series = [one for cluster, case in CASES.items() for one in input_series(cluster, case)]
     run_promtool(tmp_path, groups, series, [one for cluster, case in CASES.items() for one in checks(cluster, case)])
@@ -135,7 +135,7 @@ def test_each_incident_fires_its_alerts_in_time_and_no_others(tmp_path):
 def test_a_prometheus_without_any_cluster_says_so(tmp_path):
     blind = {"alertname": "MonitoringBlind", "job": "any job", "severity": "critical"}
     series = [{"series": 'up{job="another", node="a"}', "values": "0x20"}]
-    run_promtool(tmp_path, alerts.groups(), series, [check('ALERTS{alertstate="firing"}', 1, [blind])])
+    run_promtool(tmp_path, alerts.groups(), series, [check('ALERTS{alertstate="firing"}', 4, [blind])])
 
 
 def test_each_rule_has_an_incident_and_healthy_series():

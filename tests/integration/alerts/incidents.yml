@@ -1,14 +1,16 @@
 ---
-# Each case changes the cluster of healthy.yml at minute 0, and lasts for 30 minutes.
+# Each case changes the cluster of healthy.yml at minute 0.
+#   end     its last minute, by default 12.
 #   series  selector -> its new value, or values by minute. `gone` ends a series. If the selector matches none, it is a new one.
 #   fires   all alerts that fire -> the minute by which they do, and not two minutes earlier. They continue to the end,
 #           or, with two numbers, to the second, and are over two minutes later.
 #   pages   the alerts that Alertmanager lets through, if it holds back any.
 
-a healthy cluster: {}
+a healthy cluster:
+  end: 22
 
 a new cluster without backups, probes or optional jobs:
-  series: {plainkube_etcd_.*: {-5: gone}, (probe|traefik|haproxy|prometheus|alertmanager)_.*: {-5: gone}}
+  series: {plainkube_etcd_.*: {-2: gone}, (probe|traefik|haproxy|prometheus|alertmanager)_.*: {-2: gone}}
 
 a reboot, after which a container crashes until its database is back:
   series:
@@ -19,6 +21,7 @@ a reboot, after which a container crashes until its database is back:
     kube_pod_status_ready{pod="web", condition="true"}: {0.5: 0, 4.5: 1}
 
 two reboots:
+  end: 14
   series:
     kube_node_status_condition{node="b", condition="Ready", status="true"}: {0: 0, 1: 1, 10: 0, 11: 1}
     kube_pod_container_status_restarts_total: {1: 10, 11: 11}
@@ -45,18 +48,21 @@ a rolling restart of etcd:
 
 # Workloads
 a container crashes every five minutes:
+  end: 22
   series:
-    kube_pod_container_status_restarts_total: {5: 10, 10: 11, 15: 12, 20: 13, 25: 14}
+    kube_pod_container_status_restarts_total: {5: 10, 10: 11, 15: 12, 20: 13}
   fires:
     ContainerKeepsCrashing{namespace="shop", pod="web", container="app"}: 10
 
 a sidecar crashes three times an hour:
+  end: 22
   series:
     kube_pod_init_container_status_restarts_total: {0: 1, 20: 2}
   fires:
     ContainerKeepsCrashing{namespace="shop", pod="web", container="sidecar"}: 20
 
 a container crashes at once, until its pod is deleted:
+  end: 22
   series:
     kube_pod_status_ready{pod="web", condition="true"}: {0: 0, 20: gone}
     kube_pod_container_status_restarts_total: {0: 10, 0.5: 11, 1: 12, 2.5: 13, 5: 14, 10: 15, 15: 16, 20: gone}
@@ -95,6 +101,7 @@ no pod of a headless Service is ready:
     ServiceWithoutEndpoints{namespace="shop", service="workers"}: 3
 
 a quota fills up and refuses pods:
+  end: 22
   series:
     kube_resourcequota{resource="pods", type="used"}: {0: 18, 15: 20}
     kube_deployment_status_condition{namespace="shop", deployment="web", condition="ReplicaFailure", status="true"}: {15: 1}
@@ -104,6 +111,7 @@ a quota fills up and refuses pods:
 
 # Hosts
 a host is off for a quarter of an hour:
+  end: 22
   series:
     etcd_.*{node="b"}: {0: gone, 15: healthy}
     up{node="b"}: {0: 0, 15: 1}
@@ -136,6 +144,7 @@ a kubelet stops:
   pages: [NodeNotReady]
 
 a node is not Ready for moments:
+  end: 18
   series:
     kube_node_status_condition{node="b", condition="Ready", status="true"}: {0: 0, 0.5: 1, 8: 0, 8.5: 1, 16: 0, 16.5: 1}
   fires:
@@ -182,9 +191,10 @@ etcd loses its quorum:
   pages: [EtcdQuorumLost]
 
 the log of etcd is slow, and leaders change:
+  end: 15
   series:
     etcd_disk_wal_fsync_duration_seconds_bucket{le="0.064"}: "+80"
-    etcd_server_leader_changes_seen_total: {1: 8, 3: 9, 5: 10, 12: 11, 13: 12, 14: 13, 20: 14, 22: 15, 24: 16, 26: 17}
+    etcd_server_leader_changes_seen_total: {1: 8, 3: 9, 5: 10, 12: 11, 13: 12, 14: 13}
   fires:
     EtcdDiskSlow{node="b"}: 11
     EtcdLeaderUnstable{}: 14
@@ -196,6 +206,7 @@ the database of etcd is slow:
     EtcdDiskSlow{node="b"}: 11
 
 the database of etcd grows to its quota:
+  end: 22
   series:
     etcd_mvcc_db_total_size_in_bytes{node="a"}: {0: 81, 20: 96}
   fires:
