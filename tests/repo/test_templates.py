@@ -116,7 +116,8 @@ def test_a_template_renders_for_every_host(template: Path, inventory: str) -> No
     for name, variables in variables_of(role_of(template), inventory).items():
         rendered = rendered_with(template, variables)
         assert rendered.strip(), name
-        assert "{{" not in rendered, (name, rendered)
+        # Prometheus fills labels into the texts of alerts.
+        assert "{{" not in rendered.replace("{{ $labels.", ""), (name, rendered)
         assert "{%" not in rendered, (name, rendered)
         if template.with_suffix("").suffix in (".yml", ".yaml", ".conflist", ".json"):
             assert list(yaml.safe_load_all(rendered)), (name, rendered)
