@@ -21,6 +21,11 @@ inhibit_rules:
     target_matchers: ['alertname=~"MonitoringBlind|ScrapeFailing"']
     equal: [cluster]
 
+  # Every API server uses every member.
+  - source_matchers: ['alertname="EtcdMemberWithoutLeader"']
+    target_matchers: ['alertname="ApiRequestsFailing"']
+    equal: [cluster]
+
   - source_matchers: ['alertname="EtcdDatabaseFull"']
     target_matchers: ['alertname=~"EtcdDatabaseAlmostFull|ApiRequestsFailing"']
     equal: [cluster]
@@ -28,6 +33,10 @@ inhibit_rules:
   # Other components ask the API whether Prometheus may scrape them.
   - source_matchers: ['alertname="ControlPlaneDown"', 'job="apiserver"']
     target_matchers: ['alertname=~"MonitoringBlind|ScrapeFailing"']
+    equal: [cluster]
+
+  - source_matchers: ['alertname="ControlPlaneDown"', 'job="apiserver"']
+    target_matchers: ['alertname="ServiceWithoutEndpoints"', 'namespace="default"', 'service="kubernetes"']
     equal: [cluster]
 
   - source_matchers: ['alertname="ControlPlaneDown"']

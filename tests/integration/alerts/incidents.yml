@@ -173,8 +173,11 @@ an etcd member stops:
 an etcd member is cut off:
   series:
     etcd_server_has_leader{node="b"}: 0
+    apiserver_request_total{job="apiserver", node="a", code="504"}: "+100"
   fires:
     EtcdMemberWithoutLeader{node="b"}: 2
+    ApiRequestsFailing{node="a"}: 4
+  pages: [EtcdMemberWithoutLeader]
 
 etcd loses its quorum:
   series:
@@ -230,7 +233,11 @@ all schedulers stop:
 all API servers stop:
   series:
     up{job="apiserver|kubelet"}: {0: 0, 5: 1}
+    kube_service_info{namespace="default", service="kubernetes", cluster_ip="10.96.0.1"}: 1
+    kube_endpointslice_info{namespace="default", endpointslice="kubernetes"}: 1
+    kube_endpointslice_endpoints{namespace="default", endpointslice="kubernetes", ready="true"}: {5: 1}
   fires:
+    ServiceWithoutEndpoints{namespace="default", service="kubernetes"}: [3, 4]
     ControlPlaneDown{job="apiserver"}: [2, 4]
     MonitoringBlind{job="apiserver"}: [3, 4]
     MonitoringBlind{job="kubelet"}: [3, 4]
