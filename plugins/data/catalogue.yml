@@ -276,6 +276,38 @@ artifacts:
     url: https://raw.githubusercontent.com/nginx/kubernetes-ingress/v{version}/deploy/crds.yaml
     members: [crds.yaml]
 
+  # For kubectl top and autoscaling.
+  - names: [metrics-server]
+    versions: ["0.8.1"]
+    on_demand: true
+    kind: image
+    file: metrics-server-{version}-linux-{arch}.tar
+    image:
+      reference: registry.k8s.io/metrics-server/metrics-server:v{version}
+      digests: {"0.8.1": "sha256:b2d2efaf5ac3b366ed0f839d2412a2c4279d4fc2a2a733f12c52133faed36c41"}
+      entrypoint: [/metrics-server]
+      user: "65534:65534"
+    build:
+      module: sigs.k8s.io/metrics-server
+      packages: {metrics-server: sigs.k8s.io/metrics-server/cmd/metrics-server}
+      variables: {k8s.io/client-go/pkg/version.gitVersion: "v{version}"}
+
+  # Metrics about the objects in the API.
+  - names: [kube-state-metrics]
+    versions: ["2.19.1"]
+    on_demand: true
+    kind: image
+    file: kube-state-metrics-{version}-linux-{arch}.tar
+    image:
+      reference: registry.k8s.io/kube-state-metrics/kube-state-metrics:v{version}
+      digests: {"2.19.1": "sha256:85108987d044b18a098126732f98602df408888c0f7d456241f5abefb9744bc1"}
+      entrypoint: [/kube-state-metrics]
+      user: "65534:65534"
+    build:
+      module: k8s.io/kube-state-metrics/v2
+      packages: {kube-state-metrics: k8s.io/kube-state-metrics/v2}
+      variables: {github.com/prometheus/common/version.Version: "v{version}"}
+
   - names: [pause]
     versions: ["3.10.2"]
     kind: image
@@ -325,6 +357,8 @@ compatibility:
     pause: ["3.10.2"]
     agnhost: ["2.66.1"]
     nginx-ingress: ["5.5.4"]
+    metrics-server: ["0.8.1"]
+    kube-state-metrics: ["2.19.1"]
   "1.36":
     <<: *together
     etcd: ["3.6.14"]
