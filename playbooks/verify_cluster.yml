@@ -25,11 +25,11 @@
         verify_maximum_age_hours: 0
         cluster_etcd_watch_seconds: 5
 
-- name: Verify the edge
+- name: Verify the hosts outside the cluster
   hosts: _plainkube_and_edge:!_plainkube_hosts
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Verify the edge
+    - name: Verify the hosts outside the cluster
       ansible.builtin.import_role: {name: plainkube.cluster.edge, tasks_from: verify, public: true}

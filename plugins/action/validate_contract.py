@@ -36,10 +36,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.firewa
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
     GROUP_VARIABLES,
     Inventory,
+    group_variables,
+    members_of,
     play_groups,
     zone_warnings,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import facts_without, leaving_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.monitoring import monitoring_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     role_input_faults,
     unknown_inputs,
@@ -136,7 +139,9 @@ class ActionModule(ActionBase):
         of_play = {name: task_vars[name] for name in task_vars if name.startswith(PREFIX) and name not in given_here}
         everywhere = {**defaults, **of_play}
         own = self._rendered(here, everywhere, given_here, specification, [])
-        members = {name for variable in GROUP_VARIABLES.values() for name in groups.get(str(own.get(variable)), ())}
+        members = {
+            name for variable in group_variables(own).values() for name in groups.get(str(own.get(variable)), ())
+        }
         # The variables of other hosts may be in a vault that this run cannot open.
         members = members or set(task_vars["ansible_play_hosts_all"])
         given = {name: task_vars["hostvars"].raw_get(name) for name in task_vars["hostvars"] if name in members}
@@ -165,7 +170,8 @@ class ActionModule(ActionBase):
         result["changed"] = False
         if faults:
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
-        warnings += zone_warnings(hosts, groups.get(str(own.get("plainkube_etcd_group")), []))
+        inside = members_of(Inventory(groups, hosts, set_names), own, "etcd", "control_plane", "workers")
+        warnings += zone_warnings({name: hosts[name] for name in inside}, groups[str(own["plainkube_etcd_group"])])
         result["warnings"] = [*warnings, *tag_warnings(task_vars["ansible_run_tags"], self._task.tags)]
         # The host that runs this task may not belong to the cluster.
         member = min(groups[str(own["plainkube_control_plane_group"])])
@@ -222,6 +228,7 @@ class ActionModule(ActionBase):
             *meaning_faults(specification, values, spellings.place),
             *router_password_faults(values, hosts, edge_hosts),
             *firewall_faults(values, own),
+            *monitoring_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
         return faults, [

@@ -75,7 +75,7 @@ derived:
 converted:
   cluster_topology:
     successor: cluster_facts.topology
-    value: "{{ cluster_facts.topology | dict2items | rejectattr('key', 'eq', 'kinds') | items2dict }}"
+    value: "{{ cluster_facts.topology | dict2items | rejectattr('key', 'in', ['kinds', 'monitoring']) | items2dict }}"
   cluster_network:
     successor: cluster_facts.network
     value: "{{ cluster_facts.network | combine({'checks': cluster_facts.network.units | map('splitext') | map('first') | list}) }}"

@@ -39,7 +39,12 @@ from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.plugins.lookup import LookupBase
 from ansible.vars.manager import VariableManager
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES, own_groups
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
+    GROUP_VARIABLES,
+    MONITORING,
+    group_variables,
+    own_groups,
+)
 
 
 @functools.cache
@@ -74,4 +79,5 @@ class LookupModule(LookupBase):
             given = _from_sources(self._loader, tuple(variables["ansible_inventory_sources"]))(host)
         known = {**variables, **given}
         templar = self._templar.copy_with_new_env(available_variables=known)
-        return {role: str(templar.template(known.get(name, role))) for role, name in GROUP_VARIABLES.items()}
+        named = group_variables({MONITORING: templar.template(known.get(MONITORING))})
+        return {role: str(templar.template(known.get(name, role))) for role, name in named.items()}

@@ -27,12 +27,12 @@ RETURN = r"""
 topology:
   description:
     - Lists of hosts with C(name), C(address), C(address_ipv6) and C(zone), sorted by name, under the keys C(etcd),
-      C(control_plane), C(workers), C(nodes) (control plane and workers), C(ingress), C(edge), and C(all) (without the
-      edge hosts).
+      C(control_plane), C(workers), C(nodes) (control plane and workers), C(ingress), C(edge), C(monitoring), and C(all)
+      (etcd members and nodes).
     - C(kinds) has a list for each host by its name, with some of C(hosts), C(and_edge), C(etcd), C(control_plane),
-      C(first_control_plane), C(workers), C(nodes), C(ingress) and C(edge). An edge host is not one of C(hosts).
-      C(and_edge) has both. The role C(cluster) adds each host to groups with these names and the prefix C(cluster_),
-      except to those that have hosts in the inventory.
+      C(first_control_plane), C(workers), C(nodes), C(ingress), C(edge) and C(monitoring). C(hosts) are the etcd members
+      and nodes, and C(and_edge) has every host. The role C(cluster) adds each host to groups with these names and the
+      prefix C(cluster_), except to those that have hosts in the inventory.
   type: dict
 needed_hosts:
   description: The names of the etcd and control-plane hosts. No run changes anything while one of them is unreachable.

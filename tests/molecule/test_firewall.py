@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from lab_cluster import CHECKOUT, connect, description, install, inventory, members
 
-GROUPS = ("etcd", "control_plane", "nodes", "ingress", "edge")
+GROUPS = ("etcd", "control_plane", "nodes", "ingress", "edge", "monitoring")
 TABLE = "table inet host_firewall"
 UNLISTED = 8099
 UNIT = "test-unlisted-port"

@@ -30,6 +30,7 @@ CONDITIONS: dict[str, str] = {
     "ingress": "for each instance in `plainkube_ingress_instances`",
     "edge": "for each service in `plainkube_edge_services`",
     "edge_address": "with `plainkube_edge_address`",
+    "metrics": "with `plainkube_metrics`",
 }
 
 
@@ -70,6 +71,7 @@ CLUSTER: dict[str, Any] = {
     "ingress_instances": [],
     "edge_services": [],
     "edge_address": "",
+    "metrics": False,
 }
 TUNNELS = ("vxlan", "wireguard")
 INGRESS_PORTS = {"{ingress_http}": "http_port", "{ingress_https}": "https_port", "{ingress_ping}": "ping_port"}
@@ -82,7 +84,7 @@ def all_ports() -> list[Port]:
     """Return the ports of all components' records."""
     return [
         Port(
-            record["hosts"],
+            "hosts" if record["hosts"] == "and_edge" else record["hosts"],
             tuple(entry.get("from", ["itself"])),
             entry.get("protocol", "tcp"),
             str(entry.get("port", "")),
@@ -145,6 +147,7 @@ def conditions(cluster: Cluster) -> set[str]:
         "ingress": bool(meant["ingress_instances"]),
         "edge": bool(meant["edge_services"]),
         "edge_address": bool(meant["edge_address"]),
+        "metrics": bool(meant["metrics"]),
     }
     return {name for name, holds in held.items() if holds}
 

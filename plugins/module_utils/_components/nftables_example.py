@@ -31,6 +31,7 @@ define ETCD = {{ 192.0.2.11, 192.0.2.12, 192.0.2.13 }}
 define CONTROL_PLANE = {{ 192.0.2.11, 192.0.2.12, 192.0.2.13 }}
 define NODES = {{ 192.0.2.11, 192.0.2.12, 192.0.2.13, 192.0.2.21 }}
 define EDGE = {{ 127.0.0.1 }}
+define MONITORING = {{ 127.0.0.1 }}
 # plainkube_bgp_peers
 define PEERS = {{ 127.0.0.1 }}
 # plainkube_pod_cidr, and plainkube_pod_cidr_ipv6
@@ -101,7 +102,7 @@ def _rules(row: Port) -> Iterator[str]:
     """Yield a comment, and a rule for each address family in which the port is reached."""
     condition = CONDITIONS[row.only].replace("`", "")
     yield f"# {row.purpose}" + (f" ({condition})" if condition else "")
-    sources = ("etcd", "nodes", "edge") if row.sources == ("hosts",) else row.sources
+    sources = ("etcd", "nodes", "edge", "monitoring") if row.sources == ("hosts",) else row.sources
     yield f"ip saddr {_any_of([source.upper() for source in sources])} {_traffic(row)} accept"
     ipv6 = [f"{source.upper()}_IPV6" for source in sources if source in WITH_IPV6]
     if ipv6 and row.port and (row.address == EVERY_ADDRESS or row.program in ("", "sshd")):

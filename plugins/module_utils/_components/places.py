@@ -15,13 +15,14 @@ PLACES: dict[str, str] = {
     "nodes": "nodes",
     "ingress": "ingress hosts",
     "edge": "edge hosts",
+    "monitoring": "monitoring hosts",
     "pods": "pods",
     "controller": "the controller",
     "clients": "your clients",
     "peers": "your routers",
     "itself": "the host itself",
 }
-GROUPS = ("etcd", "control_plane", "nodes", "ingress", "edge")
+GROUPS = ("etcd", "control_plane", "nodes", "ingress", "edge", "monitoring")
 # The protocols that have ports, and the numbers of those whose names nftables only knows from /etc/protocols.
 WITH_PORTS = ("tcp", "udp", "sctp")
 PROTOCOL_NUMBERS = {"vrrp": "112", "ipip": "4", "gre": "47", "esp": "50"}

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, ingress_instances
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import address_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING, group_variables
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.networks import UNITS, network_traits
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import (
     Hosts,
@@ -30,7 +30,8 @@ def derived_facts(
 
     shared: the contract's variables of any host, with defaults. hostvars: each host's variables, with or without them.
     """
-    hosts = topology(hostvars, groups, *(str(shared[variable]) for variable in GROUP_VARIABLES.values()))
+    variables = group_variables({MONITORING: shared[MONITORING]})
+    hosts = topology(hostvars, groups, *(str(shared[variable]) for variable in variables.values()))
     source = "plainkube_image_source"
     return {
         "topology": hosts,

@@ -26,6 +26,7 @@ GROUP_VARIABLES = {
 }
 # Groups that may be missing or empty. Their default names are the names of the roles.
 OPTIONAL_GROUPS = frozenset({"ingress", "edge"})
+MONITORING, MONITORING_GROUP = "plainkube_monitoring", "plainkube_monitoring_group"
 # Preflight refuses an even number for a new cluster.
 MOST_ETCD_MEMBERS = 7
 
@@ -43,6 +44,14 @@ class Inventory:
     hosts: Mapping[str, Variables]
     set_names: Mapping[str, Iterable[str]]
     playing: frozenset[str] | None = None
+
+
+def group_variables(variables: Variables) -> dict[str, str]:
+    """Return the variable that names each role's group.
+
+    Many inventories have a group "monitoring" of other hosts, so it only counts if monitoring is turned on.
+    """
+    return {**GROUP_VARIABLES, "monitoring": MONITORING_GROUP} if variables.get(MONITORING) is True else GROUP_VARIABLES
 
 
 def zone_warnings(hosts: Mapping[str, Variables], etcd_members: Sequence[str]) -> list[str]:
@@ -110,7 +119,7 @@ def name_faults(hosts: Iterable[str]) -> Iterator[Fault]:
 
 def group_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:
     """Yield what is wrong with the groups and their members."""
-    for role, variable in GROUP_VARIABLES.items():
+    for role, variable in group_variables(shared).items():
         if variable not in shared:
             continue
         group = shared[variable]

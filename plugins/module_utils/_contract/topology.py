@@ -20,6 +20,7 @@ def topology(
     workers_group: str,
     ingress_group: str = "ingress",
     edge_group: str = "edge",
+    monitoring_group: str = "",
 ) -> dict[str, Any]:
     """Return the cluster's hosts by role, with name, address, address_ipv6 and zone, and the kinds of each host.
 
@@ -59,6 +60,7 @@ def topology(
         "nodes": chosen(control_plane + workers),
         "ingress": chosen(ingress),
         "edge": described(groups.get(edge_group, ())),
+        "monitoring": described(groups.get(monitoring_group, ())),
         "all": chosen(every),
     }
     return {**found, "kinds": host_kinds(found)}
@@ -72,17 +74,18 @@ def https_urls(hosts: Hosts, port: int, path: str = "") -> dict[str, str]:
 def host_kinds(hosts: Mapping[str, Hosts]) -> dict[str, list[str]]:
     """Return the kinds of each host by its name: the groups that plays name, without their prefix.
 
-    An edge host is not one of the cluster's hosts; and_edge has both.
+    An edge host is not one of the cluster's hosts, and a monitoring host need not be; and_edge has them all.
     """
     members = {
         "hosts": hosts["all"],
-        "and_edge": [*hosts["all"], *hosts["edge"]],
+        "and_edge": [*hosts["all"], *hosts["edge"], *hosts["monitoring"]],
         "etcd": hosts["etcd"],
         "control_plane": hosts["control_plane"],
         "workers": hosts["workers"],
         "nodes": hosts["nodes"],
         "ingress": hosts["ingress"],
         "edge": hosts["edge"],
+        "monitoring": hosts["monitoring"],
         "first_control_plane": hosts["control_plane"][:1],
     }
     kinds: dict[str, list[str]] = {host["name"]: [] for host in members["and_edge"]}

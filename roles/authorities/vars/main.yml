@@ -1,6 +1,6 @@
 ---
 # If one of these hosts already belongs to a cluster, no new keys are created.
-__authorities_hosts: "{{ (cluster_facts.topology.all + cluster_facts.topology.edge) | map(attribute='name') | list }}"
+__authorities_hosts: "{{ cluster_facts.topology.kinds | list }}"
 
 __authorities_signer: "{{ authorities_state_dir | expanduser }}/pki/signer.crt"
 __authorities_signer_in_use: "{{ lookup('ansible.builtin.vars', authorities_host_facts, default={}).facts.identity.signer | default('') | trim }}"

@@ -13,6 +13,7 @@ plainkube_control_plane_group: control_plane
 plainkube_workers_group: workers
 plainkube_ingress_group: ingress
 plainkube_edge_group: edge
+plainkube_monitoring_group: monitoring
 
 # Per host
 plainkube_address: "{{ ansible_host | default(inventory_hostname) }}"
@@ -103,6 +104,9 @@ plainkube_ingress_default_class: ""
 
 # Quotas of tenants; applied by playbooks/apply_quotas.yml
 plainkube_tenants: {}
+
+plainkube_metrics: "{{ plainkube_monitoring }}"
+plainkube_monitoring: false
 
 # Not inputs: old names of derived values, from plugins/data/renamed.yml. As defaults, they give way to users' own variables.
 cluster_api_behind_edge: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_behind_edge') }}"

@@ -50,6 +50,10 @@ argument_specs:
         description: Inventory group of the load balancers in front of the cluster. Optional.
         type: str
         default: edge
+      plainkube_monitoring_group:
+        description: Inventory group of the hosts that run Prometheus, inside or outside the cluster. Only used with O(plainkube_monitoring).
+        type: str
+        default: monitoring
       plainkube_address:
         description: IPv4 address at which the other hosts of the cluster reach this host. Per host.
         type: str
@@ -589,6 +593,15 @@ argument_specs:
         description: Class of Ingresses that do not set one. If empty, the class of the only instance, and none if there are several.
         type: str
         default: ""
+      plainkube_metrics:
+        description:
+          - Whether to serve the metrics of all components to a collector, and to run metrics-server, kube-state-metrics and node exporter.
+          - By default, the same as O(plainkube_monitoring). See C(docs/monitoring.md).
+        type: bool
+      plainkube_monitoring:
+        description: Whether to run Prometheus and Alertmanager with the collection's alerts on the hosts of O(plainkube_monitoring_group).
+        type: bool
+        default: false
       plainkube_tenants:
         description:
           - >-

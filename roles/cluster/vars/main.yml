@@ -33,9 +33,14 @@ cluster_is_control_plane: "{{ 'control_plane' in cluster_kinds }}"
 cluster_is_worker: "{{ 'workers' in cluster_kinds }}"
 cluster_is_etcd: "{{ 'etcd' in cluster_kinds }}"
 cluster_is_edge: "{{ 'edge' in cluster_kinds }}"
+# An edge host, or a monitoring host that is neither a node nor an etcd member.
+__cluster_is_outside: "{{ 'and_edge' in cluster_kinds and 'hosts' not in cluster_kinds }}"
 
 # What this edge host forwards, with all values derived from the inventory.
 cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_services(cluster_facts.topology, plainkube_api_port, plainkube_ingress) }}"
+
+# The common name of the certificates with which Prometheus reads metrics.
+__cluster_collector: "plainkube:collector"
 
 # The namespace of the ingress controller.
 cluster_ingress_namespace: plainkube-ingress
@@ -85,6 +90,7 @@ cluster_traffic:
   ingress_instances: "{{ cluster_facts.ingress_instances }}"
   edge_services: "{{ cluster_edge_services }}"
   edge_address: "{{ plainkube_edge_address }}"
+  metrics: "{{ plainkube_metrics }}"
 
 # Routing for pods, and the six values without which a kubelet with protectKernelDefaults does not start.
 __cluster_sysctls:

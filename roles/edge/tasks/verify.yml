@@ -2,6 +2,6 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-- name: Check that the edge forwards traffic
+- name: Check the components of this host
   plainkube.cluster.health:
     checks: "{{ query('plainkube.cluster.components', 'verify') }}"

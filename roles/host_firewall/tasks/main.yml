@@ -5,7 +5,7 @@
 # The role host has installed them on the hosts of the cluster.
 - name: Install packages of the distribution
   ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages, rolespec_validate: false, public: true}
-  when: plainkube_firewall and cluster_is_edge
+  when: plainkube_firewall and __cluster_is_outside
 
 - name: Install the lock-out guard
   ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: _guard, rolespec_validate: false, public: true}

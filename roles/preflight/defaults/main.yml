@@ -5,6 +5,7 @@ preflight_minimum_memory_mib:
   control_plane: 1700
   worker: 900
   edge: 200
+  monitoring: 900
 preflight_minimum_disk_mib:
   /etc: 16
   /opt: 1024

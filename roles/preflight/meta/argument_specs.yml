@@ -10,7 +10,7 @@ argument_specs:
         type: dict
         description:
           - Minimum memory in MiB for each kind of host. If a host is of several kinds, the largest value applies.
-        default: {etcd: 900, control_plane: 1700, worker: 900, edge: 200}
+        default: {etcd: 900, control_plane: 1700, worker: 900, edge: 200, monitoring: 900}
       preflight_minimum_disk_mib:
         type: dict
         description:

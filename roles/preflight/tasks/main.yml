@@ -16,7 +16,7 @@
   plainkube.cluster.preflight:
     facts: __preflight_facts
     needed: "{{ cluster_facts.needed_hosts }}"
-    hosts: "{{ (cluster_facts.topology.all + cluster_facts.topology.edge) | map(attribute='name') | list }}"
+    hosts: "{{ cluster_facts.topology.kinds | list }}"
     cluster_name: "{{ plainkube_cluster_name }}"
     state_dir: "{{ plainkube_state_dir }}"
     kubernetes_version: "{{ __preflight_kubernetes_version }}"

@@ -8,7 +8,7 @@ __preflight_kubernetes_version: "{{ '' if __cluster_upgrading | default(false) e
 __preflight_is_node: "{{ cluster_is_control_plane or cluster_is_worker }}"
 __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
-     + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) }}
+     + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) + (['monitoring'] if 'monitoring' in cluster_kinds else []) }}
 
 __preflight_ports: "{{ cluster_traffic | plainkube.cluster.listeners(inventory_hostname) }}"
 
@@ -18,7 +18,7 @@ __preflight_artifacts_missing: >-
 # Folders that only some groups of hosts fill.
 __preflight_unused_folders: >-
   {{ ([] if cluster_is_etcd else ['/var/lib/etcd']) + ([] if __preflight_is_node else ['/var/lib/containerd', '/var/lib/kubelet'])
-     + (['/opt'] if cluster_is_edge else []) }}
+     + (['/opt'] if __cluster_is_outside else []) }}
 
 # What the role node will configure. Its defaults are not loaded yet; a test compares them with these.
 # A value that depends on facts about the host is not known yet, and counts as 0.
@@ -66,7 +66,7 @@ __preflight_host:
   minimum_kernel: "{{ preflight_minimum_kernel }}"
   allow_cgroup_v1: "{{ preflight_allow_cgroup_v1 }}"
   reserved_memory: "{{ __preflight_reserved_memory }}"
-  sysctls: "{{ {} if cluster_is_edge else __preflight_sysctls }}"
+  sysctls: "{{ {} if __cluster_is_outside else __preflight_sysctls }}"
   allow_network_overlap: "{{ preflight_allow_network_overlap }}"
   allow_swap: "{{ preflight_allow_swap }}"
   maximum_clock_offset_seconds: "{{ preflight_maximum_clock_offset_seconds }}"
@@ -74,4 +74,5 @@ __preflight_host:
   fsync_p99_warning_milliseconds: "{{ preflight_fsync_p99_warning_milliseconds }}"
 
 # Ansible replaces a mapping as a whole. A key that the inventory leaves out keeps its value from defaults/main.yml.
-__preflight_minimum_memory_mib: "{{ {'etcd': 900, 'control_plane': 1700, 'worker': 900, 'edge': 200} | combine(preflight_minimum_memory_mib) }}"
+__preflight_minimum_memory_mib: >-
+  {{ {'etcd': 900, 'control_plane': 1700, 'worker': 900, 'edge': 200, 'monitoring': 900} | combine(preflight_minimum_memory_mib) }}

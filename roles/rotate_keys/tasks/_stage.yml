@@ -50,11 +50,11 @@
 - name: Verify the cluster
   ansible.builtin.include_role: {name: plainkube.cluster.verify, rolespec_validate: false}
   vars: {verify_maximum_age_hours: 0}
-  when: not cluster_is_edge
+  when: not __cluster_is_outside
 
-- name: Verify the edge
+- name: Verify the hosts outside the cluster
   ansible.builtin.include_role: {name: plainkube.cluster.edge, tasks_from: verify, rolespec_validate: false}
-  when: cluster_is_edge
+  when: __cluster_is_outside
 
 - name: Note that the stage is proven
   plainkube.cluster._rotation_step: {step: proven, number: "{{ __rotate_keys_entered.number }}"}
