@@ -51,7 +51,7 @@
   tasks:
     - name: Skip this play unless the firewall is turned on, or has to be removed
       ansible.builtin.meta: end_play
-      when: not (plainkube_firewall or cluster_preflight['_has_firewall'])
+      when: not (plainkube_firewall or 'plainkube-firewall.service' in cluster_preflight['_units'])
     - name: Run the host firewall
       ansible.builtin.import_role: {name: plainkube.cluster.host_firewall, rolespec_validate: false, public: true}
 
@@ -135,7 +135,7 @@
 
 # Hosts outside the cluster. Without edge hosts in the inventory, the play is skipped.
 - name: Run the edge load balancers
-  hosts: _plainkube_and_edge:!_plainkube_hosts
+  hosts: _plainkube_and_edge:&_plainkube_edge
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -152,6 +152,30 @@
   tasks:
     - name: Schedule backups of etcd
       ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, rolespec_validate: false, public: true}
+
+- name: Serve metrics
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless metrics are turned on, or have to be removed
+      ansible.builtin.meta: end_play
+      when: not (plainkube_metrics or 'plainkube-metrics-proxy.service' in cluster_preflight['_units'])
+    - name: Serve metrics
+      ansible.builtin.import_role: {name: plainkube.cluster.kube_metrics, rolespec_validate: false, public: true}
+
+- name: Run Prometheus and Alertmanager
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless monitoring is turned on, or has to be removed
+      ansible.builtin.meta: end_play
+      when: not (plainkube_monitoring or 'plainkube-prometheus.service' in cluster_preflight['_units'])
+    - name: Run Prometheus and Alertmanager
+      ansible.builtin.import_role: {name: plainkube.cluster.kube_monitoring, rolespec_validate: false, public: true}
 
 - name: Verify the cluster
   hosts: _plainkube_hosts

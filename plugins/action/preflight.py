@@ -88,8 +88,9 @@ class ActionModule(BaseAction):
             raise Faults(f"The hosts have {number_of(len(faults), 'error')}; nothing was changed.", faults)
         msg = f"{number_of(len(hosts), 'host')} checked without errors."
         complete = [host for host in hosts if said[host].get("complete")]
-        firewall = any(said[host].get("inspected", {}).get("has_firewall") for host in hosts)
-        internal = {"_held": held, "_has_firewall": firewall}
+        # They show what has to be removed after an option was turned off.
+        units = {unit for host in hosts for unit in said[host].get("inspected", {}).get("units", ())}
+        internal = {"_held": held, "_units": sorted(units)}
         return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, **internal}
 
     @staticmethod

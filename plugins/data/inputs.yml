@@ -99,6 +99,7 @@ limit:
   - edge_check_fall
   - edge_check_rise
   - ingress_nginx_worker_connections
+  - kube_monitoring_retention_gib
   - kube_router_sync_seconds
   - upgrade_batch_size
 0..:
@@ -171,6 +172,9 @@ host_and_port:
 url:
   - authorities_admin_server
   - ingress_traefik_tracing_endpoint?
+  - kube_monitoring_probes[]
+  - kube_monitoring_registries[]
+  - kube_monitoring_url
 interface:
   - edge_interface?
   - network_bridge_name
@@ -223,6 +227,8 @@ absolute_path:
   - etcd_backup_include[]
   - etcd_restore_folder
   - etcd_snapshot_dir
+  - export_monitoring_installed_at
+  - kube_metrics_textfile_directory
   - kube_router_start_files[]
   - node_resolv_conf?
   - preflight_etcd_data_dir
@@ -255,6 +261,7 @@ line:
   - etcd_backup_environment.*
   - etcd_backup_repository
   - etcd_cluster_token
+  - export_monitoring_runbook
   - host_firewall_ports[].purpose
   - host_sysctls.*
   - plainkube_backup_environment.*
@@ -290,10 +297,14 @@ free:
   - edge_services
   - etcd_backup_password
   - etcd_backup_sftp_*
+  - export_monitoring_directory
   - ingress_*_instances
   - ingress_nginx_config
   - ingress_traefik_ingress_nginx_options
   - ingress_traefik_middlewares
+  - kube_monitoring_receivers
+  - kube_monitoring_routes
+  - kube_monitoring_rule_groups
   - kube_router_start_commands
   - network_manifests
   - verify_ingress

@@ -5,7 +5,9 @@ kube-apiserver:
   hosts: control_plane
   verify: [kube-apiserver]
   ports:
-    - {port: "{api}", from: [nodes, pods, controller, clients, edge], purpose: the API}
+    - {port: "{api}", from: [nodes, pods, controller, clients, edge, monitoring], purpose: the API}
+  metrics:
+    - {job: apiserver, port: "{{ plainkube_api_port }}", access: direct}
   users:
     - {name: kube-apiserver, purpose: Kubernetes API server}
   rights: [objects/control-plane.yml.j2]
@@ -107,6 +109,8 @@ kube-controller-manager:
   verify: [kube-controller-manager]
   ports:
     - {name: health, port: 10257, purpose: health and metrics}
+  metrics:
+    - {job: kube-controller-manager, port: "{{ cluster_ports['kube-controller-manager'].health }}", access: loopback_tls}
   users:
     - {name: kube-controller-manager, purpose: Kubernetes controller manager}
   artifacts:
@@ -146,6 +150,8 @@ kube-scheduler:
   verify: [kube-scheduler]
   ports:
     - {name: health, port: 10259, purpose: health and metrics}
+  metrics:
+    - {job: kube-scheduler, port: "{{ cluster_ports['kube-scheduler'].health }}", access: loopback_tls}
   users:
     - {name: kube-scheduler, purpose: Kubernetes scheduler}
   artifacts:

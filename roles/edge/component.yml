@@ -14,6 +14,8 @@ edge:
   ports:
     - {port: "{edge}", program: haproxy, from: [clients], address: "{edge}", only: edge, purpose: services of the edge load balancer}
     - {name: metrics, port: 8404, program: haproxy, only: edge, purpose: metrics of the edge load balancer}
+  metrics:
+    - {job: edge, port: "{{ cluster_ports.edge.metrics }}", address: "{{ edge_metrics_address }}"}
   files:
     - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
     - {path: /etc/plainkube/edge/certificates, state: directory, mode: "0700"}

@@ -57,6 +57,8 @@ etcd:
     - {name: peer, port: 2380, from: [etcd], purpose: etcd peer traffic}
     - {port: *client, purpose: etcdctl on this host}
     - {name: metrics, port: 2381, purpose: health and metrics of the etcd member}
+  metrics:
+    - {job: etcd, port: "{{ cluster_ports.etcd.metrics }}"}
   files:
     - {template: etc/etcd/members.env.j2, mode: "0644"}
   units:

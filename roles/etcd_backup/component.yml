@@ -17,6 +17,7 @@ etcd-backup-files:
 etcd-backup:
   purpose: backs up etcd, and tests the backups
   hosts: etcd
+  alerts: [etc/plainkube/etcd-backup/prometheus-rules.yml.j2]
   units:
     - {name: etcd-backup.timer, inputs: [/etc/systemd/system/etcd-backup.timer]}
     - {name: etcd-backup-check.timer, inputs: [/etc/systemd/system/etcd-backup-check.timer]}

@@ -5,6 +5,8 @@ nginx:
   hosts: ingress
   when: "{{ plainkube_ingress == 'nginx' }}"
   objects: [objects/nginx.yml.j2]
+  metrics:
+    - {job: nginx-ingress, port: 9113, namespace: "{{ cluster_ingress_namespace }}", selector: {app.kubernetes.io/name: nginx-ingress}}
 
 nginx-definitions:
   purpose: the CRDs of NGINX Ingress Controller, which one host downloads for the cluster

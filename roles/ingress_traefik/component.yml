@@ -6,6 +6,8 @@ traefik:
   images:
     - {name: traefik, version: "{{ cluster_versions.traefik }}"}
   objects: [objects/traefik.yml.j2]
+  metrics:
+    - {job: traefik, port: 9100, namespace: "{{ cluster_ingress_namespace }}", selector: {app.kubernetes.io/name: traefik}}
 
 gateway-api:
   purpose: the CRDs of the Gateway API, which one host downloads for the cluster

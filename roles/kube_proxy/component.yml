@@ -44,6 +44,8 @@ kube-proxy:
     - {port: *node_ports, protocol: udp, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
     - {name: health, port: 10256, from: [clients, edge], address: 0.0.0.0, purpose: "health check of kube-proxy, for load balancers"}
     - {name: metrics, port: 10249, purpose: metrics}
+  metrics:
+    - {job: kube-proxy, port: "{{ cluster_ports['kube-proxy'].metrics }}"}
   artifacts:
     - {name: kube-proxy, version: "{{ __cluster_release.node }}"}
   certificates:

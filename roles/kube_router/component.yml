@@ -10,6 +10,8 @@ kube-router:
     - {protocol: ipip, program: "", from: [nodes], only: bgp_tunnel, purpose: pod traffic in IP-in-IP (IP protocol 4)}
     - {name: metrics, port: 20241, only: policies, purpose: metrics of kube-router}
     - {name: health, port: 20244, only: policies, purpose: health of kube-router}
+  metrics:
+    - {job: kube-router, port: "{{ cluster_ports['kube-router'].metrics }}"}
   # It writes iptables rules, which all supported distributions implement with nftables.
   packages: {Debian: [ipset, iptables], RedHat: [ipset, iptables-nft]}
   programs: [ipset, iptables]

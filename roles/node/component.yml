@@ -4,9 +4,11 @@ kubelet:
   hosts: nodes
   verify: [kubelet, node]
   ports:
-    - {port: 10250, from: [control_plane, nodes, pods], address: 0.0.0.0, purpose: "kubelet API: logs, exec, metrics"}
+    - {port: &api 10250, from: [control_plane, nodes, pods, monitoring], address: 0.0.0.0, purpose: "kubelet API: logs, exec, metrics"}
     - {name: health, port: 10248, purpose: health}
     - {protocol: icmpv6, program: "", from: [nodes, pods], only: dual_stack, purpose: neighbour discovery and path MTU discovery}
+  metrics:
+    - {job: kubelet, port: *api, access: direct, paths: [/metrics, /metrics/cadvisor, /metrics/probes], honor_labels: true}
   # The kubelet learns of a shutdown from systemd-logind, which does not run without D-Bus. In the RHEL family, systemd requires it.
   packages: {Debian: "{{ ['dbus'] if __node_shutdown_seconds | int else [] }}", RedHat: []}
   rights: [objects/nodes.yml.j2]

@@ -9,6 +9,8 @@ node-dns:
     - {port: 53, protocol: udp, program: coredns, from: [pods], address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
     - {name: metrics, port: 9253, program: coredns, only: node_dns, purpose: metrics of the DNS cache}
     - {name: health, port: 9254, program: coredns, only: node_dns, purpose: health of the DNS cache}
+  metrics:
+    - {job: node-dns, port: "{{ cluster_ports['node-dns'].metrics }}"}
   users:
     - {name: node-dns, purpose: node-local DNS cache}
   artifacts:

@@ -265,9 +265,8 @@ def test_images_are_named_as_in_the_catalogue() -> None:
     assert {image["name"] for record in records().values() for image in record.get("images", ())} == images
     defaults = {name: value for role in ROLES for name, value in defaults_of(role).items()}
     used = {value for name, value in defaults.items() if name.endswith("_image") and name not in FROM_A_REGISTRY}
-    assert {value.rsplit(",", 1)[0] for value in used} == {
-        f"{{{{ '{name}' | plainkube.cluster.image_reference(cluster_versions.{name}" for name in images
-    }
+    reference = re.compile(r"\{\{ '([\w-]+)' \| plainkube\.cluster\.image_reference\(cluster_versions(\.\1|\['\1'\]), ")
+    assert {found[1] if (found := reference.match(value)) else value for value in used} == images
 
 
 def test_everything_that_roles_run_is_explained() -> None:
@@ -286,6 +285,9 @@ def test_every_port_in_a_role_is_in_the_list_of_ports() -> None:
     named = {
         port: path for path in paths for found in written.findall(path.read_text(encoding="utf-8")) for port in found
     }
-    known = {opening.port for opening in all_ports()}
+    known = {opening.port.partition("-")[0] for opening in all_ports()}
+    # Ports of pods are not open on hosts.
+    endpoints = [entry for record in records().values() for entry in record.get("metrics", ())]
+    known |= {str(entry["port"]) for entry in endpoints if "namespace" in entry}
     assert {"10257", "20244"} < named.keys(), "the search finds nothing, so it proves nothing"
     assert {port: str(path.relative_to(ROOT)) for port, path in named.items() if port and port not in known} == {}

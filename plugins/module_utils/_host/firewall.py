@@ -11,7 +11,6 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import output
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 
-OUR_UNIT = "/etc/systemd/system/plainkube-firewall.service"
 UNIT = "nftables.service"
 SHOW = ["systemctl", "show", "--property=ActiveState,UnitFileState,ExecStart,ExecReload", UNIT]
 IN_USE = re.compile(r"^(ActiveState=active|UnitFileState=enabled)$", re.MULTILINE)

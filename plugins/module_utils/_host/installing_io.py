@@ -30,7 +30,14 @@ APT_UPGRADE = ("upgrade", "--with-new-pkgs")
 # dpkg has files here while it works, and after it was interrupted.
 DPKG_JOURNAL = "/var/lib/dpkg/updates"
 # We run these programs with units of our own. Debian's packages also start theirs.
-WITH_OWN_UNITS = ("haproxy", "keepalived")
+WITH_OWN_UNITS = (
+    "haproxy",
+    "keepalived",
+    "prometheus",
+    "prometheus-alertmanager",
+    "prometheus-blackbox-exporter",
+    "prometheus-node-exporter",
+)
 
 
 class PackageError(PlainkubeError):

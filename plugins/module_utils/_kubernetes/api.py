@@ -196,6 +196,7 @@ RESOURCES: dict[str, Resource] = {
     "MutatingAdmissionPolicyBinding": Resource(
         "admissionregistration.k8s.io/v1", "mutatingadmissionpolicybindings", False
     ),
+    "APIService": Resource("apiregistration.k8s.io/v1", "apiservices", False),
     "CustomResourceDefinition": Resource("apiextensions.k8s.io/v1", "customresourcedefinitions", False),
     "Lease": Resource("coordination.k8s.io/v1", "leases"),
     "GatewayClass": Resource("gateway.networking.k8s.io/v1", "gatewayclasses", False),

@@ -34,6 +34,8 @@ REMOVABLE = (
     "DaemonSet",
     "PodDisruptionBudget",
     "Lease",
+    "NetworkPolicy",
+    "APIService",
     "Ingress",
     "IngressClass",
     "GatewayClass",

@@ -100,18 +100,23 @@ def _address_in(url: str, name: str) -> tuple[str, int]:
     raise PlainkubeError(f"{name} has no valid host and port. Write it like https://example.org:8443")
 
 
+def registries(variable: Variable) -> Iterator[tuple[str, str, str]]:
+    """Yield the registries and mirrors that a node's variables name, each as its kind, its variable and its URL."""
+    # A registry that only has mirrors is not asked: a closed network cannot reach it.
+    mirrors = [url for urls in variable(MIRRORS, {}).values() for url in urls]
+    yield from (("registry mirror", MIRRORS, url) for url in mirrors)
+    plain = {urlsplit(url).netloc.rpartition("@")[2].lower() for url in mirrors if url.startswith("http://")}
+    for name in (registry["name"] for registry in variable(REGISTRIES, [])):
+        if name not in plain:
+            yield "registry", REGISTRIES, SERVERS.get(name, f"https://{name}")
+
+
 def _urls(variable: Variable) -> Iterator[tuple[str, str, str, Proxy]]:
     """Yield the kind of each third party, its variable, its URL, and the proxy with which the host reaches it."""
     kinds = variable("cluster_kinds")
     proxy = Proxy(variable("plainkube_http_proxy"), tuple(variable("cluster_facts")["no_proxy"]))
     if "nodes" in kinds:
-        # A registry that only has mirrors is not asked: a closed network cannot reach it.
-        mirrors = [url for urls in variable(MIRRORS, {}).values() for url in urls]
-        yield from (("registry mirror", MIRRORS, url, proxy) for url in mirrors)
-        plain = {urlsplit(url).netloc.rpartition("@")[2].lower() for url in mirrors if url.startswith("http://")}
-        for name in (registry["name"] for registry in variable(REGISTRIES, [])):
-            if name not in plain:
-                yield "registry", REGISTRIES, SERVERS.get(name, f"https://{name}"), proxy
+        yield from ((*registry, proxy) for registry in registries(variable))
     if "nodes" in kinds or "etcd" in kinds:
         yield "artifact mirror", "plainkube_artifact_source", variable("plainkube_artifact_source"), proxy
     if "etcd" in kinds:

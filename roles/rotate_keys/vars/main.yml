@@ -10,6 +10,8 @@ __rotate_keys_roles:
   network: nodes
   network_policy: nodes
   edge: edge
+  kube_metrics: and_edge
+  kube_monitoring: monitoring
   etcd_backup: etcd
 
 __rotate_keys_drops_encryption_key: "{{ 'encryption' in __rotate_keys_plan.kinds and __rotate_keys_stage in ['drop', 'withdraw'] }}"

@@ -1,0 +1,21 @@
+---
+argument_specs:
+  main:
+    short_description: What your own Prometheus needs for this cluster
+    description:
+      - Writes the scrape configuration, the alerting rules and a collector's certificate to a directory on the controller. It changes no host.
+      - See C(docs/monitoring.md).
+    options:
+      export_monitoring_directory:
+        type: path
+        description: Directory on the controller. By default, C(prometheus-<cluster>) in the current directory.
+      export_monitoring_installed_at:
+        type: str
+        description: Where the files will be on the host of your Prometheus. By default, C(/etc/prometheus/<cluster>).
+      export_monitoring_runbook:
+        type: str
+        description: The URL at which you will serve C(alerts.html), for the links in alerts.
+        default: alerts.html
+      export_monitoring_certificate_days:
+        type: int
+        description: Lifetime of the collector's certificate. By default, C(plainkube_certificate_days).

@@ -1,0 +1,52 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Check that the cluster serves metrics
+  ansible.builtin.assert:
+    that: plainkube_metrics
+    fail_msg: "This cluster serves no metrics. Set plainkube_metrics: true in the inventory, and run site.yml."
+    quiet: true
+  run_once: true
+
+- name: Write the files on the controller
+  run_once: true
+  delegate_to: localhost
+  become: false
+  vars:
+    ansible_become: false
+    ansible_connection: local
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  block:
+    - name: Create the directory
+      ansible.builtin.file: {path: "{{ __export_monitoring_directory }}", state: directory, mode: "0700"}
+      register: __export_monitoring_made
+
+    - name: Issue the collector's certificate
+      plainkube.cluster.certificates:
+        items:
+          - name: collector
+            certificate: "{{ __export_monitoring_directory }}/collector.crt"
+            key: "{{ __export_monitoring_directory }}/collector.key"
+            authority: cluster
+            common_name: "{{ __cluster_collector }}"
+            usages: [client]
+            days: "{{ export_monitoring_certificate_days }}"
+            owner: "{{ __export_monitoring_made.uid | default(0) | string }}"
+            group: "{{ __export_monitoring_made.gid | default(0) | string }}"
+
+    - name: Write the configuration
+      ansible.builtin.copy:
+        dest: "{{ __export_monitoring_directory }}/{{ item.key }}"
+        content: "{{ item.value if item.value is string else item.value | to_nice_yaml(indent=2, sort_keys=false, width=120) }}"
+        mode: "0644"
+      loop: "{{ __export_monitoring_files | dict2items }}"
+      loop_control:
+        label: "{{ item.key }}"
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: >-
+      {{ 'Would write' if ansible_check_mode else 'Wrote' }} {{ __export_monitoring_directory }}.
+      Copy it to {{ export_monitoring_installed_at }} on the host of your Prometheus: see docs/monitoring.md.
+  run_once: true

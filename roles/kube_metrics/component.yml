@@ -1,0 +1,79 @@
+---
+metrics-proxy:
+  purpose: serves the metrics of this host and its pods to the collector
+  hosts: and_edge
+  when: "{{ plainkube_metrics }}"
+  verify: [metrics-proxy]
+  packages: {Debian: [haproxy, openssl], RedHat: [haproxy, openssl]}
+  ports:
+    - {name: https, port: 9900, program: haproxy, from: [monitoring], only: metrics, purpose: "metrics, for the collector's certificate"}
+  objects: [objects/collector.yml.j2]
+  certificates:
+    - name: metrics-proxy
+      purpose: metrics proxy, as a server and as a client of the controller manager and the scheduler
+      certificate: /etc/plainkube/metrics/proxy.crt
+      key: /etc/plainkube/metrics/proxy.key
+      authority: cluster
+      common_name: "plainkube:metrics-proxy"
+      ip_addresses: ["{{ plainkube_address }}"]
+      usages: "{{ ['server', 'client'] if cluster_is_control_plane else ['server'] }}"
+      days: "{{ kube_metrics_certificate_days }}"
+  files:
+    - {path: /etc/plainkube/metrics/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {template: etc/plainkube/metrics/haproxy.cfg.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-metrics-proxy.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-metrics-proxy.service
+      ready: [metrics-proxy]
+      also_reads: [/usr/sbin/haproxy]
+  checks:
+    metrics-proxy:
+      type: tcp
+      host: "{{ plainkube_address }}"
+      port: "{{ cluster_ports['metrics-proxy'].https }}"
+      unit: plainkube-metrics-proxy.service
+  cleanup:
+    folders: [/etc/plainkube/metrics]
+  explained:
+    certificates: {/etc/plainkube/metrics/ca.crt: CA of the cluster}
+
+node-exporter:
+  purpose: metrics of this host, its backups and its certificates
+  hosts: and_edge
+  when: "{{ __kube_metrics_has_node_exporter }}"
+  verify: [node-exporter]
+  packages: {Debian: [prometheus-node-exporter], RedHat: [golang-github-prometheus-node-exporter]}
+  ports:
+    # Not 9100, which a node exporter of the site may use.
+    - {name: metrics, port: 9901, program: prometheus-node-exporter, only: metrics, purpose: metrics of the host}
+  metrics:
+    - {job: node-exporter, port: "{{ cluster_ports['node-exporter'].metrics }}", honor_labels: true}
+  files:
+    - {template: etc/systemd/system/plainkube-node-exporter.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-node-exporter.service
+      ready: [node-exporter]
+      also_reads: [/usr/bin/prometheus-node-exporter]
+  checks:
+    node-exporter:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports['node-exporter'].metrics }}/"
+      unit: plainkube-node-exporter.service
+
+metrics-server:
+  purpose: the CPU and memory usage of nodes and pods, for kubectl top and autoscaling
+  hosts: nodes
+  when: "{{ plainkube_metrics and kube_metrics_server }}"
+  images:
+    - {name: metrics-server, version: "{{ cluster_versions['metrics-server'] }}"}
+  objects: [objects/metrics-server.yml.j2]
+
+kube-state-metrics:
+  purpose: metrics about the objects in the API
+  hosts: nodes
+  when: "{{ plainkube_metrics and kube_metrics_state }}"
+  images:
+    - {name: kube-state-metrics, version: "{{ cluster_versions['kube-state-metrics'] }}"}
+  objects: [objects/kube-state-metrics.yml.j2]
+  metrics:
+    - {job: kube-state-metrics, port: 9902, namespace: kube-system, selector: {app.kubernetes.io/name: kube-state-metrics}, honor_labels: true}

@@ -1,0 +1,50 @@
+---
+argument_specs:
+  main:
+    short_description: Prometheus and Alertmanager, with the collection's alerts
+    description:
+      - With C(plainkube_monitoring), runs the distribution's Prometheus, Alertmanager and blackbox exporter on the monitoring hosts.
+        They listen on loopback.
+      - Removes them from other hosts, but keeps their data. See C(docs/monitoring.md).
+    options:
+      kube_monitoring_receivers:
+        type: list
+        elements: dict
+        description:
+          - Alertmanager's C(receivers), in its own format. Without any, nobody is notified.
+          - Mark texts that contain Alertmanager's templates with C(!unsafe).
+        default: []
+        no_log: true
+      kube_monitoring_routes:
+        type: list
+        elements: dict
+        description: Alertmanager's C(routes), in its own format. Without any, every receiver gets every alert. An alert that no route matches goes to the first receiver.
+        default: []
+      kube_monitoring_probes:
+        type: list
+        elements: str
+        description: URLs that must answer with a status of 2xx, such as the health checks of your applications.
+        default: []
+      kube_monitoring_registries:
+        type: list
+        elements: str
+        description: URLs of registries that must answer. By default, C(/v2/) of the nodes' mirrors and private registries.
+      kube_monitoring_rule_groups:
+        type: list
+        elements: dict
+        description: Your own groups of rules, in Prometheus' format. Mark texts that contain its templates with C(!unsafe).
+        default: []
+      kube_monitoring_url:
+        type: str
+        description: The URL at which people reach Prometheus, for the links in alerts. By default, that of an SSH tunnel.
+      kube_monitoring_retention_days:
+        type: int
+        description: How long Prometheus keeps metrics.
+        default: 15
+      kube_monitoring_retention_gib:
+        type: int
+        description: Disk space in GiB above which Prometheus deletes the oldest metrics earlier.
+        default: 10
+      kube_monitoring_certificate_days:
+        type: int
+        description: Lifetime of the collector's certificate. By default, C(plainkube_certificate_days).
