@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import watched
 from faults_lab import ALL, FOLDER, Lab, api_at, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing
@@ -39,6 +40,8 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     name = getattr(request.module, "INVENTORY", "faults")
     found = Lab(Path(given).resolve() if given else FOLDER / "inventories" / name)
     found.lab("create")
+    if "monitoring" in found.groups:
+        watched.prepare(found)
     found.converge()
     found.each([*found.nodes], installing("curl"))
     yield found

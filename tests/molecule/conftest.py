@@ -33,7 +33,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """Register the marker."""
     config.addinivalue_line(
         "markers",
-        "on(group): run on the hosts that are etcd, control_plane, workers, nodes, ingress, edge, machines or all",
+        "on(group): run on the hosts that are of this kind, such as etcd, nodes, edge, machines or all",
     )
 
 
