@@ -112,10 +112,8 @@ def verdict(
         words, cause = _last_time(facts, node, _seconds(ready["lastTransitionTime"]), own)
         state, opening = "ready", f"is Ready{words}"
         if not facts or facts["unreadable"]:
-            state, opening = (
-                "unknown",
-                f"is Ready in the API, but its host could not be {'fully ' if facts else ''}checked{words}",
-            )
+            state = "unknown"
+            opening = f"is Ready in the API, but its host could not be {'fully ' if facts else ''}checked{words}"
     else:
         cause = causes[0] if causes else _no_fault(facts, node, ready)
         if node is None:
@@ -131,7 +129,7 @@ def verdict(
 
 
 def report(verdicts: Sequence[Verdict]) -> list[str]:
-    """Return the lines for several nodes, the worst first. A healthy node only gets its sentence, unless it is alone."""
+    """Return the lines for several nodes, the worst first. A healthy one among them only gets its sentence."""
     lines: list[str] = []
     for one in sorted(verdicts, key=lambda one: STATES.index(one.state)):
         lines += [one.sentence] if one.state == "ready" and len(verdicts) > 1 else [*one.lines(), ""]
@@ -206,7 +204,7 @@ def _access(facts: Data) -> Iterator[Cause]:
         evidence = [
             f"{url}/readyz: {said or 'ok'}" for url, said in {facts["api_url"]: facts["api"], **servers}.items()
         ]
-        advice = 'Check routes and firewalls from this host to the API servers, and see "kubectl does not answer" in docs/operations.md.'
+        advice = 'Check routes and firewalls to the API servers, then "kubectl does not answer" in docs/operations.md.'
         if not all(servers.values()):
             advice = f"An API server answers, but not through the local proxy: read `journalctl -u {PROXY} -n 50`."
         yield Cause("api", "the kubelet cannot reach the API", evidence, advice)
@@ -245,10 +243,10 @@ def _last_time(facts: Data, node: Data, end: float, events: Sequence[Data]) -> t
     )
     if not span:
         evidence = [known, *(["The journal (7 days, 5000 lines of trouble) has no known sign then"] if facts else [])]
-        advice = f"Read `journalctl --since @{(start or end) - REBOOTING:.0f} --until @{end:.0f}` on the host."
+        advice = f"Read `journalctl --since @{(start or end) - REBOOTING:.0f} --until @{end:.0f}`."
         return f"{opening}, and the evidence does not show why", Cause("", "", evidence, advice)
     evidence = [*map(_span, [span, *others]), known]
-    advice = f"Nothing now. For details, read `journalctl --since @{span['first'] - BEFORE:.0f} --until @{end:.0f}` on the host."
+    advice = f"For details, read `journalctl --since @{span['first'] - BEFORE:.0f} --until @{end:.0f}`."
     return f"{opening}, {'probably ' * (start is None)}because {_past(span)}", Cause(span["sign"], "", evidence, advice)
 
 

@@ -1,0 +1,17 @@
+---
+# Says why a node is NotReady, or was last time: ansible-playbook playbooks/explain_node.yml --limit NAME
+# Without a limit, it explains all nodes. It also works if the API or the host does not answer. Changes nothing.
+
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: Explain the nodes
+  hosts: _plainkube_nodes
+  strategy: linear
+  gather_facts: false
+  order: sorted
+  tasks:
+    - name: Explain the node
+      ansible.builtin.import_role: {name: plainkube.cluster.explain, tasks_from: node, public: true}
+      vars:
+        explain_only_host: "{{ host | default('all', true) }}"
