@@ -7,20 +7,23 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import report, verdict
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_io import in_time
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import ProcedureAction, registered
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
-ARGUMENTS = {"registered": {"type": "str", "required": True}}
+ARGUMENTS = {"kubeconfig": {"type": "path", "required": True}, "registered": {"type": "str", "required": True}}
 # The client alone would wait for minutes for an API server whose etcd has no quorum.
 API_SECONDS = 15
 
 
 class ActionModule(ProcedureAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        hosts = registered(task_vars, validated(self._task.args, ARGUMENTS)["registered"])
-        found, problems = self._read_api(task_vars)
+        given = validated(self._task.args, ARGUMENTS)
+        hosts = registered(task_vars, given["registered"])
+        found, problems = self._read_api(given["kubeconfig"], task_vars)
         problem = next(iter(problems.values()), "")
         verdicts = []
         for name, result in hosts.items():
@@ -30,10 +33,11 @@ class ActionModule(ProcedureAction):
             )
         return {"changed": False, "lines": report(verdicts)}
 
-    def _read_api(self, task_vars: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
+    def _read_api(self, kubeconfig: str, task_vars: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
         """Return the nodes by name and their events, and why either is missing."""
         try:
-            with self.api(task_vars) as api:
+            with connect(kubeconfig, False, self.login(task_vars)) as connected:
+                api = present(connected)
                 reads = {
                     "nodes": lambda: {node["metadata"]["name"]: node for node in api.list("/api/v1/nodes")},
                     "events": lambda: list(api.list("/api/v1/events", fieldSelector="involvedObject.kind=Node")),

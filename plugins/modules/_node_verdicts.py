@@ -13,6 +13,10 @@ description:
   - Internal. Do not use it in a task.
   - Reads the Nodes and their events on the controller. It does not fail if the API or a host does not answer.
 options:
+  kubeconfig:
+    description: Kubeconfig file on the controller.
+    type: path
+    required: true
   registered:
     description: Name of the variable in which each host has registered the result of C(_node_facts).
     type: str
@@ -29,6 +33,7 @@ attributes:
 EXAMPLES = r"""
 - name: Explain why nodes are or were NotReady
   plainkube.cluster._node_verdicts:
+    kubeconfig: admin.conf
     registered: node_facts
   run_once: true
 """

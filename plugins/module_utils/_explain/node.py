@@ -117,7 +117,7 @@ def verdict(
     else:
         cause = causes[0] if causes else _no_fault(facts, node, ready)
         if node is None:
-            state, opening = "unknown", f"is in an unknown state: the API does not answer, and {cause.words}"
+            state, opening = "unknown", f"is in an unknown state: the API cannot be read, and {cause.words}"
         elif is_ready:
             state, opening = "at-risk", f"is still Ready, but {cause.words}"
         else:
@@ -222,8 +222,10 @@ def _no_fault(facts: Data, node: Data | None, ready: Data) -> Cause:
     """Return what can be said of a node that is not known to be Ready, and on whose host no fault was found."""
     if not facts:
         # A kubelet that reports False is alive, so the host is not down.
-        advice = "Check on its console that the host is on and has a network, then try `ssh` to it."
-        advice = "Its kubelet still reports, so check SSH and sudo." if ready.get("status") == "False" else advice
+        advice = "Check on its console that the host is on and has a network, then SSH, sudo and `df -h`."
+        advice = (
+            "Its kubelet still reports, so check SSH, sudo and `df -h`." if ready.get("status") == "False" else advice
+        )
         return Cause("", f"{'the cause is unknown: ' * (node is not None)}the host does not answer", [], advice)
     advice = "If it was just repaired, run this again in a minute. Otherwise read `journalctl -u kubelet -n 50`."
     return Cause("", "no check of the host finds a cause", _recent(facts, *PAST, "boot"), advice)

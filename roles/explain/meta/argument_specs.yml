@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Explain what runs on a host, and the path of packets to a Service
+    short_description: Explain what runs on a host, why a node is NotReady, and the path of packets to a Service
     description:
       - >-
         By default, describes a host with the module C(host_info). With C(tasks_from=service), traces a Service with
-        C(service_info) and C(service_path_info).
+        C(service_info) and C(service_path_info). With C(tasks_from=node), says why a node is NotReady, or was last time.
       - Changes nothing.
     options:
       explain_service:

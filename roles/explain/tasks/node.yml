@@ -25,6 +25,7 @@
 
 - name: Read the nodes from the API, and find the causes
   plainkube.cluster._node_verdicts:
+    kubeconfig: "{{ explain_kubeconfig }}"
     registered: __explain_node
   register: __explain_verdicts
   run_once: true

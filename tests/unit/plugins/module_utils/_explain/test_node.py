@@ -110,8 +110,8 @@ def test_the_cause_comes_before_its_effects(facts, cause, advice):
 @pytest.mark.parametrize(
     ("facts", "seen", "state", "words"),
     [
-        (None, None, "unknown", "the API does not answer, and the host does not answer"),
-        (host(), None, "unknown", "the API does not answer, and no check of the host finds a cause"),
+        (None, None, "unknown", "the API cannot be read, and the host does not answer"),
+        (host(), None, "unknown", "the API cannot be read, and no check of the host finds a cause"),
         (host({KUBELET: DEAD}), None, "unknown", "and the kubelet is stopped"),
         (host(own_node={"status": 200, "node": node("False")}, cni=[]), None, "not-ready", "CNI"),
         (None, node(), "unknown", "its host could not be checked"),
