@@ -144,6 +144,7 @@ JUDGED = {
     "certificate_list": {"ignore_unreachable", "ignore_errors"},
     "cluster": {"ignore_unreachable"},
     "etcd_restore": {"ignore_unreachable", "ignore_errors"},
+    "explain": {"ignore_unreachable", "ignore_errors"},
     "remove_node": {"ignore_unreachable"},
 }
 

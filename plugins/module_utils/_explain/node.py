@@ -29,6 +29,7 @@ PRESSURES = {
     "MemoryPressure": ("it is short of memory", "Find what uses it with `ps aux --sort=-rss`, and limit those pods."),
     "PIDPressure": ("it is short of process IDs", "Find what uses them with `ps -eo nlwp,pid,comm --sort=-nlwp`."),
 }
+LOGIN = "Its kubelet still reports, so the host is up: check SSH, sudo and `df -h`."
 # The signs in the journal, causes before their effects. A unit's words depend on how it has ended.
 PAST = {
     "disk": "a disk was full",
@@ -104,16 +105,13 @@ def verdict(
     is_ready = ready.get("status") == "True"
     causes = [*_faults(facts), *_pressures(conditions)]
     if node and is_ready and not causes:
-        own = [
-            e
-            for e in events or ()
-            if (e["involvedObject"].get("kind"), e["involvedObject"].get("name")) == ("Node", name)
-        ]
-        words, cause = _last_time(facts, node, _seconds(ready["lastTransitionTime"]), own)
+        end = _seconds(ready["lastTransitionTime"])
+        words, cause = _last_time(facts, node, _start(name, events or (), end), end)
         state, opening = "ready", f"is Ready{words}"
         if not facts or facts["unreadable"]:
             state = "unknown"
             opening = f"is Ready in the API, but its host could not be {'fully ' if facts else ''}checked{words}"
+            cause = cause if facts else cause._replace(advice=LOGIN)
     else:
         cause = causes[0] if causes else _no_fault(facts, node, ready)
         if node is None:
@@ -136,8 +134,15 @@ def report(verdicts: Sequence[Verdict]) -> list[str]:
     return lines if not lines or lines[-1] else lines[:-1]
 
 
-def _faults(facts: Data) -> Iterator[Cause]:
-    """Yield what is wrong on the host now, causes before their effects."""
+def _faults(facts: Data) -> list[Cause]:
+    """Return what is wrong on the host now, causes before their effects."""
+    # A full disk explains a program that fails, but not one that somebody has stopped.
+    states = [unit["state"] for unit in facts.get("units", {}).values()]
+    fails = _recent(facts, "disk") or any(state.startswith(("activating", "failed")) for state in states)
+    return [*_disks(facts), *_services(facts)] if fails else [*_services(facts), *_disks(facts)]
+
+
+def _disks(facts: Data) -> Iterator[Cause]:
     for disk in facts.get("disks", ()):
         if any(free < FULL * size for free, size in (disk["bytes"], disk["inodes"])):
             advice = f"Free space there (`df -h {disk['path']}`, `df -i {disk['path']}`), or enlarge the disk."
@@ -145,6 +150,9 @@ def _faults(facts: Data) -> Iterator[Cause]:
                 *(n >> 20 for n in disk["bytes"]), *disk["inodes"]
             )
             yield Cause("disk", f"the disk of {disk['path']} is full", [free, *_recent(facts, "disk")], advice)
+
+
+def _services(facts: Data) -> Iterator[Cause]:
     runtime = facts.get("runtime", {})
     yield from _unit(facts, RUNTIME, "crictl info", runtime.get("RuntimeReady", ""))
     yield from _unit(facts, KUBELET, "Its /healthz", facts.get("kubelet", ""))
@@ -223,26 +231,21 @@ def _no_fault(facts: Data, node: Data | None, ready: Data) -> Cause:
     if not facts:
         # A kubelet that reports False is alive, so the host is not down.
         advice = "Check on its console that the host is on and has a network, then SSH, sudo and `df -h`."
-        advice = (
-            "Its kubelet still reports, so check SSH, sudo and `df -h`." if ready.get("status") == "False" else advice
-        )
+        advice = LOGIN if ready.get("status") == "False" else advice
         return Cause("", f"{'the cause is unknown: ' * (node is not None)}the host does not answer", [], advice)
     advice = "If it was just repaired, run this again in a minute. Otherwise read `journalctl -u kubelet -n 50`."
     return Cause("", "no check of the host finds a cause", _recent(facts, *PAST, "boot"), advice)
 
 
-def _last_time(facts: Data, node: Data, end: float, events: Sequence[Data]) -> tuple[str, Cause]:
+def _last_time(facts: Data, node: Data, start: float | None, end: float) -> tuple[str, Cause]:
     """Return the rest of the sentence about a node that has been Ready since the time end, and the cause before it."""
-    start = _start(events, end)
     if start is None and end - _seconds(node["metadata"]["creationTimestamp"]) < JOINING:
-        return f" (since {_moment(end)}, just after it joined)", Cause("", "", [], "")
+        return f"; it has been since {_moment(end)}, just after it joined", Cause("", "", [], "")
     spans = [span for span in _spans(facts) if span["first"] <= end]
     span, others = _culprit(spans, start, end)
     lasted = "" if start is None else f" for {duration(end - start)}"
     opening = f"; it was last NotReady{lasted} until {_moment(end)}"
-    known = (
-        "The API no longer has an event of its start" if start is None else f"Event NodeNotReady at {_moment(start)}"
-    )
+    known = "No event tells when it began" if start is None else f"Event NodeNotReady at {_moment(start)}"
     if not span:
         evidence = [known, *(["The journal (7 days, 5000 lines of trouble) has no known sign then"] if facts else [])]
         advice = f"Read `journalctl --since @{(start or end) - REBOOTING:.0f} --until @{end:.0f}`."
@@ -252,11 +255,12 @@ def _last_time(facts: Data, node: Data, end: float, events: Sequence[Data]) -> t
     return f"{opening}, {'probably ' * (start is None)}because {_past(span)}", Cause(span["sign"], "", evidence, advice)
 
 
-def _start(events: Sequence[Data], end: float) -> float | None:
+def _start(name: str, events: Sequence[Data], end: float) -> float | None:
     """Return when the outage that has ended at end began. None if its event has expired, or was never written."""
     times: dict[str, list[float]] = {"NodeNotReady": [], "NodeReady": []}
     for event in events:
-        if event.get("reason") in times:
+        about = event["involvedObject"]
+        if (about.get("kind"), about.get("name")) == ("Node", name) and event.get("reason") in times:
             times[event["reason"]] += [
                 _seconds(event[key]) for key in ("firstTimestamp", "lastTimestamp") if event.get(key)
             ]
@@ -275,13 +279,18 @@ def _culprit(spans: Sequence[Span], start: float | None, end: float) -> tuple[Sp
         and span["first"] <= at + AFTER
         and span["last"] >= at - (AFTER if span["sign"] in UNITS and start is not None else BEFORE)
     ]
-    # A restart that only takes a moment is more often the repair, or chance, than the cause.
-    found.sort(key=lambda s: (s["sign"] in UNITS and s["last"] - s["first"] < AFTER, list(PAST).index(s["sign"])))
+    found.sort(key=_rank)
     boot = next((span for span in spans if span["sign"] == "boot" and span["last"] >= at - REBOOTING), None)
     if boot:
         # A shutdown stops every unit. Only what was wrong well before it can be the cause, with the boot as the repair.
         found = [*(span for span in found if span["first"] < boot["first"] - REBOOTING), boot]
     return (found[0], found[1:]) if found else (None, [])
+
+
+def _rank(span: Span) -> tuple[bool, bool, int]:
+    """Return the sort key of a cause. A quick restart is more often chance, and a stop needs no other explanation."""
+    quick = span["sign"] in UNITS and span["last"] - span["first"] < AFTER
+    return quick, span["words"] != STOPPED, list(PAST).index(span["sign"])
 
 
 def _past(span: Span) -> str:

@@ -79,7 +79,12 @@ def repeated(text, first=START - 50, last=END):
     [
         (host({KUBELET: DEAD}, kubelet="refused"), "the kubelet is stopped", "systemctl start kubelet"),
         (host({KUBELET: FAILING}), "the kubelet fails to run", "journalctl -u kubelet"),
-        (host({KUBELET: None}), "the kubelet is not installed", "site.yml"),
+        (
+            host({KUBELET: DEAD}, disks=[{"path": "/run", "bytes": [0, 9], "inodes": [0, 0]}]),
+            "the kubelet is stopped",
+            "start",
+        ),
+        ({**host(), "units": {RUNTIME: RUNNING}}, "the kubelet is not installed", "site.yml"),
         (host({RUNTIME: {**RUNNING, "process": "T"}}, kubelet="status 500"), "containerd is frozen", "kill -CONT 7"),
         (host(runtime={"RuntimeReady": "late"}), "containerd runs but fails its health check", "restart containerd"),
         (
@@ -144,6 +149,7 @@ BOOTED = [(END - 20, BOOT, "Reached target sysinit.target")]
         ([*down(text=KILLED), (START - 20, "", "Out of memory: Killed process 7 (kubelet)")], "ran out of memory"),
         ([*down(RUNTIME), *repeated("container runtime is down")], "because containerd was stopped"),
         (repeated(LEASE.replace("EOF", "Unauthorized")), "because the API rejected the kubelet's certificate"),
+        ([*down(), *repeated("no space left on device")], "because the kubelet was stopped"),
         # Restarts that were attempts at a repair, or chance.
         ([*repeated(LEASE), *down(first=END - 60)], "because the kubelet could not reach the API"),
         ([*repeated(LEASE), *down(first=START - 2, last=START)], "because the kubelet could not reach the API"),
