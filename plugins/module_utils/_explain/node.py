@@ -240,7 +240,7 @@ def _no_fault(facts: Data, node: Data | None, ready: Data) -> Cause:
 def _last_time(facts: Data, node: Data, start: float | None, end: float) -> tuple[str, Cause]:
     """Return the rest of the sentence about a node that has been Ready since the time end, and the cause before it."""
     if start is None and end - _seconds(node["metadata"]["creationTimestamp"]) < JOINING:
-        return f"; it has been since {_moment(end)}, just after it joined", Cause("", "", [], "")
+        return f"; it became Ready at {_moment(end)}, just after it joined", Cause("", "", [], "")
     spans = [span for span in _spans(facts) if span["first"] <= end]
     span, others = _culprit(spans, start, end)
     lasted = "" if start is None else f" for {duration(end - start)}"

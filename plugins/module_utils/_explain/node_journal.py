@@ -48,12 +48,16 @@ def logged(entries: Iterable[Entry]) -> list[Span]:
     spans: list[Span] = []
     latest: dict[str, Span] = {}
     for time, _unit, text in _lines(entries):
+        latest = {sign: span for sign, span in latest.items() if time - span["last"] <= LINES_APART}
         for sign, pattern in SIGNS.items():
             if found := re.search(pattern, text):
-                if sign not in latest or time - latest[sign]["last"] > LINES_APART:
+                if sign not in latest:
                     latest[sign] = {"sign": sign, "first": time, "words": found[found.lastindex or 0]}
                     spans.append(latest[sign])
                 latest[sign]["last"] = time
+                # The kubelet says once that its certificate has expired, and from then on only that it is rejected.
+                if sign == "refused" and "certificate" in latest:
+                    latest["certificate"]["last"] = time
                 break
     return spans
 

@@ -150,6 +150,10 @@ BOOTED = [(END - 20, BOOT, "Reached target sysinit.target")]
         ([*down(RUNTIME), *repeated("container runtime is down")], "because containerd was stopped"),
         (repeated(LEASE.replace("EOF", "Unauthorized")), "because the API rejected the kubelet's certificate"),
         ([*down(), *repeated("no space left on device")], "because the kubelet was stopped"),
+        (
+            [(START - 51, "", "certificate in /k.conf is expired: 2026"), *repeated(f"{LEASE} Unauthorized")],
+            "because the kubelet's client certificate had expired",
+        ),
         # Restarts that were attempts at a repair, or chance.
         ([*repeated(LEASE), *down(first=END - 60)], "because the kubelet could not reach the API"),
         ([*repeated(LEASE), *down(first=START - 2, last=START)], "because the kubelet could not reach the API"),
