@@ -21,6 +21,7 @@ values:
   <node>: beta
   <namespace>: demo
   <name>: demo
+  <service>: demo
   <unit>: kubelet
   <address>: 10.89.84.11
   https://192.0.2.11: https://10.89.84.11
@@ -93,6 +94,11 @@ last:
   - {command: kubectl describe pod, add: --namespace demo}
   - command: kubectl -n plainkube-ingress describe pod <pod>
     values: {<pod>: "$(kubectl -n plainkube-ingress get pods -o jsonpath='{.items[0].metadata.name}')"}
+  - command: kubectl -n <namespace> describe pod <pod>
+    values: {<pod>: "$(kubectl -n demo get pods -o jsonpath='{.items[0].metadata.name}')"}
+  # No container has crashed.
+  - command: kubectl -n <namespace> logs <pod> -c <container> --previous
+    values: {<pod> -c <container> --previous: deployment/demo}
   - {command: kubectl rollout restart, add: --namespace kube-system deployment/coredns}
   - {command: kubectl config use-context production@node-2, values: {production@node-2: faults-documentation@alpha}}
   - command: kubectl taint node <node> <key>=<value>:<effect>
@@ -200,6 +206,8 @@ last:
 
   # Backup and restore
   - systemctl start etcd-backup@backup
+  - systemctl start etcd-backup@check
+  - systemctl start etcd-backup@rehearse
   - journalctl -u 'etcd-backup@*'
   - command: /usr/local/lib/plainkube/etcd-backup fetch --snapshot 2026-11-21T17:00:00Z --to /root/etcd.db
     values: {"2026-11-21T17:00:00Z": $(date -u +%FT%TZ)}

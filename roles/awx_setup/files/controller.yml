@@ -245,6 +245,12 @@ controller_templates:
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'explain_only_host') }}"
   - <<: *common
+    name: "{{ awx_setup_name }}: explain a node"
+    description: Say why a node is NotReady, or was last time
+    playbook: "{{ awx_setup_playbooks }}/explain_node.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'explain_only_host') }}"
+  - <<: *common
     name: "{{ awx_setup_name }}: explain a Service"
     description: Trace the path of packets to a Service
     playbook: "{{ awx_setup_playbooks }}/explain_service.yml"
