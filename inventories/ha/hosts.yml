@@ -15,3 +15,7 @@ all:
       hosts:
         worker-1: {ansible_host: 192.0.2.21, plainkube_zone: room-a}
         worker-2: {ansible_host: 192.0.2.22, plainkube_zone: room-b}
+    # Outside the cluster, so that it still reports when the cluster is down.
+    monitoring:
+      hosts:
+        watch-1: {ansible_host: 192.0.2.41}

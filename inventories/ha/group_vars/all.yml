@@ -10,6 +10,9 @@ plainkube_kubernetes_version: "1.37.3"
 # Recommended: docs/hardening.md and docs/host-firewall.md. The first needs a user other than root, with sudo.
 plainkube_hardening: true
 plainkube_firewall: true
+# Recommended: docs/monitoring.md. Without receivers, nobody is notified.
+plainkube_monitoring: true
+kube_monitoring_receivers: []
 
 # Hosts in the cluster find all API servers by themselves. This name is for external clients: a DNS name or load balancer.
 plainkube_api_names:
