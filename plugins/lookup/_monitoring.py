@@ -78,7 +78,6 @@ class LookupModule(LookupBase):
             sources.task.variable("plainkube_cluster_name"),
             self.get_option("directory"),
             ports()["metrics-proxy"]["https"],
-            sources.task.variable("cluster_facts")["api_servers"],
         )
         return scraping.jobs(sources.endpoints(), collector)
 

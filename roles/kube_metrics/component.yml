@@ -37,6 +37,28 @@ metrics-proxy:
   explained:
     certificates: {/etc/plainkube/metrics/ca.crt: CA of the cluster}
 
+pod-targets:
+  purpose: tells the collector which pods of this node have metrics
+  hosts: nodes
+  when: "{{ plainkube_metrics }}"
+  verify: [pod-targets]
+  ports:
+    - {name: http, port: 9903, program: python3, only: metrics, purpose: the pods of this node that have metrics}
+  files:
+    - {path: /usr/local/lib/plainkube/pod-targets, entry_point: roles/kube_metrics/files/pod_targets.py}
+    - {template: etc/plainkube/pod-targets/configuration.json.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-pod-targets.service.j2, mode: "0600"}
+  units:
+    - {name: plainkube-pod-targets.service, ready: [pod-targets]}
+  checks:
+    pod-targets:
+      type: http
+      url: "http://127.0.0.1:{{ cluster_ports['pod-targets'].http }}/"
+      status: 404
+      unit: plainkube-pod-targets.service
+  cleanup:
+    folders: [/etc/plainkube/pod-targets]
+
 node-exporter:
   purpose: metrics of this host, its backups and its certificates
   hosts: and_edge

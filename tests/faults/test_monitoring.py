@@ -75,20 +75,17 @@ def test_only_the_collector_reads_metrics(lab):
     proxy, api = "https://10.89.93.11:9900", "https://10.89.93.11:6443"
     assert status(lab, watched.HOST, f"{proxy}/kube-dns/127.0.0.1", *collector) == "403"
     assert status(lab, watched.HOST, f"{proxy}/nothing", *collector) == "404"
-    assert status(lab, watched.HOST, f"{api}/api/v1/namespaces/kube-system/secrets", *collector) == "403"
+    assert status(lab, watched.HOST, f"{api}/api/v1/namespaces/kube-system/pods", *collector) == "403"
 
 
 def test_other_nodes_cannot_read_the_metrics_of_pods(lab):
-    of_pods = [target["discoveredLabels"] for target in targets(lab)]
-    of_pods = [found for found in of_pods if "__meta_kubernetes_pod_ip" in found]
-    assert len(of_pods) == 5
-    for found in of_pods:
-        address, port, node = (
-            found[f"__meta_kubernetes_pod_{key}"] for key in ("ip", "container_port_number", "node_name")
-        )
-        elsewhere = next(host for host in lab.members("workers") if host != node)
-        answers = [status(lab, host, f"http://{address}:{port}/metrics") for host in (node, elsewhere)]
-        assert answers == ["200", "000"]
+    pods = api_at(lab, "alpha").list_pod_for_all_namespaces().items
+    ports = [(pod, port) for pod in pods for port in pod.spec.containers[0].ports or () if port.name == "metrics"]
+    assert len(ports) == 5
+    for pod, port in ports:
+        hosts = (pod.spec.node_name, next(host for host in lab.members("workers") if host != pod.spec.node_name))
+        url = f"http://{pod.status.pod_ip}:{port.container_port}/metrics"
+        assert [status(lab, host, url) for host in hosts] == ["200", "000"]
 
 
 def test_the_export_serves_another_prometheus(lab, tmp_path):

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import https_urls
 
 # An entry of a record with DEFAULTS, and with the hosts of its component under "hosts".
 Endpoint = Mapping[str, Any]
@@ -23,7 +24,6 @@ class Collector(NamedTuple):
     cluster: str
     directory: str
     proxy_port: int
-    api_servers: Sequence[str]
 
     @property
     def tls(self) -> dict[str, str]:
@@ -62,39 +62,14 @@ def _of_hosts(endpoint: Endpoint, collector: Collector) -> Iterator[Job]:
 
 
 def _of_pods(endpoint: Endpoint, collector: Collector) -> Iterator[Job]:
-    """Yield a job that finds the pods in the API, and reaches each through the proxy of its node."""
-    name = endpoint["job"]
-    search = {
-        "role": "pod",
-        "namespaces": {"names": [endpoint["namespace"]]},
-        "selectors": [{"role": "pod", "label": ",".join(map("=".join, endpoint["selector"].items()))}],
-    }
-    # Metrics that have their own labels describe other pods and nodes than the one that serves them.
-    places = {} if endpoint["honor_labels"] else {"namespace": "namespace", "pod": "pod_name", "node": "pod_node_name"}
+    """Yield a job that asks each node for its pods. The answers have the paths and the labels."""
+    urls = https_urls(endpoint["hosts"], collector.proxy_port, f"/targets/{endpoint['job']}")
     yield {
-        "job_name": f"{collector.cluster}/{name}",
-        # Prometheus merges equal targets, so any one API server is enough.
-        "kubernetes_sd_configs": [
-            {"api_server": url, **search, "tls_config": collector.tls} for url in collector.api_servers
-        ],
-        "relabel_configs": [
-            {"source_labels": [_meta("pod_ready")], "regex": "true", "action": "keep"},
-            {"source_labels": [_meta("pod_container_port_number")], "regex": str(endpoint["port"]), "action": "keep"},
-            _copy("pod_host_ip", "__address__", f"$1:{collector.proxy_port}"),
-            _copy("pod_ip", "__metrics_path__", f"/{name}/$1"),
-            *(_copy(source, label) for label, source in {**places, "instance": "pod_name"}.items()),
-            {"target_label": "job", "replacement": name},
-            {"target_label": "cluster", "replacement": collector.cluster},
+        "job_name": f"{collector.cluster}/{endpoint['job']}",
+        "http_sd_configs": [
+            {"url": url, "refresh_interval": "30s", "tls_config": collector.tls} for url in urls.values()
         ],
     }
-
-
-def _meta(name: str) -> str:
-    return f"__meta_kubernetes_{name}"
-
-
-def _copy(source: str, label: str, replacement: str = "$1") -> dict[str, Any]:
-    return {"source_labels": [_meta(source)], "target_label": label, "replacement": replacement}
 
 
 def registry_url(url: str) -> str:

@@ -20,7 +20,7 @@
 
 - name: Run the metrics proxy and node exporter
   plainkube.cluster.component:
-    name: "{{ ['metrics-proxy'] + (['node-exporter'] if kube_metrics_node_exporter else []) }}"
+    name: "{{ ['metrics-proxy'] + (['pod-targets'] if 'nodes' in cluster_kinds else []) + (['node-exporter'] if kube_metrics_node_exporter else []) }}"
     take_turns: "metrics of {{ plainkube_cluster_name }}"
     at_once: growing
   when: plainkube_metrics

@@ -4,11 +4,10 @@
 
 from __future__ import annotations
 
-import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import scraping
 
-COLLECTOR = scraping.Collector("shop", "/etc/p", 9900, ["https://192.0.2.1:6443", "https://192.0.2.2:6443"])
+COLLECTOR = scraping.Collector("shop", "/etc/p", 9900)
 HOSTS = [{"name": "alpha", "address": "192.0.2.1"}]
 
 
@@ -32,11 +31,9 @@ def test_the_paths_of_the_kubelet_are_one_job_with_a_label():
     assert (target["labels"]["job"], target["labels"]["metrics_path"]) == ("kubelet", "/metrics/cadvisor")
 
 
-@pytest.mark.parametrize(("honor_labels", "places"), [(False, {"namespace", "pod", "node"}), (True, set())])
-def test_metrics_about_other_pods_do_not_get_the_place_of_their_own(honor_labels, places):
-    [job] = jobs(job="dns", port=9153, namespace="kube-system", selector={"a": "b"}, honor_labels=honor_labels)
-    assert [search["api_server"] for search in job["kubernetes_sd_configs"]] == COLLECTOR.api_servers
-    assert {rule.get("target_label") for rule in job["relabel_configs"]} & {"namespace", "pod", "node"} == places
+def test_each_node_is_asked_for_its_pods():
+    [job] = jobs(job="dns", port=9153, namespace="kube-system", selector={"a": "b"})
+    assert [search["url"] for search in job["http_sd_configs"]] == ["https://192.0.2.1:9900/targets/dns"]
 
 
 def test_the_url_of_a_registry_has_no_password_and_no_path():
