@@ -1,0 +1,14 @@
+---
+# Collects logs, configuration and state into one archive on the controller: ansible-playbook playbooks/collect_evidence.yml
+# Its summary has the worst findings first. Goes on without the API and without hosts that do not answer. Changes nothing.
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: Collect the evidence
+  hosts: _plainkube_and_edge
+  strategy: linear
+  gather_facts: false
+  order: sorted
+  tasks:
+    - name: Collect the evidence
+      ansible.builtin.import_role: {name: plainkube.cluster.evidence, public: true}

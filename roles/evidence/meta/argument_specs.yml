@@ -1,0 +1,28 @@
+---
+argument_specs:
+  main:
+    short_description: Collect logs, configuration and state into one archive
+    description:
+      - Writes one archive on the controller, with a summary that has the worst findings first. Leaves out secrets.
+      - Changes nothing on hosts. Goes on without the API and without hosts that do not answer.
+    options:
+      evidence_folder:
+        type: str
+        description: Folder on the controller for the archive.
+        default: ~/plainkube-evidence
+      evidence_hours:
+        type: int
+        description: Hours of the journals to collect.
+        default: 24
+      evidence_application_logs:
+        type: bool
+        description: Also collect the logs of applications' containers that have failed, have restarted or are not ready.
+        default: true
+      evidence_command_seconds:
+        type: int
+        description: Time limit of each command on a host.
+        default: 20
+      evidence_maximum_mib:
+        type: int
+        description: Size limit of the collected files before compression. Each host and the API get an equal share.
+        default: 100

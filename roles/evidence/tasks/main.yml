@@ -1,0 +1,31 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Collect the evidence in the API
+  plainkube.cluster._evidence:
+    step: api
+  run_once: true
+
+# A host that fails here or does not answer becomes a finding.
+- name: Collect the evidence on the host
+  plainkube.cluster._evidence:
+    step: host
+  register: __evidence_host
+  ignore_errors: true
+  ignore_unreachable: true
+  # For a host that freezes after the login. The limits on the host itself add up to less.
+  timeout: "{{ 10 * (evidence_command_seconds | int) + 60 }}"
+
+- name: Write the archive
+  plainkube.cluster._evidence:
+    step: archive
+    registered: __evidence_host
+  register: __evidence_archive
+  run_once: true
+
+- name: Show the worst findings
+  ansible.builtin.debug:
+    # AWX shows text as one long line, but lists line by line.
+    msg: "{{ __evidence_archive.summary if awx_job_id is defined else __evidence_archive.summary | join('\n') }}"
+  run_once: true
