@@ -20,6 +20,8 @@ INVENTORY = "faults-monitoring"
 PLAYBOOK = "playbooks/collect_evidence.yml"
 NAMESPACE = "evidence"
 DROP_IN = "/etc/systemd/system/plainkube-undo.service.d"
+# The images have no shell, so pods get that of the host.
+SHELL = ("usr", "lib", "lib64")
 # Nothing listens on this port of the lab's hosts.
 CLOSED = 9
 
@@ -55,11 +57,12 @@ def failing_pods(image, planted):
         "image": image,
         "command": ["sh", "-c", script, planted["argument"], f"--flag={planted['flag']}"],
         "env": [
+            {"name": "PATH", "value": "/usr/bin"},
             {"name": "PLAIN", "value": planted["environment"]},
             {"name": "FROM_SECRET", "valueFrom": {"secretKeyRef": {"name": "app", "key": "variable"}}},
             {"name": "FROM_MAP", "valueFrom": {"configMapKeyRef": {"name": "app", "key": "variable"}}},
         ],
-        "volumeMounts": [{"name": "secret", "mountPath": "/secret"}],
+        "volumeMounts": [{"name": name, "mountPath": f"/{name}", "readOnly": True} for name in ("secret", *SHELL)],
     }
     probe = {"exec": {"command": ["sh", "-c", f"echo $FROM_SECRET {planted['probe']}; exit 1"]}, "periodSeconds": 1}
     containers = {
@@ -68,6 +71,7 @@ def failing_pods(image, planted):
         "never-starts": {**container, "command": ["/missing", planted["argument"]]},
     }
     volumes = [{"name": "secret", "secret": {"secretName": "app"}}]
+    volumes += [{"name": name, "hostPath": {"path": f"/{name}"}} for name in SHELL]
     return [
         {
             "metadata": {"name": name, "annotations": {"note": planted["annotation"]}},
@@ -81,7 +85,9 @@ def failing_pods(image, planted):
 def planted_in_api(lab, planted):
     api = api_at(lab, "alpha")
     image = next(name for one in api.read_node("alpha").status.images for name in one.names if "agnhost" in name)
-    api.create_namespace({"metadata": {"name": NAMESPACE}})
+    api.create_namespace(
+        {"metadata": {"name": NAMESPACE, "labels": {"pod-security.kubernetes.io/enforce": "privileged"}}}
+    )
     try:
         data = {"variable": planted["secret variable"], "file": planted["secret file"]}
         api.create_namespaced_secret(NAMESPACE, {"metadata": {"name": "app"}, "stringData": data})
@@ -100,7 +106,7 @@ def planted_in_api(lab, planted):
             seen = {(event.involved_object.name, event.reason) for event in events}
             return seen >= {("crashes", "BackOff"), ("unready", "Unhealthy"), ("never-starts", "Failed")}
 
-        wait_for("three pods that fail", all_have_failed, 120)
+        wait_for("three pods that fail", all_have_failed, 60)
         yield
     finally:
         api.delete_namespace(NAMESPACE)

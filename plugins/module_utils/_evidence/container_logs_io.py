@@ -50,7 +50,7 @@ def chosen(containers: Sequence[Any], unready: Sequence[str], applications: bool
     def has_trouble(one: Mapping[str, Any]) -> bool:
         return one["state"] == "CONTAINER_EXITED" or one["metadata"]["attempt"] > 0 or _label(one, "uid") in unready
 
-    found = {}
+    found: dict[str, Any] = {}
     for one in sorted(
         containers, key=lambda one: (_label(one, "uid") in unready, has_trouble(one), int(one["createdAt"]))
     )[::-1]:

@@ -64,6 +64,8 @@ COMMANDS_BY_KIND = {
     },
 }
 ETCDCTL_SETTINGS = Path("/etc/etcd/etcdctl.env")
+# A pattern that matches no unit in the journal, and a host without D-Bus.
+NOTHING_THERE = re.compile(r"filter for units: No data|to bus: No such file|system scope bus.*No such file")
 # Keys and kubeconfigs, whatever their records say.
 FORBIDDEN = re.compile(r'PRIVATE KEY|\b(current-context|client-key(-data)?)"?:')
 
@@ -78,7 +80,7 @@ def printed(argv: Sequence[str], seconds: float) -> str:
     except commands.CannotRun as error:
         raise LeftOut(str(error)) if "not installed" in str(error) else error from None
     if done.rc and done.stderr and not done.stdout:
-        raise PlainkubeError(f"{argv[0]}: {shortened(done.stderr)}")
+        raise (LeftOut if NOTHING_THERE.search(done.stderr) else PlainkubeError)(f"{argv[0]}: {shortened(done.stderr)}")
     return done.text if done.rc else done.stdout
 
 

@@ -23,6 +23,8 @@ WORDS = (
     r"|(?:api|webhook)_url)"
 )
 SECRET_NAME = re.compile(rf"(?:{WORDS}|[_-]key)$", re.IGNORECASE)
+# Switches, and the paths of files with secrets.
+HARMLESS = re.compile(r"""["']?(true|false|null|(%d|/etc|/run|/var|[\w.-]+:/(etc|var))/[\w./-]+)?["']?,?""")
 # In quotes, which a log may have escaped, or up to the next space.
 VALUE = r"""(?P<secret>\\"(?:[^\\\n]|\\[^"\n])*\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s&]+)"""
 URL_PASSWORD = re.compile(r"://[^\s/:@]*:(?P<secret>[^\s/]+)@")
@@ -55,6 +57,8 @@ BASE64 = re.compile(r"[A-Za-z0-9+/]{40,}={0,2}")
 
 
 def _hidden(match: re.Match[str]) -> str:
+    if HARMLESS.fullmatch(match["secret"]):
+        return match[0]
     begin, end = (place - match.start() for place in match.span("secret"))
     return match[0][:begin] + REMOVED + "\n" * match["secret"].endswith("\n") + match[0][end:]
 
@@ -86,7 +90,8 @@ def spellings(values: Iterable[str]) -> set[str]:
 def credentials_in(text: str) -> Iterator[str]:
     """Yield the credentials that a text names as such, so that they can be removed where they stand alone."""
     for pattern in CREDENTIALS:
-        yield from (match["secret"].strip("\\\"'") for match in pattern.finditer(text))
+        found = (match["secret"] for match in pattern.finditer(text))
+        yield from (value.strip("\\\"'") for value in found if not HARMLESS.fullmatch(value))
 
 
 def suspects(variables: Iterable[str], words: Iterable[str]) -> set[str]:

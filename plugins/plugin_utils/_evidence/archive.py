@@ -38,23 +38,27 @@ def filtered(section: Section, change: Callable[[str], str]) -> Section:
     }
 
 
+def _with_gaps(section: Section) -> list[tuple[int, str, str]]:
+    failed = [name for outcome, name, _reason in section["log"] if outcome == "failed"]
+    gap = (Rank.NOTE, f"Could not collect {', '.join(failed)}", "/collector.log")
+    return [*section["findings"], gap] if failed and section["files"] else list(section["findings"])
+
+
 def _findings(sections: Mapping[str, Section]) -> list[tuple[str, str, str]]:
-    """Return level, text and file of each finding, worst first. Hosts with the same finding share one."""
-    sources: dict[tuple[int, str, str], list[str]] = {}
+    """Return level, text and file of each finding, worst first. Hosts share one that only differs in its figures."""
+    groups: dict[tuple[int, str, str], dict[str, str]] = {}
     for source, section in sections.items():
-        failed = [name for outcome, name, _reason in section["log"] if outcome == "failed"]
-        gaps = (
-            [(Rank.NOTE, f"Could not collect {', '.join(failed)}", "/collector.log")]
-            if failed and section["files"]
-            else []
-        )
-        for rank, text, see in (*section["findings"], *gaps):
-            sources.setdefault((rank, text, see), []).append(source)
+        for rank, text, see in _with_gaps(section):
+            kind = re.sub(rf"\b(\d+|{re.escape(source)})\b", "", text)
+            is_own = source == CLUSTER or rank == Rank.SILENT_HOST or source in groups.get((rank, kind, see), ())
+            groups.setdefault((rank, f"{source} {text}" if is_own else kind, see), {})[source] = text
     lines = []
-    for (rank, text, see), names in sorted(sources.items(), key=lambda item: item[0][0]):
-        hosts = "" if names == [CLUSTER] else ", ".join(names) + ": "
-        file = see[1:] if see.startswith("/") else f"{folder_of(names[0])}/{see}" * (see in sections[names[0]]["files"])
-        lines.append((Rank(rank).level, printable(hosts + shortened(text, 400)), file))
+    for (rank, _kind, see), texts in sorted(groups.items(), key=lambda item: item[0][0]):
+        first, *others = texts
+        hosts = ", ".join(texts) if len(set(texts.values())) == 1 else f"{first} (similar on {', '.join(others)})"
+        file = see[1:] if see.startswith("/") else f"{folder_of(first)}/{see}" * (see in sections[first]["files"])
+        text = ("" if first == CLUSTER else f"{hosts}: ") + shortened(texts[first], 400)
+        lines.append((Rank(rank).level, printable(text), file))
     return lines
 
 

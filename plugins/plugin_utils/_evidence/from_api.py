@@ -53,7 +53,9 @@ COLLECTIONS = {
 }
 KINDS = {path.rpartition("/")[2]: (path, fields) for path, fields in COLLECTIONS.items()}
 # Events quote what the commands of probes and hooks print.
-OUTPUT = re.compile(r'(?s)(probe (?:failed|errored|warning)[^:]*: |Exec lifecycle hook )(?!Get "|HTTP probe |dial ).+')
+OUTPUT = re.compile(
+    r'(?s)((?<!HTTP )probe (?:failed|errored|warning)[^:]*: |Exec lifecycle hook )(?!Get "|HTTP probe |dial ).+'
+)
 
 Tree = dict[str, "Tree"]
 

@@ -43,7 +43,8 @@ def _rendered(items: Any, keys: Iterable[str], renderer: Renderer) -> list[dict[
 
 def of_host(task: Renderer) -> tuple[dict[str, Any], list[tuple[str, str, str]]]:
     """Return the plan of a host with the names of its checks, and lines for the log about what it lacks."""
-    files, units, certificates, checks, log = [], [], [], [], []
+    certificates: list[str] = []
+    files, units, checks, log = [], [], [], []
     for record, known in records.of_host(task, "files", "units", "certificates", "explained", "verify"):
         certificates += purposes(record)["certificates"]
         files += [{"path": one[key]} for one in record.get("certificates", ()) for key in ("certificate", "key")]

@@ -55,6 +55,7 @@ def test_credentials_are_removed(text):
     [
         "--service-account-key-file=/etc/kubernetes/pki/service-account.pub --tls-private-key-file=%d/a.key",
         'secret "web" not found; invalid bearer token; tokens: 3',
+        "LoadCredential=a.key:/etc/pki/a.key --client-cert-auth=true --kubelet-client-key=%d/a.key",
         "sha256:" + "0123456789abcdef" * 4,
         "k8s.io/apiserver/pkg/admission/plugin/policy/generic/ValidatingAdmissionPolicyBindingList",
         '"Probe failed" output="HTTP probe failed with statuscode: 500"',

@@ -33,12 +33,15 @@ POD = {
     },
 }
 EVENT = {"metadata": {"name": "e"}, "involvedObject": {"uid": "1"}, "message": "Readiness probe failed: from a Secret"}
+HTTP = "Startup probe failed: HTTP probe failed with statuscode: 500"
 NODE = {"metadata": {"name": "b"}, "spec": {}, "status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}
 
 
 class Api:
     def list(self, path):
-        return {"pods": [POD], "events": [EVENT], "nodes": [NODE]}.get(path.rpartition("/")[2], [])
+        return {"pods": [POD], "events": [EVENT, {**EVENT, "message": HTTP}], "nodes": [NODE]}.get(
+            path.rpartition("/")[2], []
+        )
 
 
 def section(found=(), files=None, log=()):
@@ -49,6 +52,7 @@ def test_objects_keep_only_allowed_fields():
     text = "".join(from_api.files_of(from_api.objects_of(Collector(), Api(), 10)).values())
     assert "OOMKilled" in text
     assert "Readiness probe failed: <removed>" in text
+    assert HTTP in text
     assert SECRET not in text
     assert "from a Secret" not in text
     assert not {"secrets", "configmaps"} & set(from_api.KINDS)
@@ -109,6 +113,14 @@ def test_the_summary_has_causes_before_symptoms():
     assert [line[: len(begin)] for line, begin in zip(listed, expected, strict=True)] == expected
     assert "    See hosts/b/system/disks.txt" in lines
     assert archive.summary("Title", sections, 2)[-1] == "summary.txt has 3 more."
+
+
+def test_hosts_share_a_finding_that_differs_in_its_figures():
+    def slow(host, *disks):
+        return section((findings.Rank.HOST_WARNING, f"disk {disk} of {host} is slow", "") for disk in disks)
+
+    lines = archive.summary("Title", {archive.CLUSTER: section(), "x": slow("x", 1, 2), "y": slow("y", 3)})
+    assert lines[-2:] == ["  - x (similar on y): disk 1 of x is slow", "  - x: disk 2 of x is slow"]
 
 
 def test_names_from_a_host_stay_inside_the_archive():
