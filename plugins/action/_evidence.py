@@ -110,7 +110,7 @@ class ActionModule(ApiAction):
             "bytes": self.share,
         }
         # The answer is not filtered yet.
-        with silenced(self._play_context):
+        with silenced(self._connection):
             [found] = self.call(task_vars, partial(collect, wanted))
         files, facts = found["files"], found["facts"]
         bundles = facts.get("certificates", {}).items()

@@ -51,7 +51,7 @@ class ActionModule(BaseAction):
         """Return the result of the task."""
         arguments = validated(self._task.args, ARGUMENTS)
         if arguments["read"] == "secrets":
-            with silenced(self._play_context):
+            with silenced(self._connection):
                 return {"changed": False, "files": self.call(task_vars, partial(keys_io.texts, lost_keys.PATHS))[0]}
         if arguments["read"] == "census":
             connection = self._templar.template(task_vars["__cluster_etcd_connection"])

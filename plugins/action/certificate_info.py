@@ -73,7 +73,7 @@ class ActionModule(ApiAction):
         found = [entry for path, one in files.items() for entry in entries.of_bundle(entries.FILE, path, one, host)]
         if asked := [named for endpoint in endpoints for named in entries.with_server_names(endpoint, files)]:
             # The URL of a proxy may have a password.
-            with silenced(self._play_context):
+            with silenced(self._connection):
                 chains = self.call(task_vars, partial(at_endpoints, asked, given["timeout"]))[0]
             for endpoint, chain in zip(asked, chains, strict=True):
                 found += entries.of_endpoint(endpoint, chain, files, host)

@@ -103,7 +103,7 @@ class ActionModule(BaseAction):
         return [name]
 
     def _read(self, path: str, task_vars: dict[str, Any]) -> str:
-        with silenced(self._play_context):
+        with silenced(self._connection):
             answer = self._execute_module(
                 module_name="ansible.legacy.slurp", module_args={"src": path}, task_vars=task_vars
             )

@@ -52,7 +52,7 @@ class ActionModule(BaseAction):
         return self._on_host({**arguments, "keep": keep, "copy": {"name": name, "text": text}}, task_vars)
 
     def _on_host(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        with silenced(self._play_context):
+        with silenced(self._connection):
             answer = self.on_host("sealed_state", arguments, task_vars)
         answer.pop("invocation", None)
         return answer

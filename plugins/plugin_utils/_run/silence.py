@@ -8,12 +8,19 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
+from ansible import constants as C
+from ansible.utils.display import Display
+
 
 @contextmanager
-def silenced(play_context: Any) -> Iterator[None]:
+def silenced(connection: Any) -> Iterator[None]:
     """Prevent the connection from showing results of modules with -vvv inside this context."""
-    before, play_context.no_log = play_context.no_log, True
+    # The connection has its own copy of the action's play context.
+    context = connection._play_context
+    before = context.no_log
+    # It also hides why a login fails, so it is only set where results would be shown.
+    context.no_log = before or max(Display().verbosity, C.LOG_VERBOSITY or 0) > 2
     try:
         yield
     finally:
-        play_context.no_log = before
+        context.no_log = before
