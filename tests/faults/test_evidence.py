@@ -146,7 +146,7 @@ def real_secrets(lab):
     texts = [path.read_text() for path in state.rglob("*.key")]
     command = "find /etc /var/lib/kubelet/pki -name '*.key' -o -name 'kubelet-*.pem' | xargs cat"
     texts += lab.each(lab.members("control_plane"), command).values()
-    keys = re.findall(r"(?s)PRIVATE KEY-----\n(.*?)\n-----END", "".join(texts))
+    keys = re.findall(r"(?s)BEGIN [A-Z ]*PRIVATE KEY-----\n(.*?)\n-----END", "".join(texts))
     assert len(keys) > 30
     user = yaml.safe_load((state / "admin.conf").read_text())["users"][0]["user"]
     others = [user["client-key-data"][60:120], (state / "secrets/encryption-key").read_text().strip()]
@@ -179,7 +179,8 @@ def test_planted_secrets_are_not_in_the_evidence(lab, tmp_path):
     assert "Environment=PLANTED=<removed>" in files[f"hosts/alpha/files{DROP_IN}/planted.conf"]
     assert "# planted password: <removed>" in files["hosts/alpha/files/etc/crictl.yaml"]
     assert "planted event: token=<removed>" in files["cluster/events.yml"]
-    assert any("started" + " <removed>" * 5 in text for name, text in files.items() if "/evidence/crashes/" in name)
+    started = "started <removed> --flag=<removed> <removed> <removed> <removed>\n"
+    assert any(started in text for name, text in files.items() if "/evidence/crashes/" in name)
     assert "Pod evidence/crashes on alpha is not ready" in files["summary.txt"]
     assert "hosts/beta/files/etc/systemd/system/kube-apiserver.service" in files
     assert ": failed: " not in files["collector.log"]

@@ -24,7 +24,9 @@ WORDS = (
 )
 SECRET_NAME = re.compile(rf"(?:{WORDS}|[_-]key)$", re.IGNORECASE)
 # Switches, and the paths of files with secrets.
-HARMLESS = re.compile(r"""["']?(true|false|null|(%d|/etc|/run|/var|[\w.-]+:/(etc|var))/[\w./-]+)?["']?,?""")
+HARMLESS = re.compile(
+    r"""["']?(true|false|null|secrets?|(%d|\$\{\w+\}|/etc|/run|/var|[\w.-]+:/(etc|var))/[\w./-]+)?["']?,?"""
+)
 # In quotes, which a log may have escaped, or up to the next space.
 VALUE = r"""(?P<secret>\\"(?:[^\\\n]|\\[^"\n])*\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s&]+)"""
 URL_PASSWORD = re.compile(r"://[^\s/:@]*:(?P<secret>[^\s/]+)@")

@@ -38,10 +38,15 @@ def filtered(section: Section, change: Callable[[str], str]) -> Section:
     }
 
 
+def _has_answered(section: Section) -> bool:
+    """Return whether a section has evidence. An API server without etcd only says that it is not ready."""
+    return bool(section["files"].keys() - {"readyz.txt"})
+
+
 def _with_gaps(section: Section) -> list[tuple[int, str, str]]:
     failed = [name for outcome, name, _reason in section["log"] if outcome == "failed"]
     gap = (Rank.NOTE, f"Could not collect {', '.join(failed)}", "/collector.log")
-    return [*section["findings"], gap] if failed and section["files"] else list(section["findings"])
+    return [*section["findings"], gap] if failed and _has_answered(section) else list(section["findings"])
 
 
 def _findings(sections: Mapping[str, Section]) -> list[tuple[str, str, str]]:
@@ -66,13 +71,13 @@ def summary(title: str, sections: Mapping[str, Section], at_most: int | None = N
     """Return the lines of the summary. With at_most, it has only the worst findings, and does not name files."""
     findings = _findings(sections)
     hosts = [section for source, section in sections.items() if source != CLUSTER]
-    answered = f"{sum(bool(host['files']) for host in hosts)} of {number_of(len(hosts), 'host')}"
+    answered = f"{sum(map(_has_answered, hosts))} of {number_of(len(hosts), 'host')}"
     levels = [level for level, _text, _file in findings]
     critical, warnings, notes = map(levels.count, LEVELS)
     counts = f"{critical} critical, {number_of(warnings, 'warning')}, {number_of(notes, 'note')}"
     lines = [
         title,
-        f"Collected from {answered}, {'and from' if sections[CLUSTER]['files'] else 'but not from'} the API.",
+        f"Collected from {answered}, {'and from' if _has_answered(sections[CLUSTER]) else 'but not from'} the API.",
         f"Findings: {counts}." if findings else "Nothing was found to be wrong.",
     ]
     for level in LEVELS:

@@ -94,7 +94,8 @@ def of_node(name: str, verdict: Verdict) -> Iterator[Finding]:
     if verdict.state == "ready" and verdict.evidence:
         yield Finding(Rank.NOTE, text, "node.txt")
     elif verdict.cause or verdict.state == "not-ready":
-        yield Finding(Rank.CAUSE, f"{text} {verdict.advice}", "node.txt")
+        # An API that does not answer has its cause on other hosts.
+        yield Finding(Rank.CHECK if verdict.cause == "api" else Rank.CAUSE, f"{text} {verdict.advice}", "node.txt")
 
 
 def of_certificates(lines: Sequence[listing.Line]) -> Iterator[Finding]:
@@ -130,7 +131,8 @@ def _trouble(pod: Object) -> str:
     """Return what is wrong with a pod, or nothing."""
     status = pod["status"]
     containers = [*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())]
-    reasons = [one["state"]["waiting"].get("reason") for one in containers if "waiting" in one.get("state", {})]
+    reasons = [state.get("reason") for one in containers for state in one.get("state", {}).values()]
+    reasons = [reason for reason in reasons if reason not in (None, "Completed")]
     words = []
     if is_unready(pod):
         scheduled = _conditions(pod).get("PodScheduled", {})

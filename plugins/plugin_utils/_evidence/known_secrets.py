@@ -22,13 +22,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.varia
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import role_of
 
 LOGIN = re.compile(r"ansible_\w*pass(word|phrase)?")
+# The URL of a webhook for alerts is its password.
+ALL_SECRET = ("_environment", "webhook_configs")
 # By default, it is the name of the cluster.
 PUBLIC = ("etcd_cluster_token",)
 
 
 def in_value(name: str, value: Any, is_secret: bool = False) -> Iterator[str]:
     """Yield the secrets in a variable: by their names, all of an environment, and credentials in URLs and texts."""
-    is_secret = is_secret or bool(SECRET_NAME.search(name)) or name.endswith("_environment")
+    is_secret = is_secret or bool(SECRET_NAME.search(name)) or name.endswith(ALL_SECRET)
     if isinstance(value, Mapping):
         for key, item in value.items():
             yield from in_value(str(key), item, is_secret)

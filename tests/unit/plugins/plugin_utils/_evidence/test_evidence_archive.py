@@ -123,6 +123,11 @@ def test_hosts_share_a_finding_that_differs_in_its_figures():
     assert lines[-2:] == ["  - x (similar on y): disk 1 of x is slow", "  - x: disk 2 of x is slow"]
 
 
+def test_an_api_server_without_etcd_has_not_answered():
+    api = section(files={"readyz.txt": "[-]etcd failed"}, log=[("failed", "nodes", "not finished")])
+    assert archive.summary("Title", {archive.CLUSTER: api})[1].endswith("but not from the API.")
+
+
 def test_names_from_a_host_stay_inside_the_archive():
     with tarfile.open(fileobj=io.BytesIO(archive.packed("root", {"hosts/a/../../..//etc/x": "text"}, 0))) as packed:
         assert [(one.name, one.mode) for one in packed] == [("root/hosts/a/etc/x", 0o600)]
