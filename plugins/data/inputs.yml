@@ -98,6 +98,9 @@ limit:
   - dns_nodes_per_replica
   - edge_check_fall
   - edge_check_rise
+  - evidence_command_seconds
+  - evidence_hours
+  - evidence_maximum_mib
   - ingress_nginx_worker_connections
   - kube_monitoring_retention_gib
   - kube_router_sync_seconds
@@ -298,6 +301,7 @@ free:
   - etcd_backup_password
   - etcd_backup_sftp_*
   - export_monitoring_directory
+  - evidence_folder
   - ingress_*_instances
   - ingress_nginx_config
   - ingress_traefik_ingress_nginx_options

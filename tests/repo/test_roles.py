@@ -145,6 +145,7 @@ JUDGED = {
     "cluster": {"ignore_unreachable"},
     "etcd_restore": {"ignore_unreachable", "ignore_errors"},
     "explain": {"ignore_unreachable", "ignore_errors"},
+    "evidence": {"ignore_unreachable", "ignore_errors"},
     "remove_node": {"ignore_unreachable"},
 }
 

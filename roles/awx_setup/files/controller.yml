@@ -239,6 +239,12 @@ controller_templates:
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'certificate_list_minimum_days') }}"
   - <<: *common
+    name: "{{ awx_setup_name }}: collect evidence"
+    description: Show the worst findings, and write logs, configuration and state to an archive
+    playbook: "{{ awx_setup_playbooks }}/collect_evidence.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'evidence_folder', 'evidence_hours', 'evidence_application_logs') }}"
+  - <<: *common
     name: "{{ awx_setup_name }}: explain a host"
     description: List what is on a host, and what it is for
     playbook: "{{ awx_setup_playbooks }}/explain_host.yml"
