@@ -42,6 +42,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     zone_warnings,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import facts_without, leaving_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import LOG_FILES, log_server_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.monitoring import monitoring_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     role_input_faults,
@@ -54,6 +55,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spelling
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
     edge_faults,
     instance_faults,
+    log_shipping_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
@@ -104,13 +106,14 @@ def tag_warnings(selected: Collection[str], own: Iterable[str]) -> list[str]:
 
 
 def _certificate_faults(
-    own: Mapping[str, Any], hosts: Mapping[str, Any], groups: Mapping[str, list[str]]
+    own: Mapping[str, Any], hosts: Mapping[str, Any], groups: Mapping[str, list[str]], log_files: Mapping[str, Any]
 ) -> list[Fault]:
-    """Return the faults of the certificates that ingress controllers and edge hosts present to clients."""
+    """Return the faults of the certificates that users provide for the ingress, the edge and the log server."""
     now, edge = datetime.now(timezone.utc), groups.get(str(own.get("plainkube_edge_group")), [])
     return [
         *instance_faults(own.get("plainkube_ingress_instances"), now),
         *edge_faults({name: hosts[name] for name in edge if name in hosts}, now),
+        *(log_shipping_faults(log_files, now) if own.get("plainkube_log_server") else ()),
     ]
 
 
@@ -164,7 +167,7 @@ class ActionModule(ActionBase):
             lambda version, overrides: version_faults(version, overrides, catalogue),
         )
         if arguments.validated_parameters["certificates"]:
-            faults += _certificate_faults(own, hosts, groups)
+            faults += _certificate_faults(own, hosts, groups, self._values(LOG_FILES, task_vars, hosts, given))
         input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
         result["changed"] = False
@@ -229,6 +232,7 @@ class ActionModule(ActionBase):
             *router_password_faults(values, hosts, edge_hosts),
             *firewall_faults(values, own),
             *monitoring_faults(values, own),
+            *log_server_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
         return faults, [

@@ -34,6 +34,7 @@ EXPOSURES = {
     "plainkube-edge": 2.8,
     "plainkube-edge-address": 8.9,
     "plainkube-firewall": 2.0,
+    "plainkube-log-shipping": 1.6,
     "plainkube-undo": 1.9,
     "pod-routes": 2.0,
 }

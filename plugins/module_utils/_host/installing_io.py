@@ -29,7 +29,7 @@ APT = (
 APT_UPGRADE = ("upgrade", "--with-new-pkgs")
 # dpkg has files here while it works, and after it was interrupted.
 DPKG_JOURNAL = "/var/lib/dpkg/updates"
-# We run these programs with units of our own. Debian's packages also start theirs.
+# We run these programs with units of our own. Their packages also start or enable theirs.
 WITH_OWN_UNITS = (
     "haproxy",
     "keepalived",
@@ -37,6 +37,7 @@ WITH_OWN_UNITS = (
     "prometheus-alertmanager",
     "prometheus-blackbox-exporter",
     "prometheus-node-exporter",
+    "rsyslog",
 )
 
 
@@ -57,6 +58,9 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
         _with_apt(missing)
     else:
         _with_dnf(missing)
+    for name in WITH_OWN_UNITS:
+        if name in missing:
+            _run("systemctl", "disable", "--now", f"{name}.service")
     # The database does not know a name with a version, or one that another package provides.
     return missing if _all_installed(family) != before else []
 
@@ -139,9 +143,6 @@ def _with_apt(names: Sequence[str]) -> None:
             f"Cannot install {', '.join(names)}. Check this host's package sources with apt-get update, then run "
             f"this again.\n{_without_options(error)}{earlier}"
         ) from None
-    for name in WITH_OWN_UNITS:
-        if name in names:
-            _run("systemctl", "disable", "--now", f"{name}.service")
 
 
 def _with_dnf(names: Sequence[str]) -> None:

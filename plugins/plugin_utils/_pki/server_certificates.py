@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checks of the certificates and keys that users provide for the ingress and the edge. Runs on the controller."""
+"""Checks of the certificates and keys that users provide for the ingress, the edge and the log server."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, read_bytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, Words
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, Words, each
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import CA, CERTIFICATE, KEY
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import (
     UNREADABLE,
@@ -54,6 +55,18 @@ def edge_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime) -> list[F
         for (path, certificate_path, key_path), names in sharing.items()
         for key, words in pair_faults(certificate_path, key_path, now)
     ]
+
+
+def log_shipping_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime) -> Iterator[Fault]:
+    """Yield what is wrong with the files for the log server. hosts: the unchecked inputs that each host sets."""
+    for names, path in each(hosts, CA):
+        if str(path).startswith("/") and (words := _chain(str(path))[1]):
+            yield Fault(names, CA, *words)
+    pairs = {host: {"pair": [str(given.get(CERTIFICATE)), str(given.get(KEY))]} for host, given in hosts.items()}
+    for names, (certificate, key) in each(pairs, "pair"):
+        if certificate.startswith("/") and key.startswith("/"):
+            for option, found in pair_faults(certificate, key, now):
+                yield Fault(names, f"log_shipping_{option}", *found)
 
 
 def _edge_pairs(services: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
