@@ -36,8 +36,7 @@ minor_changes:
     kubeconfig`` selects one that answers.
   - >-
     Logs - Nodes keep 500 MiB of logs for each container instead of 50 MiB, and API servers a compressed audit log
-    of up to 10 GB instead of 1 GB. To keep less, set ``node_extra_config`` and ``control_plane_audit_keep``. `Logs
-    <docs/logs.md>`__ shows how to send them to a log server.
+    of up to 10 GB instead of 1 GB. To keep less, set ``node_extra_config`` and ``control_plane_audit_keep``.
   - >-
     Nodes - A node counts as lost after 50 s instead of 24 s (``control_plane_node_lost_seconds``). The memory that
     is reserved for Kubernetes depends on the host and the size of the cluster (``node_kube_reserved``). Unused

@@ -86,9 +86,8 @@ def received(lab, file, word):
 def test_lines_wait_for_a_gelf_server(lab, ship, say):
     address = lab.nodes[SERVER].address
     ship(f"gelf+tcp://{address}:12201")
-    assert set(lab.each([NODE], "systemctl is-active rsyslog; systemctl is-enabled rsyslog; true").values()) == {
-        "inactive\ndisabled\n"
-    }
+    theirs = "systemctl is-active rsyslog; systemctl is-enabled rsyslog; ls /var/log/syslog"
+    assert lab.ssh(NODE, theirs, fatal=False).split() == ["inactive", "disabled"]
     word = say()
     # A stop writes the rest of the queue to the disk.
     queued = f"systemctl restart {UNIT}; cat /var/lib/plainkube/log-shipping/queue.0* | grep -a ^+pszRawMsg.*{word}"
@@ -129,6 +128,20 @@ def test_rsyslog_gets_lines_and_the_audit_log_over_tls(lab, ship, say, tmp_path)
     for field in ('namespace="default" pod="talker-', 'log="journal"', 'log="audit"'):
         pattern = f"'{field}.*{word}'"
         wait_for(field, lambda pattern=pattern: received(lab, "syslog", pattern), 120)
+
+
+def test_the_logs_of_deleted_pods_are_closed_and_keys_are_hidden(lab):
+    process = f"/proc/$(systemctl show --value -p MainPID {UNIT})"
+    wait_for("the pods' logs are gone", lambda: "talker" not in lab.ssh(NODE, "ls /var/log/pods"), 120)
+    wait_for("they are closed", lambda: "talker" not in lab.ssh(NODE, f"ls -l {process}/fd"), 60)
+    seen = lab.ssh(NODE, f"cd {process}/root && find etc/kubernetes etc/etcd etc/plainkube var/lib -name '*.key'")
+    assert seen.split() == ["etc/plainkube/log-shipping/client.key"]
+
+
+def test_a_reset_would_remove_it(lab):
+    plan = lab.converge("--check", "--diff", playbook="playbooks/reset.yml").output
+    for thing in (UNIT, "/etc/plainkube/log-shipping", "/var/lib/private/plainkube"):
+        assert thing in plan
 
 
 def test_without_a_server_nothing_is_left(lab, ship):

@@ -205,15 +205,14 @@ def test_logs_are_followed_through_a_rotation_and_the_audit_log_stays(host):
 
 
 def test_a_full_queue_stops_growing_and_reading(host):
-    host.write(b"".join(line(b"%d %s" % (number, b"x" * 16000)) for number in range(2000)))
-    shipper = host.start()
+    host.write(b"".join(line(b"%d %s" % (number, b"x" * 16000)) for number in range(1600)))
+    host.start()
     wait_for(lambda: host.queued() > 16 * 2**20)
     time.sleep(0.3)
     assert host.queued() < 17 * 2**20
     with host.receiving() as messages:
         # On a slow machine, a few have waited too long for room.
-        wait_for(lambda: len(messages) > 1990)
-    stop(shipper)
+        wait_for(lambda: len(messages) > 1590)
 
 
 def test_lines_go_only_to_the_right_server_and_survive_its_restart(host):
@@ -244,7 +243,8 @@ def test_rsyslog_reads_the_syslog_format_over_tls_with_a_client_certificate(host
     host.note(MESSAGE=b"one\n<0>1 two", PRIORITY=b"3", SYSLOG_IDENTIFIER=b"sshd", _SYSTEMD_UNIT=rb"a\x2db.service")
     receiver = f"""
         global(defaultNetstreamDriverCAFile="{host.folder}/client.crt" parser.escapeControlCharactersOnReceive="off"
-               defaultNetstreamDriverCertFile="{host.folder}/ca.crt" defaultNetstreamDriverKeyFile="{host.folder}/ca.key")
+               defaultNetstreamDriverCertFile="{host.folder}/ca.crt"
+               defaultNetstreamDriverKeyFile="{host.folder}/ca.key")
         module(load="mmpstrucdata")
         module(load="imtcp" streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="x509/certvalid")
         input(type="imtcp" address="127.0.0.1" port="{host.port}" ruleset="received")

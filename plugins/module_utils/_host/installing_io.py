@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
@@ -55,7 +56,8 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
         return missing
     before = _all_installed(family)
     if family == "debian":
-        _with_apt(missing)
+        with _kept_from_starting("rsyslog.service") if "rsyslog" in missing else nullcontext():
+            _with_apt(missing)
     else:
         _with_dnf(missing)
     for name in WITH_OWN_UNITS:
@@ -63,6 +65,16 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
             _run("systemctl", "disable", "--now", f"{name}.service")
     # The database does not know a name with a version, or one that another package provides.
     return missing if _all_installed(family) != before else []
+
+
+@contextmanager
+def _kept_from_starting(unit: str) -> Iterator[None]:
+    """Mask a unit for a while. Even in a moment, the package's rsyslog would leave files in /var/log."""
+    _run("systemctl", "mask", "--runtime", unit)
+    try:
+        yield
+    finally:
+        _run("systemctl", "unmask", "--runtime", unit)
 
 
 def _family() -> str:

@@ -165,6 +165,7 @@ SYNTAXES = {
         "Write it like registry.example.org/folder/name:1.2.3, without https://.",
     ),
     "absolute_path": Syntax(_like("/.*"), "is not an absolute path", "Write the path on the host, beginning with /."),
+    "controller_path": Syntax(_like("/.*"), "is not an absolute path", "Write the whole path on the controller."),
     "url": Syntax(_like(r"https?://[^/\s]+\S*"), "is not a URL", "Begin it with https:// or http://."),
     "address": Syntax(names.is_address, "is not an IP address", "Write only the address, without port or prefix."),
     "network": Syntax(_is_network, "is not an IP address or network", "Write it like 192.0.2.7 or 192.0.2.0/24."),

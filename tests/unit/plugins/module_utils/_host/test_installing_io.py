@@ -26,7 +26,7 @@ class Host:
     def output(self, argv: Sequence[str], *_more: Any) -> str:
         if argv[0] == "dpkg-query":
             return " ".join(self.packages)
-        [step] = {"--configure", "update", "install", "disable"} & set(argv)
+        [step] = {"--configure", "update", "install", "disable", "mask", "unmask"} & set(argv)
         self.steps.append(step)
         if step in self.failing:
             raise PackageError(f"{' '.join(argv)}: E: {step} has failed")
@@ -59,6 +59,15 @@ def test_lists_are_updated_first_and_only_if_something_is_missing(host: Host) ->
     assert install(LISTS, check_mode=False) == ["haproxy"]
     assert install(LISTS, check_mode=False) == []
     assert host.steps == ["update", "install", "disable"]
+
+
+@pytest.mark.parametrize(
+    ("there", "steps"), [([], ["mask", "update", "install", "unmask", "disable"]), (["rsyslog"], ["update", "install"])]
+)
+def test_only_an_rsyslog_that_we_install_is_disabled(host: Host, there: list[str], steps: list[str]) -> None:
+    host.packages = there
+    install([{"Debian": ["rsyslog", "rsyslog-gnutls"]}], check_mode=False)
+    assert host.steps == steps
 
 
 def test_an_haproxy_that_was_there_keeps_running(host: Host) -> None:
