@@ -143,6 +143,18 @@
     - name: Run the edge load balancer
       ansible.builtin.import_role: {name: plainkube.cluster.edge, rolespec_validate: false, public: true}
 
+- name: Send logs to the log server
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless there is a log server, or there was one
+      ansible.builtin.meta: end_play
+      when: not (plainkube_log_server or 'plainkube-log-shipping.service' in cluster_preflight['_units'])
+    - name: Send logs to the log server
+      ansible.builtin.import_role: {name: plainkube.cluster.log_shipping, rolespec_validate: false, public: true}
+
 # Near the end, so that an unavailable backup repository does not prevent repairs of the cluster.
 - name: Back up etcd
   hosts: _plainkube_etcd

@@ -68,6 +68,8 @@ limit:
   - dns_ndots
 10..3600:
   - plainkube_confirm_seconds
+16..1048576:
+  - log_shipping_queue_mib
 1..255:
   - edge_router_id
 -1000..1000:
@@ -165,6 +167,7 @@ host:
   - control_plane_names[]
   - dns_hosts{}
   - ingress_traefik_reserved_hosts[].host
+  - log_shipping_server_name?
   - node_dns_hosts{}
 dns_zone:
   - dns_zones{}
@@ -237,6 +240,9 @@ absolute_path:
   - preflight_etcd_data_dir
   - preflight_minimum_disk_mib{}
   - preflight_resolv_conf
+controller_path:
+  - log_shipping_ca?
+  - log_shipping_certificate*?
 word:
   - "*_kernel_modules[]"
   - authorities_host_facts

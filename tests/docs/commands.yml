@@ -11,7 +11,7 @@ programs:
     export generate-docs git helm kubectl make mkdir mv pip pytest python python3
   alpha: >-
     apt-get cat chown cp crictl curl dnf echo etcd-backup etcdctl etcdutl ip ipset iptables journalctl mount nft openssl
-    restic rm rsyslogd set setsebool skopeo socat ss stat sysctl systemctl systemd-analyze tcpdump umount wg
+    restic rm set setsebool skopeo socat ss stat sysctl systemctl systemd-analyze tcpdump umount wg
 
 # Placeholder values that apply to every page.
 values:
@@ -340,7 +340,6 @@ never:
     - make scale NODES=20 PODS=1000
   It needs a server on the Internet:
     - ansible-galaxy collection install awx.awx
-    - apt-get install rsyslog rsyslog-gnutls
     - curl -L https://dl.k8s.io/v1.37.9/bin/linux/amd64/kubelet.sha256
     - >-
       helm template cilium cilium/cilium --namespace kube-system --set ipam.mode=kubernetes
@@ -348,7 +347,6 @@ never:
       > inventories/mine/cilium.yaml
     - make sanity
   The lab's hosts do not have the program:
-    - rsyslogd -N1 && systemctl restart rsyslog
     - setsebool -P haproxy_connect_any 1
     - systemctl disable --now plainkube-edge-address
     - systemctl stop plainkube-edge-address

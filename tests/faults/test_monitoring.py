@@ -13,6 +13,7 @@ import pytest
 import watched
 import yaml
 from alert_metrics import missing_metrics
+from etcd_servers import promtool
 from faults_lab import api_at, wait_for
 from kubernetes import client
 from procedures import pod_spec
@@ -93,8 +94,8 @@ def test_the_export_serves_another_prometheus(lab, tmp_path):
     export = partial(lab.converge, playbook="playbooks/export_monitoring.yml", extra=where)
     export()
     assert export().changed_themselves == set()
-    subprocess.run(["promtool", "check", "config", tmp_path / "scrape.yml"], check=True)
-    subprocess.run(["promtool", "check", "rules", tmp_path / "rules.yml"], check=True)
+    subprocess.run([promtool(), "check", "config", tmp_path / "scrape.yml"], check=True)
+    subprocess.run([promtool(), "check", "rules", tmp_path / "rules.yml"], check=True)
     jobs = yaml.safe_load((tmp_path / "scrape.yml").read_text())["scrape_configs"]
     etcd = next(job for job in jobs if job["job_name"].endswith("/etcd"))
     tls, url = etcd["tls_config"], f"https://{etcd['static_configs'][0]['targets'][0]}{etcd['metrics_path']}"

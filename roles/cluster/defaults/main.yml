@@ -70,6 +70,9 @@ plainkube_hardening: false
 plainkube_firewall: false
 plainkube_confirm_seconds: 60
 
+# The server that gets the journal and the logs of containers
+plainkube_log_server: ""
+
 # Draining a node
 plainkube_drain_seconds: 600
 plainkube_drain_discard: []

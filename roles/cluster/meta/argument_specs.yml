@@ -285,6 +285,10 @@ argument_specs:
         description: Seconds after which a host rolls back a change of its firewall or hardening, unless the controller has logged in again.
         type: int
         default: 60
+      plainkube_log_server:
+        description: The URL of a server that gets the logs of all hosts, such as C(gelf+tls://logs.example.org:12201). See C(docs/logs.md).
+        type: str
+        default: ""
       plainkube_drain_seconds:
         description: Time in seconds for a drain. After it, the run fails and uncordons the node.
         type: int
