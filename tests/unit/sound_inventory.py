@@ -20,6 +20,7 @@ SPECIFICATION = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text(
 SOUND = {
     **plain_defaults(yaml.safe_load((ROLE / "defaults" / "main.yml").read_text(encoding="utf-8"))),
     "plainkube_artifact_folder": "/home/admin/mirror",
+    "plainkube_metrics": False,
     "plainkube_state_dir": "/home/admin/state",
 }
 GROUPS = {"etcd": ["a", "b", "c"], "control_plane": ["a", "b", "c"], "workers": ["d", "e"], "all": list("abcde")}

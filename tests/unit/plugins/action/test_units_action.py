@@ -89,7 +89,7 @@ def test_a_failed_turn_keeps_its_answer_and_stops_the_next(fault: str) -> None:
     [
         ({"items": [{"nam": "a"}]}, "nam"),
         ({"items": [{"name": "a", "inputs": ["x"]}]}, "not an absolute path"),
-        ({"items": [{"name": "a", "ready": ["b"]}]}, "Unknown check 'b'. Defined checks: api-proxy, "),
+        ({"items": [{"name": "a", "ready": ["b"]}]}, "Unknown check 'b'. Defined checks: .*api-proxy, "),
         ({"items": [{"name": "a", "ready": ["b"]}], "definitions": {"b": {"type": "x"}}}, "unknown type 'x'"),
     ],
 )

@@ -161,7 +161,8 @@ def test_preflight_refuses_other_installers_units_but_no_packages_and_networks()
 def test_the_page_has_every_row() -> None:
     page = "\n".join(host_ports.page_tables(DEFAULT_PORTS))
     assert all(opening.purpose in page for opening in host_ports.all_ports())
-    assert all(f"## To {places.PLACES[place]}" in page for place in places.GROUPS)
+    # Monitoring hosts only listen on loopback.
+    assert [place for place in places.GROUPS if f"## To {places.PLACES[place]}" not in page] == ["monitoring"]
     assert "{" not in page
 
 
