@@ -43,7 +43,7 @@ pod-targets:
   when: "{{ plainkube_metrics }}"
   verify: [pod-targets]
   ports:
-    - {name: http, port: 9903, program: python3, only: metrics, purpose: the pods of this node that have metrics}
+    - {name: http, port: 9903, only: metrics, purpose: the pods of this node that have metrics}
   files:
     - {path: /usr/local/lib/plainkube/pod-targets, entry_point: roles/kube_metrics/files/pod_targets.py}
     - {template: etc/plainkube/pod-targets/configuration.json.j2, mode: "0644"}

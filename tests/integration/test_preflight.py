@@ -141,7 +141,7 @@ def test_a_taken_port_an_old_kernel_and_a_small_disk_in_one_message(tmp_path: Pa
             minimum_disk_mib={str(tmp_path / "new"): 10**9},
         )
     assert code != 0
-    listener = f"{Path(sys.executable).resolve().name} (process {os.getpid()})"
+    listener = f"{Path('/proc/self/comm').read_text().strip()} (process {os.getpid()})"
     assert f"port {port} on 127.0.0.1 is in use by {listener}, but etcd needs it" in output
     assert "is older than 99.0" in output
     assert "1000000000 MiB" in output
@@ -193,7 +193,7 @@ def test_a_taken_port_of_the_ingress_and_too_long_packets_end_site_yml(tmp_path:
         )
     said = " ".join((done.stdout + done.stderr).split())
     assert done.returncode != 0
-    listener = f"{Path(sys.executable).resolve().name} (process {os.getpid()})"
+    listener = f"{Path('/proc/self/comm').read_text().strip()} (process {os.getpid()})"
     assert f"node-1: port {port} on 127.0.0.1 is in use by {listener}, but traefik needs it" in said
     assert f"node-1: plainkube_pod_mtu 1401 is larger than 1400, the maximum on interface {name} (MTU 1400)" in said
     # The inventory sets no version, so the cluster keeps its current one.

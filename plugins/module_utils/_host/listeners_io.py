@@ -57,7 +57,9 @@ def _descriptors_of(process: Path) -> Iterator[str]:
 
 def _program_of(process: Path) -> str:
     """Return the base name of a process's program. /proc/PID/comm has only its first 15 characters."""
-    try:
-        return (process / "exe").readlink().name.replace(" (deleted)", "")
-    except OSError:
-        return text_of(str(process / "comm")).strip()
+    with contextlib.suppress(OSError):
+        name = (process / "exe").readlink().name.replace(" (deleted)", "")
+        # A script has its own name in comm.
+        if not name.startswith("python"):
+            return name
+    return text_of(str(process / "comm")).strip()
