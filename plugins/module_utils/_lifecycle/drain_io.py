@@ -103,11 +103,17 @@ def release(api: Api, names: Sequence[str]) -> list[str]:
 
 
 def empty(
-    api: Api, names: Sequence[str], reason: str, discard: Sequence[str], seconds: float, say: Callable[[str], None]
+    api: Api,
+    names: Sequence[str],
+    reason: str,
+    discard: Sequence[str],
+    seconds: float,
+    say: Callable[[str], None],
+    meanwhile: Callable[[], None] = lambda: None,
 ) -> list[str]:
     """Cordon these nodes and evict their pods. Return the evicted pods. Raises PlainkubeError after the given time.
 
-    The caller releases the nodes, also after a failure.
+    The caller releases the nodes, also after a failure. meanwhile: is called before each round, and may raise.
     """
     nodes = {name: node for name, node in read_nodes(api).items() if name in names}
     for node in nodes.values():
@@ -118,6 +124,7 @@ def empty(
     evicted: list[str] = []
     progress, last = time.monotonic(), ""
     for _last in attempts(seconds, PAUSE_SECONDS):
+        meanwhile()
         here = drain.to_evict(_pods_on(api, list(nodes)), nodes)
         here = [pod for pod in here if not drain.is_leaving(pod) or pod["spec"]["nodeName"] in confirming]
         if not here:

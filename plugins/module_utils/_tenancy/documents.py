@@ -29,11 +29,11 @@ def load_document(tenants: Mapping[str, Any] | None, file: str | None, schema: M
     except FileError as error:
         raise DocumentError(message(error.faults, source)) from None
     if faults := faults_of(read.data, schema):
-        raise DocumentError(message(_with_lines(faults, read), source))
+        raise DocumentError(message(with_lines(faults, read), source))
     return document_of(read.data)
 
 
-def _with_lines(faults: Iterable[Fault], read: user_files.Document) -> list[Fault]:
+def with_lines(faults: Iterable[Fault], read: user_files.Document) -> list[Fault]:
     """Return the faults with their line numbers, sorted by line."""
     found = []
     for fault in faults:

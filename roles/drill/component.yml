@@ -1,0 +1,11 @@
+---
+drill:
+  purpose: the fault of a running drill; stop the unit to roll it back
+  hosts: hosts
+  # No run of site.yml installs it. The unit exists while a drill lasts: see module_utils/_drills/fault_io.py.
+  when: false
+  units:
+    - {name: plainkube-drill.service, state: stopped, inputs: []}
+  cleanup:
+    folders: [/var/lib/plainkube/drill]
+    tables: {plainkube_drill: drops packets while a drill runs}

@@ -1,0 +1,10 @@
+---
+- name: Write the experiments for Chaos Toolkit
+  plainkube.cluster._drill_export:
+    name: "{{ drill_name }}"
+    folder: "{{ drill_export_dir }}"
+  register: __drill_exported
+
+- name: Show the files
+  ansible.builtin.debug:
+    msg: "{{ __drill_exported.paths }}"

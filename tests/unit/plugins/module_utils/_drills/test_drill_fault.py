@@ -1,0 +1,93 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The program of a fault rolls it back, however it ends. tests/faults/test_drills.py runs it under systemd."""
+
+from __future__ import annotations
+
+import json
+import signal
+
+import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills import fault_io, host_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import DrillError
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import runs_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain import ANNOTATION
+
+STOP, START = "systemctl stop --no-block etcd.service", "systemctl start etcd.service"
+
+
+class Host:
+    """A host whose unit is about to start. The commands in `failing` fail."""
+
+    def __init__(self):
+        self.commands, self.failing, self.state = [], set(), "running"
+
+    def run(self, *argv, text=""):
+        self.commands.append(" ".join(argv))
+        if self.commands[-1] in self.failing:
+            raise DrillError("it fails")
+
+    def arm(self, **fault):
+        order = {"run": "r", "seconds": 0, "table": "", "kill": [], "stop": ["etcd.service"], **fault}
+        host_io.install(fault_io.FOLDER, {}, order)
+        fault_io.UNIT_FILE.touch()
+        fault_io.NOTES.mkdir()
+        (fault_io.NOTES / "r.wanted").touch()
+
+
+@pytest.fixture
+def host(tmp_path, monkeypatch):
+    found = Host()
+    for name in ("UNIT_FILE", "FOLDER", "NOTES"):
+        monkeypatch.setattr(fault_io, name, tmp_path / name)
+    monkeypatch.setattr(host_io, "run", found.run)
+    monkeypatch.setattr(commands, "printed_by", lambda _argv: found.state)
+    monkeypatch.setattr(signal, "signal", lambda *_handler: None)
+    monkeypatch.setenv(runs_io.PLACE_VARIABLE, str(tmp_path / "claim"))
+    runs_io.enter({"id": "r", "who": "me", "begins": True, "number": 0})
+    return found
+
+
+def test_the_fault_ends_by_itself_and_leaves_nothing(host, tmp_path):
+    host.arm()
+    assert fault_io.main() == 0
+    assert host.commands[:2] == [STOP, START]
+    assert list(fault_io.end("r")) == ["began", "injected", "ending", "ended"]
+    assert [path.name for path in tmp_path.iterdir()] == ["claim"]
+
+
+def test_a_fault_that_fails_halfway_is_rolled_back(host):
+    host.arm(seconds=900)
+    host.failing = {STOP}
+    assert fault_io.main() == 0
+    assert START in host.commands
+
+
+@pytest.mark.parametrize("state", ["running", "stopping"])
+def test_after_a_failed_rollback_or_a_shutdown_the_next_start_only_rolls_back(host, state):
+    host.arm()
+    host.failing, host.state = {START}, state
+    assert fault_io.main() == (state == "running")
+    assert fault_io.UNIT_FILE.exists()
+    host.commands, host.failing, host.state = [], set(), "starting"
+    assert fault_io.main() == 0
+    assert host.commands[0] == START
+
+
+def test_no_fault_follows_the_claim_of_a_later_run(host):
+    host.arm()
+    runs_io.enter({"id": "later", "who": "somebody", "begins": True, "number": 0})
+    fault_io.main()
+    assert STOP not in host.commands
+    assert "somebody has started another run" in fault_io.end("r")["error"]
+
+
+@pytest.mark.parametrize(("reason", "cordoned"), [("drill", False), ("maintenance", True)])
+def test_only_the_cordon_of_a_drill_is_removed(host, monkeypatch, reason, cordoned):
+    versions = [{"metadata": {"annotations": {ANNOTATION: reason}}, "spec": {"unschedulable": True}}]
+    ask = lambda _server, _path, put=None: versions.append(put) if put else json.loads(json.dumps(versions[-1]))  # noqa: E731
+    monkeypatch.setattr(host_io, "ask_api", ask)
+    host.arm(stop=[], uncordon="a", api="")
+    fault_io.main()
+    assert bool(versions[-1]["spec"]) == bool(versions[-1]["metadata"]["annotations"]) == cordoned
