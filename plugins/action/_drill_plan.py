@@ -79,6 +79,8 @@ class ActionModule(ProcedureAction):
 def _unhealthy(task_vars: dict[str, Any], facts: dict[str, Any], etcd: dict[str, Any]) -> list[str]:
     health = registered(task_vars, "__drill_health")
     found = obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"]))
+    if "cluster_preflight" not in task_vars:
+        found.append("Nothing has proven that the hosts belong to this cluster. Run the role preflight first.")
     for name in (host["name"] for host in facts["topology"]["all"]):
         if name not in health:
             found.append(f"{name} does not answer or is left out. A drill needs all hosts: run it without --limit.")
