@@ -49,6 +49,7 @@ def _contradictions(experiment: Experiment) -> Iterator[Fault]:
         yield Fault("action", f"must have exactly one of {', '.join(FAULTS)}")
     named = {
         "hypothesis.longest_outage": hypothesis["longest_outage"],
+        "hypothesis.failed_percent": hypothesis.get("failed_percent", ()),
         "hypothesis.fails": hypothesis["fails"],
         "abort.outage": experiment["abort"]["outage"],
     }

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.verdict 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import DATA
 
 STAGES = {"began": "fault begins", "ending": "rollback begins", "ended": "rollback is done"}
+LIMITS = ("longest_outage", "failed_percent")
 TICKS_AT_MOST = 7
 
 
@@ -48,11 +49,13 @@ def report(plan: Plan, course: Course, cluster: str) -> dict[str, Any]:
 
 def _probe(plan: Plan, course: Course, probe: Mapping[str, Any]) -> dict[str, Any]:
     own, zero = [one for one in course.samples if one[0] == probe["name"]], course.began
+    hypothesis, kind = plan["experiment"]["hypothesis"], probe["kind"]
     found = verdict.outages(own, probe["name"], zero, course.now)
     return {
         "name": probe["name"],
-        "kind": probe["kind"],
-        "limit": plan["experiment"]["hypothesis"]["longest_outage"].get(probe["kind"]),
+        "kind": kind,
+        "limits": {key: hypothesis[key][kind] for key in LIMITS if kind in hypothesis.get(key, ())},
+        "failed_percent": verdict.failed_percent(course, probe["name"]),
         "longest_outage": max((one.seconds for one in found), default=0),
         "outages": [
             {"start": round(one.start - zero, 1), "end": round(one.end - zero, 1), "reason": one.reason}

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
@@ -125,6 +126,21 @@ def exceeded(plan: Plan, limits: Mapping[str, int], samples: Sequence[Sample], s
     return found
 
 
+def failed_percent(course: Course, probe: str) -> int:
+    """Return how many percent of a probe's attempts have failed while the fault lasted."""
+    failed = [bool(one[3]) for one in course.samples if one[0] == probe and course.began <= one[1] < course.ending]
+    return math.ceil(100 * sum(failed) / len(failed)) if failed else 0
+
+
+def _too_many_failures(plan: Plan, course: Course) -> Iterator[str]:
+    """If every second request fails, no outage is long."""
+    limits = plan["experiment"]["hypothesis"].get("failed_percent", {})
+    for probe in plan["probes"]:
+        share, limit = failed_percent(course, probe["name"]), limits.get(probe["kind"], 100)
+        if share > limit:
+            yield f"{probe['name']} failed in {share}% of the attempts, and the limit is {limit}%"
+
+
 def not_recovered(plan: Plan, course: Course) -> list[str]:
     """Return what shows that the cluster is not as it was."""
     failing = [f"{probe} is not steady" for probe in unsteady(plan, course.samples, course.now)]
@@ -139,6 +155,7 @@ def judge(plan: Plan, course: Course) -> tuple[str, list[str]]:
         return INCONCLUSIVE, list(course.problems)
     limits = plan["experiment"]["hypothesis"]["longest_outage"]
     against = [*exceeded(plan, limits, course.samples, course.began, course.now), *course.objections]
+    against += _too_many_failures(plan, course)
     if course.stuck or not_recovered(plan, course):
         against.append(f"the cluster has not recovered within {plan['experiment']['rollback']['recovery_seconds']} s")
     if against:

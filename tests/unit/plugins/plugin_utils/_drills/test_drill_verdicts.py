@@ -47,8 +47,9 @@ HEALTHY = "No fault is left on any host. The cluster is healthy."
 @pytest.mark.parametrize(
     ("happened", "word", "words"),
     [
-        (course(samples(writes=range(10, 25))), "held", f"has held. {HEALTHY}"),
-        (course(samples(writes=range(10, 26))), "refuted", f"16 s, and the limit is 15 s (timed out). {HEALTHY}"),
+        (course(samples(writes=range(60, 75))), "held", f"has held. {HEALTHY}"),
+        (course(samples(writes=range(10, 70, 2))), "refuted", "in 50% of the attempts, and the limit is 20%"),
+        (course(samples(writes=range(60, 76))), "refuted", f"16 s, and the limit is 15 s (timed out). {HEALTHY}"),
         (course(samples(writes=range(71, 90))), "refuted", "writes failed for 19 s"),
         (course(samples(member=range(10, 100))), "refuted", "not known to be healthy: member (timed out) is not"),
         (course([one for one in samples() if not 20 < one[1] < 50]), "refuted", "the probe has no result"),
