@@ -66,7 +66,7 @@ def report_of(inputs):
 def test_a_dry_run_and_a_missing_confirmation_change_nothing(lab, inputs):
     before = lab.processes(HOSTS)
     extra = {**inputs, "confirm": "", "drill_name": "zone-lost"}
-    assert "on alpha for 90 s" in said(lab.converge("--check", extra=extra, playbook=PLAYBOOK))
+    assert "cut alpha off from the other hosts" in said(lab.converge("--check", extra=extra, playbook=PLAYBOOK))
     run = lab.site(extra=extra, playbook=PLAYBOOK)
     assert run.code != 0
     assert f"-e confirm={lab.description.name}" in said(run)

@@ -17,6 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experime
 
 SECONDS = range(10, 901)
 PROBE_SECONDS = 2
+KUBELET_PORT = 10250
 # These always run: a fault needs all members and servers, whatever an experiment says.
 ALWAYS = ("etcd-members", "api-servers")
 ETCD_CLIENT = {
@@ -25,10 +26,10 @@ ETCD_CLIENT = {
     "key": "/etc/kubernetes/pki/apiserver-etcd-client.key",
 }
 TRAFFIC = {
-    "cluster": "to and from the other hosts and their pods",
-    "etcd-peers": "between etcd members",
-    "dns": "to cluster DNS",
-    "registries": "to the registries",
+    "cluster": "the other hosts and their pods",
+    "etcd-peers": "the other etcd members",
+    "dns": "cluster DNS",
+    "registries": "the registries",
 }
 
 
@@ -106,7 +107,7 @@ def input_refusals(experiment: Experiment, cluster: Cluster, seconds: int) -> li
     for number, url in enumerate(cluster.urls, 1):
         if "://" not in url or not endpoint(url):
             found.append(f"Entry {number} of drill_urls is not an http or https URL without a user name. Correct it.")
-    if "urls" in experiment["hypothesis"]["fails"] and not cluster.urls:
+    if experiment["hypothesis"]["fails"] == ["urls"] and not cluster.urls:
         found.append("This drill expects a URL to fail, and there is none. Set drill_urls.")
     if experiment["action"].get("drop") != "registries" and "registries" not in experiment["steady_state"]:
         return found
@@ -187,6 +188,11 @@ def probes(experiment: Experiment, cluster: Cluster, hit: Sequence[str], observe
             f"registry {name}:{port}": {"type": "tcp", "host": name, "port": port}
             for name, port in _registries(cluster)
         },
+        "kubelets": {
+            f"kubelet {host['name']}": {"type": "tcp", "host": host["address"], "port": KUBELET_PORT}
+            for host in facts["topology"]["nodes"]
+            if host["name"] in hit
+        },
         "nodes": {f"node {name}": {"type": "node", "url": api, "name": name} for name in hit if name in cluster.nodes},
         "api-servers": {f"API server {name}": {"type": "http", "url": url, "ca": CA} for name, url in servers},
         "etcd-members": {
@@ -194,7 +200,7 @@ def probes(experiment: Experiment, cluster: Cluster, hit: Sequence[str], observe
         },
     }
     for kind, checks in kinds.items():
-        every = 2 if kind in (*ALWAYS, "nodes") else 1
+        every = 2 if kind in (*ALWAYS, "kubelets", "nodes") else 1
         for name, check in checks.items() if kind in (*experiment["steady_state"], *ALWAYS) else ():
             yield {"name": name, "kind": kind, "every": every, "check": {**check, "timeout": PROBE_SECONDS}}
 
@@ -207,7 +213,7 @@ def make(experiment: Experiment, cluster: Cluster, hit: Sequence[str], seconds: 
     if "drain" in action:
         words = f"drain {names}", "uncordon"
     elif "drop" in action:
-        words = f"drop packets {TRAFFIC[action['drop']]} on {names}", "let the packets pass"
+        words = f"cut {names} off from {TRAFFIC[action['drop']]}", "let the packets pass"
     else:
         verb = "stop" if "stop" in action else "kill"
         words = f"{verb} {', '.join(action[verb])} on {names}", "start the units"

@@ -58,7 +58,12 @@ def _probe(plan: Plan, course: Course, probe: Mapping[str, Any]) -> dict[str, An
         "failed_percent": verdict.failed_percent(course, probe["name"]),
         "longest_outage": max((one.seconds for one in found), default=0),
         "outages": [
-            {"start": round(one.start - zero, 1), "end": round(one.end - zero, 1), "reason": one.reason}
+            {
+                "start": round(one.start - zero, 1),
+                "end": round(one.end - zero, 1),
+                "seconds": one.seconds,
+                "reason": one.reason,
+            }
             for one in found
         ],
         "samples": [

@@ -169,12 +169,12 @@ def _doubts(plan: Plan, course: Course) -> Iterator[str]:
     for host, note in course.notes.items():
         if "ending" not in note or note["ending"] - note["injected"] < plan["seconds"] - SLACK_SECONDS:
             yield f"the fault on {host} ended early, by a reboot or because its unit was stopped"
-    for kind in plan["experiment"]["hypothesis"]["fails"]:
-        names = {probe["name"] for probe in plan["probes"] if probe["kind"] == kind}
-        # Single failures also happen without a fault.
-        lasting = (one for name in names for one in outages(course.samples, name, course.began, course.now))
-        if not any(one.seconds > SLACK_SECONDS and one.start < course.ending for one in lasting):
-            yield f"the probe {kind} kept passing, so the fault may have had no effect"
+    kinds = plan["experiment"]["hypothesis"]["fails"]
+    names = [probe["name"] for probe in plan["probes"] if probe["kind"] in kinds]
+    found = (one for name in names for one in outages(course.samples, name, course.began, course.now))
+    # Single failures also happen without a fault.
+    if not any(one.seconds > SLACK_SECONDS and one.start < course.ending for one in found):
+        yield f"{' and '.join(kinds)} kept passing, so the fault may have had no effect"
 
 
 def last_message(plan: Plan, course: Course) -> str:

@@ -93,7 +93,7 @@ def test_the_steady_state_needs_recent_successes_in_a_row():
 def test_the_report_counts_from_the_fault_and_escapes_what_servers_say():
     report = reports.report(PLAN, course(samples(reason='"><script>')), "<script>")
     assert (report["fault_seconds"], report["recovery_seconds"]) == (60, 2)
-    assert report["probes"][1]["outages"] == [{"start": 0, "end": 62, "reason": '"><script>'}]
+    assert report["probes"][1]["outages"] == [{"start": 0, "end": 62, "seconds": 62, "reason": '"><script>'}]
     page = reports.as_html(report)
     assert "<script" not in page
     assert 'class="down" style="left:10.0%;right:28.0%"' in page
