@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 TABLE = "plainkube_drill"
@@ -13,30 +13,43 @@ TABLE = "plainkube_drill"
 DELETION = f"table inet {TABLE}\ndelete table inet {TABLE}\n"
 
 
-def table(drops: Iterable[Mapping[str, Any]], ssh_ports: Iterable[int]) -> str:
-    """Return the input for nft. Each of drops has addresses or networks, a port, or both. SSH always passes."""
+def table(drops: Sequence[Mapping[str, Any]], ssh_ports: Iterable[int]) -> str:
+    """Return the input for nft. SSH always passes.
+
+    Each of drops has addresses or networks, a port, or both. With only_from, it drops what arrives for these addresses
+    from elsewhere.
+    """
     ssh = ", ".join(str(port) for port in sorted({int(port) for port in ssh_ports}))
-    rules = [
-        f"tcp dport {{ {ssh} }} accept",
-        f"tcp sport {{ {ssh} }} accept",
-        "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
-        *(rule for drop in drops for rule in _rules(drop)),
-    ]
-    body = "".join(f"    {rule}\n" for rule in rules)
+    chains = ""
     # Before connection tracking, so open connections are hit too, and a Service still has its own address.
-    chains = "".join(
-        f"  chain {hook} {{\n    type filter hook {hook} priority raw; policy accept;\n{body}  }}\n"
-        for hook in ("prerouting", "output")
-    )
+    for hook in ("prerouting", "output"):
+        rules = [
+            f"type filter hook {hook} priority raw; policy accept;",
+            f"tcp dport {{ {ssh} }} accept",
+            f"tcp sport {{ {ssh} }} accept",
+            "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
+            *(rule for drop in drops for rule in _rules(drop, hook)),
+        ]
+        chains += "\n    ".join([f"  chain {hook} {{", *rules]) + "\n  }\n"
     return f"{DELETION}table inet {TABLE} {{\n{chains}}}\n"
 
 
-def _rules(drop: Mapping[str, Any]) -> Iterator[str]:
-    networks = [ipaddress.ip_network(address) for address in drop.get("addresses", ())]
+def _rules(drop: Mapping[str, Any], hook: str) -> Iterator[str]:
+    addresses = _sets(drop.get("addresses", ()))
+    if "only_from" in drop:
+        for family, own in addresses.items() if hook == "prerouting" else ():
+            yield f"{family} daddr {own} {family} saddr != {_sets(drop['only_from'])[family]} drop"
+        return
     for address_side, port_side in (("daddr", "dport"), ("saddr", "sport")):
         port = f"meta l4proto {{ tcp, udp }} th {port_side} {int(drop['port'])} " if "port" in drop else ""
         if port and "addresses" not in drop:
             yield f"{port}drop"
-        for version, family in ((4, "ip"), (6, "ip6")):
-            if own := sorted({str(network) for network in networks if network.version == version}):
-                yield f"{family} {address_side} {{ {', '.join(own)} }} {port}drop"
+        yield from (f"{family} {address_side} {own} {port}drop" for family, own in addresses.items())
+
+
+def _sets(addresses: Iterable[str]) -> dict[str, str]:
+    """Return addresses as sets of nft, by family."""
+    found: dict[str, set[str]] = {}
+    for network in map(ipaddress.ip_network, addresses):
+        found.setdefault("ip" if network.version == 4 else "ip6", set()).add(str(network))
+    return {family: f"{{ {', '.join(sorted(own))} }}" for family, own in found.items()}

@@ -156,13 +156,18 @@ def _drops(traffic: str, cluster: Cluster, hit: Sequence[str]) -> list[dict[str,
         return [{"addresses": [cluster.facts["dns_service_ip"]], "port": 53}]
     if traffic == "registries":
         return [{"name": name, "port": port} for name, port in _registries(cluster)]
-    topology = cluster.facts["topology"]
-    others = [host for host in (*topology["all"], *topology["edge"]) if host["name"] not in hit]
-    addresses = [host[key] for host in others for key in ("address", "address_ipv6") if host[key]]
-    pods = [
-        cidr for name, node in cluster.nodes.items() if name not in hit for cidr in node["spec"].get("podCIDRs", ())
+    hosts = [*cluster.facts["topology"]["all"], *cluster.facts["topology"]["edge"]]
+    pods = {name: node["spec"].get("podCIDRs", []) for name, node in cluster.nodes.items()}
+    inside: list[str] = []
+    outside: list[str] = []
+    for host in hosts:
+        own = filter(None, [host["address"], host["address_ipv6"], *pods.get(host["name"], ())])
+        (inside if host["name"] in hit else outside).extend(own)
+    # The second is for networks that translate the source of packets on their way to a pod.
+    return [
+        {"addresses": outside},
+        {"addresses": [cidr for name in hit for cidr in pods.get(name, ())], "only_from": inside},
     ]
-    return [{"addresses": addresses + pods}]
 
 
 def _registries(cluster: Cluster) -> list[tuple[str, int]]:

@@ -101,6 +101,8 @@ def test_a_lost_zone_keeps_its_own_traffic_and_ssh():
     rules = [line.strip() for line in packets.table(fault["drop"], fault["ssh_ports"]).splitlines()]
     drop = rules.index("ip saddr { 10.244.1.0/24, 10.244.2.0/24, 192.0.2.2/32, 192.0.2.3/32 } drop")
     assert rules.index("tcp dport { 22 } accept") < rules.index("tcp sport { 22 } accept") < drop
+    own = "10.244.0.0/24, 10.244.3.0/24"
+    assert rules.count(f"ip daddr {{ {own} }} ip saddr != {{ {own}, 192.0.2.1/32, 192.0.2.4/32 }} drop") == 1
 
 
 def test_an_empty_list_of_addresses_drops_nothing():
