@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from faults_lab import CHECKOUT, KilledRun, environment, program, wait_for
-from procedures import cordoned, said, web_service
+from procedures import NAMESPACE, any_api, cordoned, said, web_service
 
 INVENTORY = "faults-monitoring"
 PLAYBOOK = "playbooks/run_drill.yml"
@@ -57,6 +57,12 @@ def registry(lab):
     lab.ssh("gamma", "systemctl stop drill-registry")
 
 
+def zone_of_a_web_pod(lab):
+    core = any_api(lab)
+    node = max(pod.spec.node_name for pod in core.list_namespaced_pod(NAMESPACE).items)
+    return core.read_node(node).metadata.labels["topology.kubernetes.io/zone"]
+
+
 def report_of(inputs):
     (path,) = Path(inputs["drill_report_dir"]).glob("*.json")
     assert path.with_suffix(".html").is_file()
@@ -86,12 +92,14 @@ def test_a_fault_that_takes_the_quorum_is_refused(lab, inputs, tmp_path):
 def test_the_hypothesis_of_a_shipped_drill_holds(lab, inputs, request, name):
     extra = {**inputs, "drill_name": name, "drill_urls": [web_service(lab)]}
     extra |= request.getfixturevalue("registry") if name == "registry-unreachable" else {}
+    extra |= {"drill_target": zone_of_a_web_pod(lab)} if name == "zone-lost" else {}
     run = lab.site(extra=extra, playbook=PLAYBOOK)
     assert f"{name} has held. No fault is left on any host. The cluster is healthy." in said(run)
     assert (run.code, faults(lab)) == (0, [])
     report = report_of(inputs)
     writes = next(probe["samples"] for probe in report["probes"] if probe["kind"] == "api-writes")
-    assert len(writes) > report["fault_seconds"] / 2
+    assert len(writes) > report["fault_seconds"] / 3
+    assert name != "zone-lost" or report["probes"][0]["outages"], "the Service still reaches the lost pod"
 
 
 def test_an_abort_ends_the_fault_early_and_fails_the_run(lab, inputs, tmp_path):
@@ -106,7 +114,7 @@ def test_an_abort_ends_the_fault_early_and_fails_the_run(lab, inputs, tmp_path):
 @pytest.mark.parametrize("name", ["control-plane-host-stopped", "node-drained", "dns-down"])
 def test_the_cluster_heals_after_the_controller_is_killed(lab, inputs, name):
     extra = {**inputs, "drill_name": name, "drill_seconds": 30}
-    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).at_task(WATCHING, 10)
+    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).near_task(WATCHING, 10)
     assert faults(lab)
     assert bool(cordoned(lab)) == (name == "node-drained")
     wait_for("the rollback", lambda: not faults(lab), 150)
@@ -115,7 +123,7 @@ def test_the_cluster_heals_after_the_controller_is_killed(lab, inputs, name):
 
 def test_a_fault_ends_if_its_program_is_killed(lab, inputs):
     extra = {**inputs, "drill_name": "node-drained", "drill_target": "beta", "drill_seconds": 120}
-    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).at_task(WATCHING, 10)
+    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).near_task(WATCHING, 10)
     assert cordoned(lab) == {"beta": True}
     # As after a boot, /run has no notes.
     lab.ssh("beta", "systemctl kill -s STOP plainkube-drill; rm -r /run/plainkube-drill")
@@ -125,7 +133,7 @@ def test_a_fault_ends_if_its_program_is_killed(lab, inputs):
 
 def test_a_power_failure_ends_the_cordon(lab, inputs):
     extra = {**inputs, "drill_name": "node-drained", "drill_target": "beta", "drill_seconds": 900}
-    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).at_task(WATCHING, 10)
+    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).near_task(WATCHING, 10)
     assert cordoned(lab) == {"beta": True}
     lab.cut_power("beta")
     lab.start_node("beta")

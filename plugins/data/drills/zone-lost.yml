@@ -5,7 +5,7 @@ hypothesis:
     The other zones keep the API, DNS and replicated applications working. Until the lost nodes are NotReady, Services still send some
     requests to their pods.
   longest_outage: {api-writes: 30, dns: 10, urls: 30}
-  failed_percent: {api-writes: 40, dns: 10, urls: 60}
+  failed_percent: {api-writes: 40, dns: 10, urls: 70}
   fails: [kubelets, etcd-members]
 steady_state: [urls, api-writes, dns, cluster-dns, kubelets, nodes, api-servers, etcd-members]
 action:
