@@ -282,6 +282,7 @@ checked_elsewhere:
   - certificate_list_endpoints
   - container_runtime_registr*
   - control_plane_pod_security
+  - drill_*
   - edge_router_password
   - etcd_backup_fetch_*
   - etcd_replace_member

@@ -302,6 +302,12 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/harden_hosts.yml
   tests/faults/test_maintenance.py::test_a_machine_is_updated_and_rebooted_in_one_drain:
     - ansible-playbook -i <inventory> playbooks/maintain_hosts.yml
+  tests/faults/test_drills.py::test_a_dry_run_and_a_missing_confirmation_change_nothing:
+    - ansible-playbook -i <inventory> playbooks/run_drill.yml -e drill_name=etcd-leader-killed --check
+  tests/faults/test_drills.py::test_the_hypothesis_of_a_shipped_drill_holds:
+    - ansible-playbook -i <inventory> playbooks/run_drill.yml -e drill_name=etcd-leader-killed -e confirm=<cluster name>
+  tests/faults/test_drills.py::test_chaos_toolkit_validates_the_exported_experiments:
+    - ansible-playbook -i <inventory> playbooks/export_drills.yml -e drill_export_dir=chaos
   tests/faults/test_etcd_restore.py::test_a_survivor_gives_what_it_has:
     - >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name>

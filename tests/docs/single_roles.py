@@ -17,6 +17,10 @@ ELSEWHERE = {
         "needs an AWX server",
         "tests/integration/test_awx.py::test_one_command_sets_awx_up_and_the_next_one_changes_nothing",
     ),
+    "drill": (
+        "injects a fault for a minute",
+        "tests/faults/test_drills.py::test_the_hypothesis_of_a_shipped_drill_holds",
+    ),
     "remove_node": (
         "is a part of its playbook, and refuses to run without it",
         "tests/faults/test_hosts_come_and_go.py::test_a_worker_is_removed",

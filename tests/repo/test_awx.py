@@ -21,6 +21,7 @@ NOT_IN_AWX = (
     "*_baseline",
     "*_audit_manifests",
     "ansible_*",
+    "drill_export_dir",
     "etcd_migrate_*",
     "quota_file",
     # They issue a kubeconfig, which is a file on the controller.

@@ -153,6 +153,13 @@ controller_templates:
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'maintain_reboot') }}
   - <<: *common
+    name: "{{ awx_setup_name }}: run a drill"
+    description: Inject a fault that the hosts roll back by themselves, and check a hypothesis
+    playbook: "{{ awx_setup_playbooks }}/run_drill.yml"
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'drill_name', 'drill_confirm', 'drill_target', 'drill_seconds', required=['drill_name']) }}
+  - <<: *common
     name: "{{ awx_setup_name }}: harden hosts"
     description: Apply the CIS controls to the operating system, and show the exceptions
     playbook: "{{ awx_setup_playbooks }}/harden_hosts.yml"
