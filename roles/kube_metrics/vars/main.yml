@@ -28,8 +28,10 @@ __kube_metrics_container:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
-# These pods only read the cluster's CA when they start, so they are replaced when it changes.
 __kube_metrics_annotations:
+  # A drain would refuse to discard the emptyDir of metrics-server.
+  cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
+  # These pods only read the cluster's CA when they start, so they are replaced when it changes.
   plainkube.io/trusts: "{{ lookup('plainkube.cluster._keys', 'cluster') | hash('sha256') }}"
 
 # What kube-state-metrics reads. Secrets and ConfigMaps are left out: it would be allowed to read their contents.
