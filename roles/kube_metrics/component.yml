@@ -20,7 +20,7 @@ metrics-proxy:
       days: "{{ kube_metrics_certificate_days }}"
   files:
     - {path: /etc/plainkube/metrics/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
-    - {template: etc/plainkube/metrics/haproxy.cfg.j2, mode: "0644"}
+    - {template: etc/plainkube/metrics/proxy.cfg.j2, mode: "0644"}
     - {template: etc/systemd/system/plainkube-metrics-proxy.service.j2, mode: "0600"}
   units:
     - name: plainkube-metrics-proxy.service

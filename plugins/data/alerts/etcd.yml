@@ -33,7 +33,7 @@ groups:
           description: API requests that reach this member hang or fail. With three members, the next failure stops the API.
           action: >-
             It cannot reach a majority of the members. `journalctl -u etcd -n 50` on that host names them. Check the network and
-            the firewalls for port 2380.
+            the firewalls for etcd's peer port.
 
       - alert: EtcdLeaderUnstable
         expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job="etcd"}[15m])) >= 4

@@ -29,7 +29,7 @@ JOURNAL = ["journalctl", "--quiet", "--reverse", "--all", "--output=json", "--ou
 JOURNAL_LIMITS = ["--since=-7d", "--lines=5000"]
 
 
-def facts(name: str, api_url: str, health_port: int = 10248, api_servers: Sequence[str] = ()) -> dict[str, Any]:
+def facts(name: str, api_url: str, health_port: int, api_servers: Sequence[str] = ()) -> dict[str, Any]:
     """Return the facts for node.verdict() as plain data, within ALL_SECONDS. Run it as root on the node.
 
     name: of the Node. api_url: cluster_facts.api_endpoint. health_port: cluster_ports.kubelet.health. api_servers:

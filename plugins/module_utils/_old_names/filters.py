@@ -61,7 +61,8 @@ def _object(kind: str, name: str, namespace: str = "") -> dict[str, Any]:
 
 def topology(*arguments: Any, **options: Any) -> dict[str, Any]:
     """Return the cluster's hosts by role. All values are lists of hosts."""
-    return {role: found for role, found in hosts.topology(*arguments, **options).items() if role != "kinds"}
+    newer = ("kinds", "monitoring")
+    return {role: found for role, found in hosts.topology(*arguments, **options).items() if role not in newer}
 
 
 def network_traits(kind: str, backend: str, dual_stack: bool = False) -> dict[str, Any]:

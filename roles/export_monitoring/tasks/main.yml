@@ -37,12 +37,15 @@
 
     - name: Write the configuration
       ansible.builtin.copy:
-        dest: "{{ __export_monitoring_directory }}/{{ item.key }}"
-        content: "{{ item.value if item.value is string else item.value | to_nice_yaml(indent=2, sort_keys=false, width=120) }}"
+        dest: "{{ __export_monitoring_directory }}/{{ __export_monitoring_file.key }}"
+        content: >-
+          {{ __export_monitoring_file.value if __export_monitoring_file.value is string
+             else __export_monitoring_file.value | to_nice_yaml(indent=2, sort_keys=false, width=120) }}
         mode: "0644"
       loop: "{{ __export_monitoring_files | dict2items }}"
       loop_control:
-        label: "{{ item.key }}"
+        loop_var: __export_monitoring_file
+        label: "{{ __export_monitoring_file.key }}"
 
 - name: Show the result
   ansible.builtin.debug:

@@ -18,7 +18,9 @@ argument_specs:
       kube_monitoring_routes:
         type: list
         elements: dict
-        description: Alertmanager's C(routes), in its own format. Without any, every receiver gets every alert. An alert that no route matches goes to the first receiver.
+        description:
+          - Alertmanager's C(routes), in its own format. Without any, every receiver gets every alert.
+          - An alert that no route matches goes to the first receiver.
         default: []
       kube_monitoring_probes:
         type: list
