@@ -144,18 +144,37 @@ def cause_incidents(lab, core):
     return {"ContainerKeepsCrashing", "PodNotReady", "ServiceWithoutEndpoints", "QuotaAlmostUsedUp", "RegistryDown"}
 
 
-def use_everything(lab, core):
+def use_everything(lab, core, namespace):
     """Make the series exist that a new cluster does not have yet."""
-    spec = {"replicas": 0, "selector": {"matchLabels": {"app": "none"}}}
-    spec["template"] = {"metadata": {"labels": {"app": "none"}}, "spec": pod_spec(core)}
-    client.AppsV1Api(core.api_client).create_namespaced_stateful_set(
-        NAMESPACE, {"metadata": {"name": "none"}, "spec": spec}
+    name, labels = {"name": "web"}, {"app": "web"}
+    template = {"metadata": {"labels": labels}, "spec": pod_spec(core)}
+    workload = {"metadata": name, "spec": {"selector": {"matchLabels": labels}, "template": template}}
+    client.AppsV1Api(core.api_client).create_namespaced_stateful_set(namespace, workload)
+    core.create_namespaced_resource_quota(namespace, {"metadata": name, "spec": {"hard": {"pods": "3"}}})
+    core.create_namespaced_service(
+        namespace, {"metadata": name, "spec": {"selector": labels, "ports": [{"port": 8080}]}}
     )
+    path = {"path": "/", "pathType": "Prefix", "backend": {"service": {**name, "port": {"number": 8080}}}}
+    ingress = {"metadata": name, "spec": {"rules": [{"host": "web.example.org", "http": {"paths": [path]}}]}}
+    client.NetworkingV1Api(core.api_client).create_namespaced_ingress(namespace, ingress)
     lab.ssh("alpha", "for unit in backup check rehearse; do systemctl start etcd-backup@$unit; done", timeout=300)
-    status(lab, watched.HOST, "http://10.89.93.21/")
+    ask = partial(status, lab, watched.HOST, "http://10.89.93.21/", "-H 'Host: web.example.org'")
+    wait_for("an answer through the edge", lambda: ask() == "200", 120)
 
 
-def test_incidents_reach_the_receiver_and_every_metric_of_the_rules_exists(lab):
+def test_every_metric_of_the_rules_exists(lab):
+    core, missing = api_at(lab, "alpha"), partial(missing_metrics, partial(watched.get, lab))
+    core.create_namespace({"metadata": {"name": "used"}})
+    try:
+        use_everything(lab, core, "used")
+        # Two scrapes.
+        time.sleep(65)
+        assert missing() == {}
+    finally:
+        core.delete_namespace("used")
+
+
+def test_incidents_reach_the_receiver(lab):
     core, earlier = api_at(lab, "alpha"), len(watched.received(lab))
 
     def arrived():
@@ -163,9 +182,7 @@ def test_incidents_reach_the_receiver_and_every_metric_of_the_rules_exists(lab):
 
     try:
         expected = cause_incidents(lab, core)
-        use_everything(lab, core)
         wait_for("the alerts", lambda: expected <= arrived().keys(), 15 * 60, 10)
-        assert missing_metrics(partial(watched.get, lab)) == {}
     finally:
         print(json.dumps(arrived(), indent=1))
         core.delete_namespace(NAMESPACE)
