@@ -53,8 +53,7 @@ pod-targets:
   checks:
     pod-targets:
       type: http
-      url: "http://127.0.0.1:{{ cluster_ports['pod-targets'].http }}/"
-      status: 404
+      url: "http://127.0.0.1:{{ cluster_ports['pod-targets'].http }}/targets/kube-dns"
       unit: plainkube-pod-targets.service
   cleanup:
     folders: [/etc/plainkube/pod-targets]
