@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -17,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING
 
 RECEIVERS, ROUTES = "kube_monitoring_receivers", "kube_monitoring_routes"
+URLS = ("kube_monitoring_probes", "kube_monitoring_registries")
 
 
 def monitoring_faults(inputs: Mapping[str, Variables], contract: Variables) -> Iterator[Fault]:
@@ -38,6 +40,11 @@ def monitoring_faults(inputs: Mapping[str, Variables], contract: Variables) -> I
     for hosts, routes in each(inputs, ROUTES):
         for name in sorted(set(_receivers_in(routes)) - known):
             yield Fault(hosts, ROUTES, shown(name), f"is not in {RECEIVERS}", "Add it there, or correct the name.")
+    for variable in URLS:
+        for hosts, urls in each(inputs, variable):
+            if isinstance(urls, list) and any(re.match(r"\w+://[^/]*@", str(url)) for url in urls):
+                problem = "has a URL with credentials, which every alert about it would show"
+                yield Fault(hosts, variable, "", problem, "Use a URL that needs no login.")
 
 
 def _mappings(items: Any) -> list[Mapping[str, Any]]:

@@ -26,6 +26,8 @@ def test_a_group_named_monitoring_only_counts_if_it_is_turned_on():
         ({RECEIVERS: [{"name": "a"}], ROUTES: [{"routes": [{"receiver": "a"}]}]}, ON, []),
         ({RECEIVERS: [{"name": "a"}, {"name": "a"}, {}]}, ON, [f"{RECEIVERS}[1]", f"{RECEIVERS}[2]"]),
         ({RECEIVERS: [{"name": "a"}], ROUTES: [{"routes": [{"receiver": "b"}]}]}, ON, [ROUTES]),
+        ({"kube_monitoring_probes": ["https://me:pw@example.org/"]}, ON, ["kube_monitoring_probes"]),
+        ({"kube_monitoring_probes": ["https://example.org/@me"]}, ON, []),
         ({}, {**ON, "plainkube_metrics": False}, ["plainkube_metrics"]),
         ({RECEIVERS: [{}]}, {"plainkube_monitoring": False}, []),
     ],
