@@ -14,10 +14,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io 
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import Object
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import Experiment
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.sources import kubelet_port
 
 SECONDS = range(10, 901)
 PROBE_SECONDS = 2
-KUBELET_PORT = 10250
 # These always run: a fault needs all members and servers, whatever an experiment says.
 ALWAYS = ("etcd-members", "api-servers")
 ETCD_CLIENT = {
@@ -194,7 +194,7 @@ def probes(experiment: Experiment, cluster: Cluster, hit: Sequence[str], observe
             for name, port in _registries(cluster)
         },
         "kubelets": {
-            f"kubelet {host['name']}": {"type": "tcp", "host": host["address"], "port": KUBELET_PORT}
+            f"kubelet {host['name']}": {"type": "tcp", "host": host["address"], "port": kubelet_port()}
             for host in facts["topology"]["nodes"]
             if host["name"] in hit
         },
