@@ -7,6 +7,18 @@
   ansible.builtin.import_playbook: included/validate_inventory.yml
   vars: {cluster_shows_certificates: true}
 
+- name: Check the applications
+  hosts: _plainkube_first_control_plane
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless there is a list of applications
+      ansible.builtin.meta: end_play
+      when: plainkube_applications is undefined
+    - name: Check the files of the applications
+      ansible.builtin.import_role: {name: plainkube.cluster.kube_applications, tasks_from: _check, rolespec_validate: false, public: true}
+
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
 
@@ -197,3 +209,16 @@
   tasks:
     - name: Verify the cluster
       ansible.builtin.import_role: {name: plainkube.cluster.verify, rolespec_validate: false, public: true}
+
+# Last, so that a broken application or an unavailable chart does not prevent repairs of the cluster.
+- name: Apply the applications
+  hosts: _plainkube_first_control_plane
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless there is a list of applications
+      ansible.builtin.meta: end_play
+      when: plainkube_applications is undefined
+    - name: Apply the applications
+      ansible.builtin.import_role: {name: plainkube.cluster.kube_applications, rolespec_validate: false, public: true}

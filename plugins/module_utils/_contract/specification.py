@@ -25,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
 SECRET_VARIABLES = frozenset(
     {
         "kube_router_peers",
+        "plainkube_applications",
         "plainkube_backup_environment",
         "plainkube_backup_password",
         "plainkube_bgp_peers",

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, passphrases
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import applications, edge, passphrases
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words, shown
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import (
@@ -275,6 +275,7 @@ def _dns_hosts(names: Mapping[str, Any]) -> Iterator[Words]:
 
 
 VALUE_CHECKS: dict[str, Callable[[Any], Iterator[Words]]] = {
+    "plainkube_applications": applications.faults,
     "plainkube_cluster_name": _cluster_name,
     "plainkube_cluster_domain": _cluster_domain,
     "plainkube_zone": _zone,

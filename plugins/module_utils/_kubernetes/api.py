@@ -388,13 +388,15 @@ class Api:
         before = content({"apiVersion": thing["apiVersion"], "kind": thing["kind"], **live})
         return body, "unchanged" if content(body) == before else "changed"
 
-    def delete(self, thing: Mapping[str, Any], dry_run: bool = False, keep_dependents: bool = False) -> bool:
+    def delete(
+        self, thing: Mapping[str, Any], dry_run: bool = False, keep_dependents: bool = False, path: str = ""
+    ) -> bool:
         """Delete an object, but only if it is the one that was read, and unchanged if it has a resourceVersion.
 
-        keep_dependents: do not delete what it owns, such as the pods of a DaemonSet. Returns whether it existed. Raises
-        ApiError.
+        keep_dependents: do not delete what it owns, such as the pods of a DaemonSet. path: as in apply().
+        Returns whether it existed. Raises ApiError.
         """
-        path = path_of(thing)
+        path = path or path_of(thing)
         seen = {key: thing["metadata"][key] for key in ("uid", "resourceVersion") if key in thing["metadata"]}
         # If a request has a body, the server ignores the query.
         options = {

@@ -181,7 +181,12 @@ class ObjectSet:
 
     def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
         """Return the object before and after; the same one twice if nothing changed."""
-        resource = self._resource(thing)
+        resource = self.resource(thing)
+        if resource is None and not self._check:
+            raise PlainkubeError(
+                f"{title(thing)}: the API does not know the kind {thing['kind']} of {thing['apiVersion']}. "
+                "Install its CustomResourceDefinition first."
+            )
         if resource is None:
             return None, thing
         metadata = thing["metadata"]
@@ -205,8 +210,8 @@ class ObjectSet:
             raise
         return (before, before) if before and word == "unchanged" else (before, after)
 
-    def _resource(self, thing: Object) -> Resource | None:
-        """Return the resource of a kind, None in check mode if the API does not know it yet."""
+    def resource(self, thing: Object) -> Resource | None:
+        """Return the resource of an object's kind, None if the API does not know it. Raises ApiError."""
         api_version, kind = thing["apiVersion"], thing["kind"]
         if (api_version, kind) not in self._resources:
             root = f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
@@ -214,13 +219,7 @@ class ObjectSet:
                 if "/" not in entry["name"]:
                     found = Resource(api_version, entry["name"], entry["namespaced"])
                     self._resources[api_version, entry["kind"]] = found
-        resource = self._resources.get((api_version, kind))
-        if resource is None and not self._check:
-            raise PlainkubeError(
-                f"{title(thing)}: the API does not know the kind {kind} of {api_version}. "
-                "Install its CustomResourceDefinition first."
-            )
-        return resource
+        return self._resources.get((api_version, kind))
 
     def _remove(self, things: Iterable[Object]) -> None:
         for phase in reversed(objects.in_phases(things)):

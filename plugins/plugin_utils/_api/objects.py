@@ -205,9 +205,10 @@ def missing_pods(thing: Mapping[str, Any], lost: int = 0) -> str:
         ready = status.get("readyReplicas", 0)
     if desired is None or status.get("observedGeneration", 0) < thing["metadata"].get("generation", 0):
         return "kube-controller-manager has not processed the change yet"
-    if min(updated, ready + lost) >= desired:
-        return ""
-    return f"{updated} of {desired} pods are up to date, {ready} are ready"
+    if min(updated, ready + lost) < desired:
+        return f"{updated} of {desired} pods are up to date, {ready} are ready"
+    # Old pods count as ready too. A rollout only ends the last of them when the new ones are ready.
+    return "old pods are still running" if status.get("replicas", 0) > updated else ""
 
 
 def unserved(ingresses: Iterable[Mapping[str, Any]], ended: Collection[str]) -> list[str]:

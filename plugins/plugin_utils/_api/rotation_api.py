@@ -148,9 +148,7 @@ def restart(api: Api, workload: Object, since: str, seconds: float = 0) -> None:
 
 def _missing_pods(api: Api, workload: Object) -> str:
     live = {**(api.get(path_of(workload)) or workload), "kind": workload["kind"]}
-    status = live.get("status", {})
-    has_old = status.get("replicas", 0) > status.get("updatedReplicas", 0)
-    return objects.missing_pods(live) or ("old pods are still running" if has_old else "")
+    return objects.missing_pods(live)
 
 
 def holders(api: Api, rotation: Rotation, stale: Collection[str], tokens: bool) -> list[str]:

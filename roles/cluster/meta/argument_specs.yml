@@ -597,6 +597,23 @@ argument_specs:
         description: Class of Ingresses that do not set one. If empty, the class of the only instance, and none if there are several.
         type: str
         default: ""
+      plainkube_applications:
+        description:
+          - Your applications, in the order in which they are applied. See C(docs/applications.md).
+          - With an empty list, all are removed. Without the variable, they stay as they are.
+        type: list
+        elements: dict
+        options:
+          name: {type: str, required: true, description: "Name of the application, and of its Helm release."}
+          namespace: {type: str, description: "Namespace of objects that name none, by default V(default). It is created if it is missing."}
+          manifests: {type: list, elements: str, description: "YAML or JSON files, and directories with such files."}
+          kustomize: {type: str, description: A directory with a kustomization.}
+          chart: {type: str, description: "A Helm chart: a directory, an archive, an C(oci://) reference, or a name in C(repository)."}
+          repository: {type: str, description: URL of the chart's repository.}
+          version: {type: str, description: Version of the chart. Required unless the chart is a directory or an archive.}
+          values_files: {type: list, elements: str, description: Files with values for the chart. They can be encrypted with Ansible Vault.}
+          values: {type: dict, description: Values for the chart. They take precedence over the files.}
+          deadline: {type: int, description: "Seconds to wait for its pods and Jobs, by default 300. V(0) does not wait."}
       plainkube_metrics:
         description:
           - Whether to serve the metrics of all components to a collector, and to run metrics-server, kube-state-metrics and node exporter.

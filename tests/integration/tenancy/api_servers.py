@@ -303,6 +303,11 @@ class ApiServer:
         """Return the collection's API client for a kubeconfig, by default the admin's."""
         return Api({"kubeconfig": str(path)}) if path else self._admin
 
+    @property
+    def kubectl_program(self) -> Path:
+        """The kubectl of this server's release."""
+        return self._programs["kubectl"]
+
     def kubectl(self, *arguments: str, stdin: str = "", check: bool = True) -> str:
         """Run kubectl as admin and return its output, including stderr. Raises AssertionError on failure."""
         done = subprocess.run(

@@ -1,0 +1,53 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Checks of plainkube_applications that need neither their files nor the API."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words, shown
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
+
+SOURCES = ("manifests", "kustomize", "chart")
+OF_CHARTS = ("repository", "version", "values", "values_files")
+# Helm's limit for a release. It also leaves room for a prefix in a label.
+LONGEST_NAME = 53
+
+
+def is_remote(application: Mapping[str, Any]) -> bool:
+    """Return whether Helm fetches the application's chart."""
+    return "repository" in application or str(application.get("chart")).startswith("oci://")
+
+
+def faults(applications: Sequence[Mapping[str, Any]]) -> Iterator[Words]:
+    """Yield what is wrong with the applications. No message has a chart's values."""
+    names = [str(application["name"]) for application in applications]
+    for number, (name, application) in enumerate(zip(names, applications)):
+        if not DNS_LABEL.fullmatch(name) or len(name) > LONGEST_NAME:
+            yield (
+                "",
+                f"{shown(name)} is not a valid name",
+                f"Use up to {LONGEST_NAME} lower-case letters, digits and -.",
+            )
+        if name in names[:number]:
+            yield "", f"{shown(name)} is the name of two applications", "Rename one."
+        yield from (("", f"{name} {problem}", remedy) for problem, remedy in _faults_of(application))
+
+
+def _faults_of(application: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    if not DNS_LABEL.fullmatch(str(application.get("namespace", "default"))):
+        yield "has no valid namespace", "Use lower-case letters, digits and -."
+    if len([source for source in SOURCES if application.get(source)]) != 1:
+        yield f"needs exactly one of {', '.join(SOURCES)}", "For several, list several applications."
+    elif not application.get("chart") and (keys := [key for key in OF_CHARTS if key in application]):
+        yield f"has {' and '.join(keys)}, but no chart", "Remove that."
+    elif is_remote(application) and not application.get("version"):
+        yield "has no version, so any run could install another one", "Add the chart's version."
+    if not isinstance(application.get("version", ""), str):
+        yield "has a number as its version, which may have lost digits", "Put it in quotes."
+    if "@" in str(application.get("repository")):
+        yield "has credentials in its repository", "Use helm registry login and an oci:// chart, or helm pull."
+    if application.get("deadline", 0) < 0:
+        yield "has a negative deadline", "Use 0 if the run should not wait."

@@ -1,0 +1,120 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""In which steps an application's objects are applied, when they are ready, and which may be pruned."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, Resource, title
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+
+# The sets of applications begin with this, and those of the collection do not.
+PREFIX = "app."
+DIGEST = "plainkube.io/job-digest"
+HOOK, WEIGHT, POLICY = "helm.sh/hook", "helm.sh/hook-weight", "helm.sh/resource-policy"
+# Each run is an installation or an upgrade. Hooks for tests, rollbacks and deletions never apply.
+HOOKS = {"pre-install": -1, "pre-upgrade": -1, "post-install": 1, "post-upgrade": 1}
+WITH_DATA = ("PersistentVolume", "PersistentVolumeClaim")
+
+
+def _annotations(thing: Mapping[str, Any]) -> dict[str, Any]:
+    return thing["metadata"].get("annotations") or {}
+
+
+def placed(thing: Object, resource: Resource | None, namespace: str) -> Object:
+    """Return an object with a namespace if its kind has one, and else without. resource: None for an unknown kind."""
+    metadata = {name: value for name, value in thing["metadata"].items() if name != "namespace"}
+    if resource is None or resource.namespaced:
+        metadata["namespace"] = thing["metadata"].get("namespace") or namespace
+    return {**thing, "metadata": metadata}
+
+
+def steps(things: Iterable[Object], name: str, namespace: str) -> list[list[Object]]:
+    """Return the labelled objects in steps, each of which must be ready before the next. Raises PlainkubeError."""
+    listed = [_lasting(thing) if is_job(thing) else thing for thing in things]
+    home = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
+    if objects.key(home) not in map(objects.key, listed):
+        listed.append(home)
+    by_rank: dict[tuple[int, int], list[Object]] = {}
+    for thing in objects.wanted(listed, PREFIX + name):
+        if rank := _rank(thing):
+            by_rank.setdefault(rank, []).append(thing)
+    return [by_rank[rank] for rank in sorted(by_rank)]
+
+
+def _rank(thing: Object) -> tuple[int, int] | None:
+    """Return the place of an object's step, or None if it is left out."""
+    if thing["kind"] in objects.FIRST:
+        return -2, 0
+    notes = _annotations(thing)
+    if HOOK not in notes:
+        return 0, 0
+    times = [HOOKS[hook.strip()] for hook in str(notes[HOOK]).split(",") if hook.strip() in HOOKS]
+    try:
+        return (min(times), int(notes.get(WEIGHT, 0))) if times else None
+    except ValueError:
+        raise PlainkubeError(f"{title(thing)}: its annotation {WEIGHT} is not a number") from None
+
+
+def is_job(thing: Mapping[str, Any]) -> bool:
+    """Return whether this is a Job of Kubernetes, and no custom kind with that name."""
+    return objects.key(thing)[:2] == ("batch", "Job")
+
+
+def _lasting(job: Object) -> Object:
+    """Return a Job that stays when it has finished, or each run would start it again, with the digest of its spec."""
+    spec = {name: value for name, value in (job.get("spec") or {}).items() if name != "ttlSecondsAfterFinished"}
+    digest = hashlib.sha256(json.dumps(spec, sort_keys=True).encode()).hexdigest()
+    notes = {**_annotations(job), DIGEST: digest}
+    return {**job, "metadata": {**job["metadata"], "annotations": notes}, "spec": spec}
+
+
+def _condition(job: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
+    conditions = job.get("status", {}).get("conditions") or ()
+    return next((item for item in conditions if (item["type"], item["status"]) == (kind, "True")), {})
+
+
+def must_run_again(wanted: Object, live: Object) -> bool:
+    """Return whether one of our Jobs has failed or changed. A Job cannot be updated, only replaced."""
+    digest = _annotations(live).get(DIGEST)
+    return bool(digest) and (digest != _annotations(wanted)[DIGEST] or bool(_condition(live, "Failed")))
+
+
+def unfinished(job: Object) -> str:
+    """Return why a Job is not done, empty if it is or if it is suspended. Raises PlainkubeError if it has failed."""
+    if failure := _condition(job, "Failed"):
+        reason = failure.get("message", "").rstrip(".")
+        raise PlainkubeError(f"{title(job)} has failed: {reason}. To see why, run: {objects.describe_command(job)}")
+    return "" if _condition(job, "Complete") or job["spec"].get("suspend") else "it has not completed"
+
+
+def reason_to_keep(thing: Object, claims: Sequence[Object]) -> str:
+    """Return why an object that is no longer wanted is not deleted, or nothing. claims: all volume claims."""
+    if thing["kind"] in WITH_DATA:
+        return "it may hold data"
+    if _annotations(thing).get(POLICY) == "keep":
+        return f"it has the annotation {POLICY}"
+    for claim in claims:
+        if any(owner["uid"] == thing["metadata"]["uid"] for owner in claim["metadata"].get("ownerReferences") or ()):
+            return f"the volume claim {claim['metadata']['name']} would be deleted with it"
+    return ""
+
+
+def conflicts(wanted: Mapping[str, Sequence[Object]], live: Iterable[Object]) -> list[str]:
+    """Return the objects that two applications have, or that belong to the cluster itself. wanted: by application."""
+    owners = {}
+    for thing in live:
+        label = thing["metadata"]["labels"][objects.PART_OF]
+        if not label.startswith(PREFIX) and objects.is_part_of(thing, label):
+            owners[objects.key(thing)] = f"the cluster's own {label}"
+    found = []
+    for name, things in wanted.items():
+        for thing in (thing for thing in things if thing["kind"] not in objects.SHARED):
+            if (owner := owners.setdefault(objects.key(thing), name)) != name:
+                found.append(f"{title(thing)} belongs to both {owner} and {name}. Remove it from {name}.")
+    return found

@@ -1,0 +1,2 @@
+---
+# Its only input is plainkube_applications.

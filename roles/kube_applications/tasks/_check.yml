@@ -1,0 +1,4 @@
+---
+- name: Check the files of the applications
+  plainkube.cluster._applications:
+    applications: "{{ plainkube_applications }}"

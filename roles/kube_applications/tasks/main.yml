@@ -1,0 +1,11 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Apply the applications
+  plainkube.cluster._applications:
+    applications: "{{ plainkube_applications }}"
+    kubernetes_version: "{{ cluster_versions.kubernetes }}"
+    kubeconfig: "{{ cluster_admin_kubeconfig }}"
+  run_once: true
+  when: plainkube_applications is defined
