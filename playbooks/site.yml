@@ -145,6 +145,18 @@
       ansible.builtin.import_role: {name: plainkube.cluster.ingress_nginx, rolespec_validate: false, public: true}
       when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'traefik'
 
+- name: Add the StorageClass
+  hosts: _plainkube_first_control_plane
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless storage is turned on
+      ansible.builtin.meta: end_play
+      when: not plainkube_storage
+    - name: Add the StorageClass
+      ansible.builtin.import_role: {name: plainkube.cluster.local_storage, rolespec_validate: false, public: true}
+
 # Hosts outside the cluster. Without edge hosts in the inventory, the play is skipped.
 - name: Run the edge load balancers
   hosts: _plainkube_and_edge:&_plainkube_edge

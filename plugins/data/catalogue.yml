@@ -13,6 +13,7 @@
 # published  URL of the publisher's SHA-256, for files that are not pinned under checksums below
 # links      folder on a host for links to the executables, so that a rollback only changes links
 # build      how to build it from a Go module: programs (packages), one C file (c), or several files joined into one (join);
+#            copy: a static program of this machine instead of a module;
 #            replace: versions of dependencies whose required versions are not available; stubs: modules that are not published
 # version_of component in the matrix whose version this artifact has, by default its own name
 # on_demand  true: only fetched if requested (--only) or with --all, and not for each version of Kubernetes
@@ -308,6 +309,34 @@ artifacts:
       packages: {kube-state-metrics: k8s.io/kube-state-metrics/v2}
       variables: {github.com/prometheus/common/version.Version: "v{version}"}
 
+  - names: [local-path-provisioner]
+    versions: ["0.0.37"]
+    on_demand: true
+    kind: image
+    file: local-path-provisioner-{version}-linux-{arch}.tar
+    image:
+      reference: docker.io/rancher/local-path-provisioner:v{version}
+      digests: {"0.0.37": "sha256:e757967a5ec338f6a9b371c5a9688bedaa8c3578ea3dd4db329ea0084be0a86f"}
+      entrypoint: [/usr/bin/local-path-provisioner]
+    build:
+      module: github.com/rancher/local-path-provisioner
+      packages: {local-path-provisioner: github.com/rancher/local-path-provisioner}
+      variables: {main.VERSION: "v{version}"}
+
+  # The shell with which local-path-provisioner creates and removes directories. A build has the distribution's version.
+  - names: [busybox]
+    versions: ["1.37.0"]
+    on_demand: true
+    kind: image
+    file: busybox-{version}-linux-{arch}.tar
+    image:
+      reference: docker.io/library/busybox:{version}
+      digests: {"1.37.0": "sha256:bdf57e528e45e4433820e045b29b4597825a1c9e38353532d90a01445013f82e"}
+      entrypoint: [/bin/sh]
+    build:
+      copy: /bin/busybox
+      needs: [busybox-static]
+
   - names: [pause]
     versions: ["3.10.2"]
     kind: image
@@ -359,6 +388,8 @@ compatibility:
     nginx-ingress: ["5.5.4"]
     metrics-server: ["0.8.1"]
     kube-state-metrics: ["2.19.1"]
+    local-path-provisioner: ["0.0.37"]
+    busybox: ["1.37.0"]
   "1.36":
     <<: *together
     etcd: ["3.6.14"]

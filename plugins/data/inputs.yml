@@ -236,6 +236,7 @@ absolute_path:
   - export_monitoring_installed_at
   - kube_metrics_textfile_directory
   - kube_router_start_files[]
+  - local_storage_directory
   - node_resolv_conf?
   - preflight_etcd_data_dir
   - preflight_minimum_disk_mib{}

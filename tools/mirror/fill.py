@@ -246,6 +246,10 @@ def _has(need: str, arch: str) -> bool:
             shutil.which("pkg-config") is not None
             and not subprocess.run(["pkg-config", "--exists", need], env=environment, check=False).returncode
         )
+    if need == "busybox-static":
+        # The package busybox has the same file, which needs the C library.
+        program = Path("/bin/busybox")
+        return arch == HOST_ARCH and program.exists() and b"ld-linux" not in program.read_bytes()[:4096]
     return shutil.which(need) is not None
 
 
@@ -336,7 +340,7 @@ class Builder:
         folder.mkdir(parents=True)
         sources = [self._module_folder(build, module) for module in build.modules]
         if not build.packages:
-            return sources[0]
+            return sources[0] if sources else folder
         go_mod = (sources[0] / "go.mod").read_text()
         stubs: dict[str, dict[str, str]] = build.recipe.get("stubs", {})
         wrapper = recipes.wrapper_go_mod(
@@ -364,6 +368,9 @@ class Builder:
     def _compile(self, build: Build, source: Path) -> None:
         out = self._folder(build) / "out"
         out.mkdir()
+        if "copy" in build.recipe:
+            shutil.copy(build.recipe["copy"], out / build.artifacts[0].name)
+            return
         if "join" in build.recipe:
             joined = recipes.joined_yaml(path.read_bytes() for path in sorted(source.glob(build.recipe["join"])))
             (out / build.artifacts[0].name).write_bytes(joined)
@@ -412,7 +419,7 @@ class Builder:
 
     def _publish(self, build: Build, artifact: Artifact) -> int:
         out = self._folder(build) / "out"
-        built = f"{build.recipe['module']} {build.module_version}"
+        built = build.recipe.get("copy") or f"{build.recipe['module']} {build.module_version}"
 
         def write(stream: BinaryIO) -> None:
             if artifact.kind == "file":

@@ -48,7 +48,7 @@ class Build:
     @property
     def modules(self) -> list[str]:
         """The required modules. The first one provides the replace lines and go.sum."""
-        return [self.recipe["module"], *self.recipe.get("also", [])]
+        return [] if "copy" in self.recipe else [self.recipe["module"], *self.recipe.get("also", [])]
 
 
 def group_builds(artifacts: Iterable[Artifact]) -> list[Build]:

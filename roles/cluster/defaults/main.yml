@@ -108,6 +108,9 @@ plainkube_ingress_default_class: ""
 # Quotas of tenants; applied by playbooks/apply_quotas.yml
 plainkube_tenants: {}
 
+plainkube_storage: false
+plainkube_nfs_clients: false
+
 plainkube_metrics: "{{ plainkube_monitoring }}"
 plainkube_monitoring: false
 

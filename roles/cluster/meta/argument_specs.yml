@@ -614,6 +614,14 @@ argument_specs:
           values_files: {type: list, elements: str, description: Files with values for the chart. They can be encrypted with Ansible Vault.}
           values: {type: dict, description: Values for the chart. They take precedence over the files.}
           deadline: {type: int, description: "Seconds to wait for its pods and Jobs, by default 300. V(0) does not wait."}
+      plainkube_storage:
+        description: Whether to add a default StorageClass on the nodes' own disks. See C(docs/storage.md) for its limits.
+        type: bool
+        default: false
+      plainkube_nfs_clients:
+        description: Whether to install what nodes need to mount NFS volumes.
+        type: bool
+        default: false
       plainkube_metrics:
         description:
           - Whether to serve the metrics of all components to a collector, and to run metrics-server, kube-state-metrics and node exporter.

@@ -9,6 +9,7 @@ __rotate_keys_roles:
   kube_proxy: nodes
   network: nodes
   network_policy: nodes
+  local_storage: first_control_plane
   edge: edge
   kube_metrics: and_edge
   kube_monitoring: monitoring

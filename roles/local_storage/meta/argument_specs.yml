@@ -1,0 +1,26 @@
+---
+argument_specs:
+  main:
+    short_description: A StorageClass on the nodes' own disks
+    description:
+      - With C(plainkube_storage), runs local-path-provisioner for the StorageClass C(local). See C(docs/storage.md).
+    options:
+      local_storage_directory:
+        type: str
+        description: Directory for new volumes, the same on all nodes. Existing volumes stay where they are.
+        default: /var/lib/plainkube-volumes
+      local_storage_reclaim_policy:
+        type: str
+        description: What happens to a volume's data when its claim is deleted.
+        choices: [Delete, Retain]
+        default: Delete
+      local_storage_is_default:
+        type: bool
+        description: Whether claims without a class get this one.
+        default: true
+      local_storage_image:
+        type: str
+        description: Image of the provisioner. By default, the one in the catalogue.
+      local_storage_helper_image:
+        type: str
+        description: Image with the shell that creates and removes directories. By default, the one in the catalogue.
