@@ -167,6 +167,18 @@
     - name: Run the edge load balancer
       ansible.builtin.import_role: {name: plainkube.cluster.edge, rolespec_validate: false, public: true}
 
+- name: Serve Services of the type LoadBalancer
+  hosts: _plainkube_and_edge:&_plainkube_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless there is a pool of addresses, or there was one
+      ansible.builtin.meta: end_play
+      when: not (plainkube_load_balancer_addresses or 'plainkube-load-balancer.service' in cluster_preflight['_units'])
+    - name: Serve Services of the type LoadBalancer
+      ansible.builtin.import_role: {name: plainkube.cluster.load_balancer, rolespec_validate: false, public: true}
+
 - name: Send logs to the log server
   hosts: _plainkube_and_edge
   gather_facts: false

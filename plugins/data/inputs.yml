@@ -106,6 +106,8 @@ limit:
   - ingress_nginx_worker_connections
   - kube_monitoring_retention_gib
   - kube_router_sync_seconds
+  - load_balancer_idle_seconds
+  - load_balancer_slots
   - upgrade_batch_size
 0..:
   - "*_deadline"
@@ -137,6 +139,7 @@ address:
   - etcd_members[].address
   - explain_dns_servers[]
   - kube_router_peers[].address
+  - load_balancer_reserved{}
   - network_address
   - network_address_ipv6?
   - node_dns_address
@@ -190,6 +193,7 @@ interface:
 namespace:
   - control_plane_pod_security_exempt_namespaces[]
   - ingress_traefik_reserved_hosts[].namespaces[]
+  - load_balancer_reserved.*
   - verify_namespace
 hardening_switch:
   - host_hardening_skip[]

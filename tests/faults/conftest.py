@@ -8,12 +8,14 @@ Set LAB_INVENTORY to use another lab for the cluster and keep it afterwards. FAU
 from __future__ import annotations
 
 import os
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import watched
-from faults_lab import ALL, FOLDER, Lab, api_at, wait_for
+from faults_lab import ALL, CHECKOUT, FOLDER, Lab, api_at, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing
 
@@ -39,6 +41,12 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     given = os.environ.get("LAB_INVENTORY")
     name = getattr(request.module, "INVENTORY", "faults")
     found = Lab(Path(given).resolve() if given else FOLDER / "inventories" / name)
+    if images := getattr(request.module, "IMAGES", ()):
+        subprocess.run(
+            [sys.executable, "tools/artifacts", "fill", *(f"--only={name}" for name in images)],
+            cwd=CHECKOUT,
+            check=True,
+        )
     found.lab("create")
     if "monitoring" in found.groups:
         watched.prepare(found)

@@ -32,7 +32,9 @@ def forecast(downloads: Sequence[Artifact], builds: Sequence[Build]) -> list[str
 
 def _minutes(build: Build) -> tuple[int, int]:
     # Small test programs come from the same module.
-    large = build.recipe.get("module") == "k8s.io/kubernetes" and any(name.startswith("kube") for name in build.packages)
+    large = build.recipe.get("module") == "k8s.io/kubernetes" and any(
+        name.startswith("kube") for name in build.packages
+    )
     return KUBERNETES_MINUTES if large else OTHER_MINUTES
 
 

@@ -30,6 +30,7 @@ CONDITIONS: dict[str, str] = {
     "ingress": "for each instance in `plainkube_ingress_instances`",
     "edge": "for each service in `plainkube_edge_services`",
     "edge_address": "with `plainkube_edge_address`",
+    "load_balancer": "with `plainkube_load_balancer_addresses`",
     "metrics": "with `plainkube_metrics`",
 }
 
@@ -71,6 +72,7 @@ CLUSTER: dict[str, Any] = {
     "ingress_instances": [],
     "edge_services": [],
     "edge_address": "",
+    "load_balancer": False,
     "metrics": False,
 }
 TUNNELS = ("vxlan", "wireguard")
@@ -147,6 +149,7 @@ def conditions(cluster: Cluster) -> set[str]:
         "ingress": bool(meant["ingress_instances"]),
         "edge": bool(meant["edge_services"]),
         "edge_address": bool(meant["edge_address"]),
+        "load_balancer": bool(meant["load_balancer"]),
         "metrics": bool(meant["metrics"]),
     }
     return {name for name, holds in held.items() if holds}

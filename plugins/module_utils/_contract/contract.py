@@ -35,6 +35,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     members_of,
     name_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import pool_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     agreement_faults,
     checked_by_type,
@@ -110,6 +111,8 @@ def contract_faults(
     faults += _backup_faults(shared)
     faults += _dns_faults(hosts, shared)
     faults += _edge_faults(inventory, hosts, shared)
+    edge_hosts = members_of(inventory, shared, "edge")
+    faults += pool_faults(hosts, shared, [name for name in edge_hosts if name in hosts])
     faults += _bgp_faults(shared)
     faults += _ingress_faults(inventory, shared)
     faults += oidc.provider_faults(shared.get(oidc.VARIABLE, ()), str(shared.get("plainkube_cluster_domain")))

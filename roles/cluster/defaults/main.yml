@@ -99,6 +99,7 @@ plainkube_dns_ndots: 0
 plainkube_edge_services: []
 plainkube_edge_address: ""
 plainkube_edge_interface: ""
+plainkube_load_balancer_addresses: []
 
 # The ingress controller; nothing is installed without ingress hosts
 plainkube_ingress: traefik

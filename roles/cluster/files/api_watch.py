@@ -20,6 +20,7 @@ from typing import Any
 
 # A watch ends after this time. The programs then also revert changes that somebody made on the host.
 WATCH_SECONDS = 45
+HEADERS = {"Accept": "application/json", "Connection": "close", "Content-Type": "application/merge-patch+json"}
 
 Objects = dict[str, dict[str, Any]]
 
@@ -45,8 +46,8 @@ class Api:
         self.servers = [urllib.parse.urlsplit(server) for server in servers]
         self.files = (ca, certificate, key)
 
-    def get(self, path: str, timeout: float, turn: int = 0) -> http.client.HTTPResponse:
-        """Return a server's response to a GET request. turn selects the server.
+    def get(self, path: str, timeout: float, turn: int = 0, patch: Any = None) -> http.client.HTTPResponse:
+        """Return a server's response to a GET request, or to a merge patch. turn selects the server.
 
         Raises OSError or http.client.HTTPException.
         """
@@ -62,10 +63,11 @@ class Api:
             for option, value in ((socket.TCP_KEEPIDLE, 10), (socket.TCP_KEEPINTVL, 5), (socket.TCP_KEEPCNT, 3)):
                 connection.sock.setsockopt(socket.IPPROTO_TCP, option, value)
             connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-            connection.request("GET", path, headers={"Accept": "application/json", "Connection": "close"})
+            verb, body = ("GET", None) if patch is None else ("PATCH", json.dumps(patch))
+            connection.request(verb, path, body, HEADERS)
             response = connection.getresponse()
             if response.status != http.client.OK:
-                raise OSError(f"GET {path}: {response.status} {response.reason}: {response.read(300)!r}")
+                raise OSError(f"{verb} {path}: {response.status} {response.reason}: {response.read(300)!r}")
         except BaseException:
             connection.close()
             raise

@@ -614,6 +614,13 @@ argument_specs:
           values_files: {type: list, elements: str, description: Files with values for the chart. They can be encrypted with Ansible Vault.}
           values: {type: dict, description: Values for the chart. They take precedence over the files.}
           deadline: {type: int, description: "Seconds to wait for its pods and Jobs, by default 300. V(0) does not wait."}
+      plainkube_load_balancer_addresses:
+        description:
+          - Addresses for Services of the type LoadBalancer, at which the edge hosts answer. See C(docs/load-balancer.md).
+          - Each entry is an IPv4 address, a range such as V(192.0.2.8-192.0.2.15), or a network of which all addresses are used.
+        type: list
+        elements: str
+        default: []
       plainkube_storage:
         description: Whether to add a default StorageClass on the nodes' own disks. See C(docs/storage.md) for its limits.
         type: bool

@@ -39,6 +39,9 @@ __cluster_is_outside: "{{ 'and_edge' in cluster_kinds and 'hosts' not in cluster
 # What this edge host forwards, with all values derived from the inventory.
 cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_services(cluster_facts.topology, plainkube_api_port, plainkube_ingress) }}"
 
+# The addresses for Services of the type LoadBalancer.
+__cluster_address_pool: "{{ plainkube_load_balancer_addresses | plainkube.cluster._address_pool }}"
+
 # The common name of the certificates with which Prometheus reads metrics.
 __cluster_collector: "plainkube:collector"
 
@@ -91,6 +94,7 @@ cluster_traffic:
   edge_services: "{{ cluster_edge_services }}"
   edge_address: "{{ plainkube_edge_address }}"
   metrics: "{{ plainkube_metrics }}"
+  load_balancer: "{{ plainkube_load_balancer_addresses | length > 0 }}"
 
 # Routing for pods, and the six values without which a kubelet with protectKernelDefaults does not start.
 __cluster_sysctls:

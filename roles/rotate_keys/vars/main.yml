@@ -11,6 +11,7 @@ __rotate_keys_roles:
   network_policy: nodes
   local_storage: first_control_plane
   edge: edge
+  load_balancer: edge
   kube_metrics: and_edge
   kube_monitoring: monitoring
   etcd_backup: etcd

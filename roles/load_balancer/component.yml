@@ -1,0 +1,61 @@
+---
+load-balancer:
+  purpose: forwards connections to Services of the type LoadBalancer
+  hosts: edge
+  when: "{{ __load_balancer_is_on }}"
+  verify: [load-balancer]
+  ports:
+    - name: listeners
+      port: 21000-21127
+      program: haproxy
+      from: [clients, nodes]
+      address: 0.0.0.0
+      only: load_balancer
+      purpose: Services of the type LoadBalancer, redirected from their own addresses and ports
+  files:
+    - {template: etc/plainkube/load-balancer/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
+    - {template: etc/systemd/system/plainkube-load-balancer.service.j2, mode: "0600"}
+  units:
+    - {name: plainkube-load-balancer.service, reload: true, ready: [load-balancer], also_reads: [/usr/sbin/haproxy]}
+  checks:
+    load-balancer:
+      type: unit
+      name: plainkube-load-balancer.service
+      unit: plainkube-load-balancer.service
+  cleanup:
+    folders: [/etc/plainkube/load-balancer, /var/lib/plainkube-load-balancer]
+    tables: {plainkube_load_balancer: hands connections to the addresses of Services to haproxy}
+
+service-addresses:
+  purpose: gives Services of the type LoadBalancer an address, and follows their endpoints
+  hosts: edge
+  when: "{{ __load_balancer_is_on }}"
+  verify: [service-addresses]
+  packages: {Debian: [nftables], RedHat: [nftables]}
+  objects: [objects/service-addresses.yml.j2]
+  certificates:
+    - name: service-addresses
+      purpose: service-addresses, as a client of the API
+      certificate: /etc/plainkube/load-balancer/client.crt
+      key: /etc/plainkube/load-balancer/client.key
+      authority: cluster
+      common_name: "{{ __load_balancer_user }}"
+      usages: [client]
+      days: "{{ load_balancer_certificate_days }}"
+  files:
+    - {path: /etc/plainkube/load-balancer/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /usr/local/lib/plainkube/service-addresses, entry_point: roles/load_balancer/files/load_balancer.py}
+    - {template: etc/plainkube/load-balancer/configuration.json.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-service-addresses.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-service-addresses.service
+      ready: [service-addresses]
+      # It reads its certificate again for each request.
+      ignores: [/etc/plainkube/load-balancer/client.crt]
+  checks:
+    service-addresses:
+      type: command
+      argv: [nft, list, table, ip, plainkube_load_balancer]
+      unit: plainkube-service-addresses.service
+  explained:
+    certificates: {/etc/plainkube/load-balancer/ca.crt: CA of the cluster}

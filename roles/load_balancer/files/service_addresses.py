@@ -1,0 +1,167 @@
+#!/usr/bin/python3
+# Managed by plainkube.cluster, role load_balancer.
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which Service of the type LoadBalancer gets which address, and which packets reach it. Nothing here does any I/O.
+
+Services are written by tenants. Only numbers and parsed addresses of theirs become part of a packet rule.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+TABLE = "ip plainkube_load_balancer"
+CONDITION = "plainkube.io/LoadBalanced"
+# So that one Service cannot use up the listeners of all.
+MOST_PORTS = 16
+
+Service = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Grant:
+    """The address of a Service, empty if it has none, and why it did not get all that it asks for."""
+
+    address: str = ""
+    problem: str = ""
+
+
+@dataclass(frozen=True)
+class Way:
+    """A port of a Service at its address, the networks that may connect, and the port of haproxy that serves it."""
+
+    address: str
+    port: int
+    sources: tuple[str, ...]
+    listener: int
+
+
+def name_of(thing: Mapping[str, Any]) -> str:
+    """Return namespace/name."""
+    return "{namespace}/{name}".format_map(thing["metadata"])
+
+
+def ours(services: Sequence[Service]) -> list[Service]:
+    """Return the Services that no other load balancer is named for, the oldest first."""
+    found = [service for service in services if not service["spec"].get("loadBalancerClass")]
+    return sorted(found, key=lambda service: (service["metadata"]["creationTimestamp"], name_of(service)))
+
+
+def tcp_ports(service: Service) -> list[int]:
+    """Return the ports of a Service that are forwarded."""
+    ports = service["spec"].get("ports", ())
+    return [int(port["port"]) for port in ports if port.get("protocol", "TCP") == "TCP"][:MOST_PORTS]
+
+
+def address_of(service: Service) -> str:
+    """Return the address in a Service's status, which tenants cannot write."""
+    entries = service.get("status", {}).get("loadBalancer", {}).get("ingress") or [{}]
+    return str(entries[0].get("ip", ""))
+
+
+def _can_be_served(service: Service) -> bool:
+    return bool(tcp_ports(service)) and "IPv4" in service["spec"].get("ipFamilies", ["IPv4"])
+
+
+def held(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str]) -> dict[str, str]:
+    """Return the addresses that Services have and may keep, by their names. reserved: namespaces by address."""
+    holders: dict[str, str] = {}
+    for service in filter(_can_be_served, services):
+        address, namespace = address_of(service), service["metadata"]["namespace"]
+        if address in pool and reserved.get(address, namespace) == namespace:
+            holders.setdefault(address, name_of(service))
+    return {name: address for address, name in holders.items()}
+
+
+def grants(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str]) -> dict[str, Grant]:
+    """Return what each Service gets, by its name. None loses its address to another one."""
+    addresses, problems = held(services, pool, reserved), {}
+    # Those that ask for an address first, or another one could be given just that.
+    for service in sorted(services, key=lambda service: not service["spec"].get("loadBalancerIP")):
+        name, asked = name_of(service), service["spec"].get("loadBalancerIP", "")
+        free = [address for address in pool if address not in addresses.values()]
+        if not _can_be_served(service):
+            problems[name] = "Only TCP over IPv4 is forwarded."
+        elif asked and asked != addresses.get(name):
+            if asked in free and reserved.get(asked, name.partition("/")[0]) == name.partition("/")[0]:
+                addresses[name] = asked
+            else:
+                problems[name] = "loadBalancerIP is not a free address of the pool, or is reserved."
+        elif name not in addresses:
+            if unreserved := [address for address in free if address not in reserved]:
+                addresses[name] = unreserved[0]
+            else:
+                problems[name] = "The pool has no free address."
+        if len(tcp_ports(service)) < len(service["spec"].get("ports", ())):
+            problems.setdefault(name, f"Only the first {MOST_PORTS} TCP ports are forwarded.")
+    return {name: Grant(addresses.get(name, ""), problems.get(name, "")) for name in map(name_of, services)}
+
+
+def status_for(service: Service, grant: Grant, now: str) -> dict[str, Any]:
+    """Return the status that tells a Service's owner what it got, or nothing if it has that already."""
+    conditions = service.get("status", {}).get("conditions") or []
+    own = [item["message"] for item in conditions if item["type"] == CONDITION]
+    if address_of(service) == grant.address and own == ([grant.problem] if grant.problem else []):
+        return {}
+    problem = {"type": CONDITION, "status": "False", "reason": "Refused", "message": grant.problem}
+    others = [item for item in conditions if item["type"] != CONDITION]
+    return {
+        # With Proxy, nodes do not intercept packets to the address.
+        "loadBalancer": {"ingress": [{"ip": grant.address, "ipMode": "Proxy"}] if grant.address else None},
+        "conditions": [*others, *([{**problem, "lastTransitionTime": now}] if grant.problem else [])],
+    }
+
+
+def sources_of(service: Service) -> tuple[str, ...]:
+    """Return the IPv4 networks that may connect. A range that cannot be read lets nobody in."""
+    annotated = (service["metadata"].get("annotations") or {}).get(
+        "service.beta.kubernetes.io/load-balancer-source-ranges"
+    )
+    given = service["spec"].get("loadBalancerSourceRanges") or (annotated.split(",") if annotated else ["0.0.0.0/0"])
+    return tuple(map(str, ipaddress.collapse_addresses(_networks(given))))
+
+
+def _networks(texts: Sequence[str]) -> Iterator[ipaddress.IPv4Network]:
+    for text in texts:
+        try:
+            yield ipaddress.IPv4Network(text.strip(), strict=False)
+        except ValueError:
+            continue
+
+
+def listeners(wanted: Sequence[str], before: Mapping[str, int], ports: Sequence[int]) -> dict[str, int]:
+    """Return haproxy's port for each wanted name. It keeps the one that it had. Some get none if all are in use."""
+    kept = {name: port for name, port in before.items() if name in wanted and port in ports}
+    free = [port for port in ports if port not in kept.values()]
+    return {**kept, **dict(zip((name for name in wanted if name not in kept), free))}
+
+
+def packet_rules(ways: Sequence[Way], pool: Sequence[str], ports: Sequence[int]) -> str:
+    """Return the table that hands connections to haproxy. Replacing it does not affect established connections."""
+    redirects = "".join(
+        f"    ip daddr {way.address} tcp dport {way.port} ip saddr {{ {', '.join(way.sources)} }} "
+        f"redirect to :{way.listener}\n"
+        for way in ways
+        if way.sources
+    )
+    return f"""table {TABLE} {{}}
+delete table {TABLE}
+table {TABLE} {{
+  chain services {{
+    type nat hook prerouting priority dstnat - 1;
+{redirects}  }}
+  chain nothing_else {{
+    type filter hook input priority filter;
+    iifname "lo" accept
+    ct status dnat accept
+    ct direction reply accept
+    tcp dport {ports[0]}-{ports[-1]} reject with tcp reset
+    ip daddr {{ {", ".join(pool)} }} meta l4proto tcp reject with tcp reset
+    ip daddr {{ {", ".join(pool)} }} meta l4proto != icmp drop
+  }}
+}}
+"""
