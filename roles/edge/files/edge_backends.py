@@ -290,6 +290,8 @@ def make_changes(
         else:
             free.append(slot)
 
+    # Servers come before others go, or there would be a moment without any.
+    first = [change for change in changes if change.commands[0].endswith("state ready")]
     missing = [address for address in sorted(targets) if address not in placed and targets[address].state == "ready"]
     # Old connections of a slot must not continue with its new address, so slots without connections are used first.
     free.sort(key=lambda slot: (slot.sessions, slot.state != "maint"))
@@ -300,8 +302,9 @@ def make_changes(
             f"{server} weight {weight}",
             f"{server} state ready",
         )
-        changes.append(Change(commands, f"{shown(address)} was added in {slot.name}"))
-    return changes, missing[len(free) :]
+        change = Change(commands, f"{shown(address)} was added in {slot.name}")
+        (first if slot.state == "maint" else changes).append(change)
+    return [*first, *(change for change in changes if change not in first)], missing[len(free) :]
 
 
 def _to_target(backend: str, slot: Slot, target: Target) -> Iterator[Change]:

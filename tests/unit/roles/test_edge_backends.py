@@ -209,7 +209,13 @@ READY_A = {A: Target()}
         ([slot(1), slot(2, A)], {A: Target("drain")}, []),
         # A free slot that still has connections to its previous server is used last.
         ([slot(1, B, "maint", sessions=1), slot(2)], READY_A, new(2, A)),
-        ([slot(1, B, "ready"), slot(2)], READY_A, ["set server web/slot1 state maint", *new(2, A)]),
+        # A server comes before the last one goes.
+        ([slot(1, B, "ready"), slot(2)], READY_A, [*new(2, A), "set server web/slot1 state maint"]),
+        (
+            [slot(1, B, "ready"), slot(2, A)],
+            READY_A,
+            ["set server web/slot2 state ready", "set server web/slot1 state maint"],
+        ),
         ([slot(1, B, "ready")], READY_A, ["set server web/slot1 state maint", *new(1, A)]),
         # Two slots with one address: the one in use stays.
         ([slot(1, A, "ready"), slot(2, A, "ready", sessions=1)], READY_A, ["set server web/slot1 state maint"]),
