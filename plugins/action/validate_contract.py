@@ -42,6 +42,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     zone_warnings,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import facts_without, leaving_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import reservation_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import LOG_FILES, log_server_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.monitoring import monitoring_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
@@ -232,6 +233,7 @@ class ActionModule(ActionBase):
             *router_password_faults(values, hosts, edge_hosts),
             *firewall_faults(values, own),
             *monitoring_faults(values, own),
+            *reservation_faults(values, own),
             *log_server_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]

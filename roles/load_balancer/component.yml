@@ -13,7 +13,7 @@ load-balancer:
       only: load_balancer
       purpose: Services of the type LoadBalancer, redirected from their own addresses and ports
   files:
-    - {template: etc/plainkube/load-balancer/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
+    - {template: etc/plainkube/load-balancer/listeners.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
     - {template: etc/systemd/system/plainkube-load-balancer.service.j2, mode: "0600"}
   units:
     - {name: plainkube-load-balancer.service, reload: true, ready: [load-balancer], also_reads: [/usr/sbin/haproxy]}

@@ -110,7 +110,7 @@ def test_a_rollout_loses_no_request(lab, reach):
 
 def test_other_services_cut_no_connection_and_take_no_address(lab):
     core, lasting = api_at(lab, "alpha"), HTTPConnection(ADDRESS, 80, timeout=10)
-    process = lab.ssh("front", "pgrep -f load-balancer/haproxy.cfg")
+    process = lab.ssh("front", "pgrep -f load-balancer/listeners.cfg")
     pod = ask(ADDRESS, connection=lasting)
     lasting.auto_open = 0
     wishes = {"thief": ADDRESS, "edge": "10.89.94.100"}
@@ -129,7 +129,7 @@ def test_other_services_cut_no_connection_and_take_no_address(lab):
         "its end", lambda: "second" not in lab.ssh("front", "cat /var/lib/plainkube-load-balancer/listeners.json"), 20
     )
     assert ask(ADDRESS, connection=lasting) == pod
-    assert lab.ssh("front", "pgrep -f load-balancer/haproxy.cfg").split()[:2] == process.split()[:2]
+    assert lab.ssh("front", "pgrep -f load-balancer/listeners.cfg").split()[:2] == process.split()[:2]
     for address, port in ((ADDRESS, 22), ("10.89.94.21", 21000)):
         with pytest.raises(ConnectionRefusedError):
             HTTPConnection(address, port, timeout=5).connect()

@@ -29,6 +29,8 @@ NO_PROGRAMS = {"file", "init", "kubectl", "look", "node", "patch", "red", "route
 NO_PROGRAMS |= {"GET", "HEAD", "POST", "open"}
 # Tests unpack these from Debian's packages.
 NO_PROGRAMS |= {"prometheus", "prometheus-alertmanager", "promtool"}
+# tools/artifacts only builds its image on request, and then names the package.
+NO_PROGRAMS |= {"busybox"}
 ON_NODES = {"poweroff"}
 
 

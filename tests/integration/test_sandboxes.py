@@ -36,11 +36,13 @@ EXPOSURES = {
     "plainkube-edge": 2.8,
     "plainkube-edge-address": 8.9,
     "plainkube-firewall": 2.0,
+    "plainkube-load-balancer": 2.7,
     "plainkube-log-shipping": 1.6,
     "plainkube-metrics-proxy": 2.5,
     "plainkube-node-exporter": 2.2,
     "plainkube-pod-targets": 2.0,
     "plainkube-prometheus": 1.7,
+    "plainkube-service-addresses": 2.2,
     "plainkube-undo": 1.9,
     "pod-routes": 2.0,
 }

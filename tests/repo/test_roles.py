@@ -75,7 +75,9 @@ def test_defaults_equal_the_specification(role: str) -> None:
     defaults = defaults_of(role)
     plain = {name: value for name, value in defaults.items() if "{{" not in str(value)}
     assert {name: option["default"] for name, option in options(role).items() if "default" in option} == plain
-    assert {name for name, option in options(role).items() if not option.get("required")} == set(defaults)
+    # An empty list would remove all applications, so a missing variable must differ from it.
+    optional = {name for name, option in options(role).items() if not option.get("required")}
+    assert optional - {"plainkube_applications"} == set(defaults)
 
 
 @pytest.mark.parametrize("role", ROLES)

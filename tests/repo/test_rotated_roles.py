@@ -17,4 +17,5 @@ def test_every_role_with_keys_is_rotated():
     rotated = yaml.safe_load((ROLES / "rotate_keys/vars/main.yml").read_text())["__rotate_keys_roles"]
     with_keys = {path.parent.name for path in ROLES.glob("*/component.yml") if HAS_KEYS.search(path.read_text())}
     # The role host notes the stage. The roles network and network_policy run kube_router.
-    assert with_keys - {"kube_router"} == set(rotated) - {"host", "network_policy"}
+    # The role local_storage replaces its pod.
+    assert with_keys - {"kube_router"} == set(rotated) - {"host", "local_storage", "network_policy"}

@@ -14,10 +14,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
     INVENTORY,
     Fault,
     Variables,
+    each,
     shown,
 )
 
-POOL = "plainkube_load_balancer_addresses"
+POOL, RESERVED = "plainkube_load_balancer_addresses", "load_balancer_reserved"
 # keepalived announces each of them after a failover.
 MOST_ADDRESSES = 256
 
@@ -74,3 +75,16 @@ def pool_faults(hosts: Mapping[str, Variables], shared: Variables, edge_hosts: S
         network = IPV4.network(shared.get(variable), strict=False)
         if network is not None and any(ipaddress.IPv4Address(address) in network for address in addresses):
             yield Fault(INVENTORY, POOL, "", f"overlaps {variable}", "Use addresses of the edge hosts' network.")
+
+
+def reservation_faults(inputs: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
+    """Yield reserved addresses that are not in the pool. inputs: those of roles that each host sets."""
+    try:
+        addresses = pool(shared.get(POOL) or ())
+    except (TypeError, ValueError):
+        # pool_faults and the check of types report it.
+        return
+    for hosts, reserved in each(inputs, RESERVED):
+        for address in reserved if addresses and isinstance(reserved, Mapping) else ():
+            if address not in addresses:
+                yield Fault(hosts, RESERVED, shown(address), f"is not in {POOL}", "Correct it, or add it there.")

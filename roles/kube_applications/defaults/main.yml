@@ -1,2 +1,3 @@
 ---
 # Its only input is plainkube_applications.
+{}

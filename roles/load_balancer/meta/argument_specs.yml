@@ -24,7 +24,7 @@ argument_specs:
       load_balancer_maximum_connections:
         type: int
         description: Connections of all Services together, on one edge host.
-        default: 8000
+        default: 6000
       load_balancer_idle_seconds:
         type: int
         description: A connection without data is closed after this time.

@@ -6,7 +6,13 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import applications
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL, pool, pool_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import (
+    POOL,
+    RESERVED,
+    pool,
+    pool_faults,
+    reservation_faults,
+)
 
 EDGE = {"plainkube_address": "192.0.2.1", "plainkube_edge_address": "192.0.2.2"}
 
@@ -48,3 +54,8 @@ def test_a_pool_takes_nothing_that_is_in_use(entries, edge, words):
 )
 def test_applications(given, words):
     assert [words in problem for _value, problem, _remedy in applications.faults(given)] == ([True] if words else [])
+
+
+def test_a_reservation_outside_the_pool_is_refused():
+    inputs = {"front": {RESERVED: {"192.0.2.8": "shop", "192.0.2.80": "blog"}}}
+    assert [fault.value for fault in reservation_faults(inputs, {POOL: ["192.0.2.8/30"]})] == ['"192.0.2.80"']
