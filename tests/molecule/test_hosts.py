@@ -92,13 +92,13 @@ def test_services_run_sandboxed_as_their_own_users(host: Host) -> None:
 
 
 @pytest.mark.on("control_plane")
-def test_only_the_api_listens_to_the_network(host: Host, facts: dict[str, Any]) -> None:
+def test_only_the_api_and_the_metrics_proxy_listen_to_the_network(host: Host, facts: dict[str, Any]) -> None:
     listening = host.check_output("ss -ltnpH")
     for process, addresses in {
         "kube-apiserver": {f"{facts['address']}:6443"},
         "kube-controller": {"127.0.0.1:10257"},
         "kube-scheduler": {"127.0.0.1:10259"},
-        "haproxy": {"127.0.0.1:6443"},
+        "haproxy": {"127.0.0.1:6443", *([f"{facts['address']}:9900"] if facts["traffic"]["metrics"] else [])},
     }.items():
         found = {line.split()[3] for line in listening.splitlines() if f'"{process}' in line}
         assert found == addresses, process

@@ -19,7 +19,7 @@ def answers(port):
     with socket.socket() as client:
         client.settimeout(2)
         return client.connect_ex((sys.argv[1], port)) in (0, 111)
-ports = [22, 53, 80, 179, 2379, 2380, 2381, 6443, 8099, 10248, 10249, 10250, 10256, 10257, 10259, 20244, 30000]
+ports = [22, 53, 80, 179, 2379, 2380, 2381, 6443, 8099, 9900, 10248, 10249, 10250, 10256, 10257, 10259, 20244, 30000]
 with ThreadPoolExecutor(len(ports)) as pool:
     print(json.dumps([port for port, there in zip(ports, pool.map(answers, ports)) if there]))
 """
