@@ -36,6 +36,7 @@ REMOVABLE = (
     "Lease",
     "NetworkPolicy",
     "APIService",
+    "StorageClass",
     "Ingress",
     "IngressClass",
     "GatewayClass",

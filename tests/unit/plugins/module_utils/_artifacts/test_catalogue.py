@@ -45,7 +45,7 @@ def test_every_entry_says_from_where_and_how_its_bytes_are_proven(name: str, ver
     artifact = resolve(CATALOGUE, name, version, arch)
     assert not re.search(r"\{[a-z]", repr(artifact))
     assert arch in artifact.file or name in SAME_EVERYWHERE
-    assert artifact.build.get("module") or name in FROM_ITS_PUBLISHER_ALONE
+    assert {"module", "copy"} & artifact.build.keys() or name in FROM_ITS_PUBLISHER_ALONE
     if artifact.kind == "image":
         assert artifact.reference.endswith(version)
     elif name in BUILT_ONLY:
