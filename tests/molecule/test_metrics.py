@@ -28,12 +28,13 @@ def test_all_targets_are_up(host):
     assert (down, found) == ({}, JOBS)
 
 
-def test_another_certificate_of_the_cluster_is_refused():
-    """It asks from the node itself, which the firewall allows."""
+@pytest.mark.on("monitoring")
+def test_another_certificate_of_the_cluster_is_refused(host):
+    """A worker asks itself, which the firewall allows."""
     name = members("workers")[0]
-    host, url = connect(name), f"https://{description()[name]['address']}:9900/kube-proxy"
-    install(host, "curl")
+    worker, url = connect(name), f"https://{description()[name]['address']}:9900/kube-proxy"
+    install(worker, "curl")
     ask = f"curl -s -o /dev/null -w '%{{http_code}}' --cacert /etc/kubernetes/pki/ca.crt {url}"
-    assert host.run(ask).stdout == "000"
+    assert worker.run(ask).stdout == "000"
     other = "--cert /etc/kubernetes/pki/kube-proxy.crt --key /etc/kubernetes/pki/kube-proxy.key"
-    assert host.run(f"{ask} {other}").stdout == "403"
+    assert worker.run(f"{ask} {other}").stdout == "403"
