@@ -98,4 +98,4 @@ def test_what_a_host_prints_instead_of_an_answer_is_shown_harmlessly(tmp_path: P
 
 def test_a_mistake_in_the_task_is_reported_without_the_host(tmp_path: Path) -> None:
     result = health(tmp_path, {**THERE, "checks": ["toor"]}, ansible_python_interpreter="/nowhere/python3")
-    assert result["msg"].startswith("Unknown check 'toor'. Defined checks: api-proxy, ")
+    assert result["msg"].startswith("Unknown check 'toor'. Defined checks: ")

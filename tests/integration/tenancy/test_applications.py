@@ -18,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.de
     served_apis,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.rendering import Capabilities, Files
+from api_servers import ApiServer
 
 DEFINITION = """
 apiVersion: apiextensions.k8s.io/v1
@@ -65,6 +66,14 @@ class Site:
 
     def kubectl(self, *words):
         return self.server.kubectl("-n", self.namespace, *words)
+
+
+@pytest.fixture(scope="module")
+def api_server(tmp_path_factory):
+    """A server of its own: without controllers, the namespaces and claims of these tests cannot be deleted."""
+    server = ApiServer(tmp_path_factory.mktemp("api"))
+    yield server
+    server.stop()
 
 
 @pytest.fixture
