@@ -83,6 +83,8 @@ def manifests():
 def test_manifests_and_a_cluster_have_the_same_findings(api_server, tmp_path):
     things, file = manifests(), tmp_path / "all.yml"
     file.write_text(yaml.dump_all(things, Dumper=yaml.CSafeDumper))
+    # test_audit.py leaves it on the shared server. An example binds it, but the manifests lack it.
+    api_server.kubectl("delete", "clusterrole", "debuggers", "--ignore-not-found")
     try:
         api_server.kubectl("apply", "--validate=false", "-f", str(file))
         for thing in things:
