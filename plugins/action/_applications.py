@@ -20,11 +20,13 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.de
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import record
 
 ARGUMENTS: dict[str, Any] = {
     "applications": {"type": "list", "elements": "dict", "required": True},
     "kubernetes_version": {"type": "str", "default": ""},
     "kubeconfig": {"type": "path"},
+    "twin": {"type": "bool", "default": False},
 }
 DEFAULTS = {"namespace": "default", "deadline": 300}
 
@@ -48,6 +50,9 @@ class ActionModule(ApiAction):
                     rendering.check(application, files)
             return {"changed": False}
         with connect(arguments["kubeconfig"], check, self.login(task_vars)) as api:
+            known = record.read(api) if api else record.Record()
+            if known.state != record.ACTIVE and (known.state or arguments["twin"]):
+                return {"changed": False, "skipped": True, "msg": "A twin runs no applications until it is activated."}
             apis = served_apis(api) if api else frozenset(["v1"])
             contents = render_all(applications, files, rendering.Capabilities(arguments["kubernetes_version"], apis))
             if api is None:

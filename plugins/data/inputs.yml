@@ -194,7 +194,11 @@ namespace:
   - control_plane_pod_security_exempt_namespaces[]
   - ingress_traefik_reserved_hosts[].namespaces[]
   - load_balancer_reserved.*
+  - twin_running_namespaces[]
   - verify_namespace
+object_pattern:
+  - compare_clusters_ignore[]
+  - twin_exclude[]
 hardening_switch:
   - host_hardening_skip[]
 group_name:
@@ -219,6 +223,7 @@ argument_name:
   - "*_extra_arguments{}"
 environment_name:
   - etcd_backup_environment{}
+  - plainkube_twin_environment{}
 sysctl:
   - host_sysctls{}
 release:
@@ -245,6 +250,7 @@ absolute_path:
   - preflight_etcd_data_dir
   - preflight_minimum_disk_mib{}
   - preflight_resolv_conf
+  - twin_directory
 controller_path:
   - log_shipping_ca?
   - log_shipping_certificate*?
@@ -279,6 +285,7 @@ line:
   - host_firewall_ports[].purpose
   - host_sysctls.*
   - plainkube_backup_environment.*
+  - plainkube_twin_environment.*
 
 # By the rules in plugins/module_utils/_contract, or by the playbook that uses the input, before it changes anything.
 checked_elsewhere:
@@ -300,6 +307,7 @@ checked_elsewhere:
   - plainkube_*
   - quota_*
   - reset_unverified_hosts
+  - twin_snapshot
   - workload_audit_*
 
 # Files on the controller, secrets, what a role derives for another, and configuration in a program's own format.
@@ -323,4 +331,6 @@ free:
   - kube_monitoring_rule_groups
   - kube_router_start_commands
   - network_manifests
+  - twin_encryption_keys
+  - twin_sftp_*
   - verify_ingress

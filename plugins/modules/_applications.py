@@ -26,6 +26,10 @@ options:
   kubeconfig:
     description: Kubeconfig on the controller. Without it, only the files are checked.
     type: path
+  twin:
+    description: Whether the inventory describes a twin. Nothing is applied until it is activated.
+    type: bool
+    default: false
 attributes:
   check_mode:
     support: full

@@ -11,6 +11,7 @@ kube-apiserver:
   users:
     - {name: kube-apiserver, purpose: Kubernetes API server}
   rights: [objects/control-plane.yml.j2]
+  objects: [objects/settings.yml.j2]
   artifacts:
     - {name: kube-apiserver, version: "{{ control_plane_version }}"}
   certificates:

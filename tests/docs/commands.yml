@@ -290,6 +290,14 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3 -e upgrade_stop_after=soak
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e upgrade_roll_back=true
+  tests/faults/test_twin.py::test_without_production_a_grown_twin_answers_with_its_secret:
+    - ansible-playbook -i inventories/recovery playbooks/activate_twin.yml -e confirm=recovery
+  tests/faults/test_twin.py::test_the_wrong_direction_is_refused:
+    - ansible-playbook -i inventories/recovery playbooks/refresh_twin.yml
+  tests/faults/test_twin.py::test_the_comparison_names_a_planted_difference_and_no_other:
+    - >-
+      ansible-playbook -i inventories/recovery playbooks/compare_clusters.yml
+      -e compare_clusters_other_kubeconfig=~/.plainkube/production/admin.conf
   tests/faults/test_hosts_come_and_go.py::test_a_worker_is_removed:
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> --check
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name>

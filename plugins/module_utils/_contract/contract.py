@@ -42,6 +42,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     spelling_faults,
     without_secret,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.twin import twin_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS, split_port
 
 # Variables that may differ between hosts. All others describe the whole cluster.
@@ -109,6 +110,7 @@ def contract_faults(
                 )
             )
     faults += _backup_faults(shared)
+    faults += twin_faults(inventory, shared)
     faults += _dns_faults(hosts, shared)
     faults += _edge_faults(inventory, hosts, shared)
     edge_hosts = members_of(inventory, shared, "edge")

@@ -33,6 +33,8 @@ SECRET_VARIABLES = frozenset(
         "plainkube_http_proxy",
         "plainkube_state_former_passphrase",
         "plainkube_state_passphrase",
+        "plainkube_twin_environment",
+        "plainkube_twin_password",
     }
 )
 # Roles decide on one host what all nodes do with these inputs.

@@ -133,7 +133,8 @@ def _backup_repository(value: str) -> Iterator[Words]:
         yield (
             "",
             "the address contains a password",
-            "Put user and password into plainkube_backup_environment: RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD.",
+            "Put user and password into plainkube_backup_environment: RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD. "
+            "A twin has them in plainkube_twin_environment.",
         )
 
 
@@ -290,6 +291,7 @@ VALUE_CHECKS: dict[str, Callable[[Any], Iterator[Words]]] = {
     "plainkube_state_dir": _absolute_folder,
     "plainkube_state_passphrase": passphrases.faults,
     "plainkube_backup_repository": _backup_repository,
+    "plainkube_twin_repository": _backup_repository,
     "plainkube_pod_mtu": _pod_mtu,
     "plainkube_edge_services": edge.service_faults,
     "plainkube_edge_address": _edge_address,

@@ -85,19 +85,8 @@ class ScratchServer:
     def _start(self) -> None:
         connection = self.connection
         # One certificate for the server and its only client; nobody else has it.
-        finished = run_command(
-            [
-                *("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"),
-                *("-keyout", str(connection.client_key), "-out", str(connection.client_cert)),
-                *("-days", "2", "-subj", "/O=scratch"),
-                *("-addext", "subjectAltName=IP:127.0.0.1", "-addext", "extendedKeyUsage=serverAuth,clientAuth"),
-            ],
-            COMMAND_SECONDS,
-        )
-        if finished.rc:
-            raise EtcdError(f"openssl failed to create a certificate: {last_words(finished)}")
+        self_signed(str(connection.client_cert), str(connection.client_key), "/O=scratch")
         arguments = [
-            program_path(self._etcd, os.pathsep.join([os.environ.get("PATH", os.defpath), "/usr/local/bin"])),
             f"--name={self.name}",
             f"--data-dir={self.data_dir}",
             f"--listen-client-urls={self.endpoint}",
@@ -116,16 +105,7 @@ class ScratchServer:
                 f"--{kind}trusted-ca-file={connection.ca_cert}",
                 f"--{kind}client-cert-auth",
             ]
-        with open(f"{self.folder}/log", "wb") as log:
-            self._process = subprocess.Popen(
-                arguments,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                env={"PATH": os.defpath, "LC_ALL": "C"},
-                start_new_session=True,
-                preexec_fn=_die_with_parent,
-            )
+        self._process = started(self._etcd, arguments, f"{self.folder}/log")
         gateway = Gateway(connection, self.endpoint)
         try:
             for last in attempts(START_SECONDS, PAUSE_SECONDS):
@@ -142,8 +122,42 @@ class ScratchServer:
             gateway.close()
 
     def _last_line(self) -> str:
-        lines = Path(f"{self.folder}/log").read_text(errors="replace").splitlines()
-        return lines[-1] if lines else "no output"
+        return last_line(f"{self.folder}/log")
+
+
+def self_signed(certificate: str, key: str, subject: str) -> None:
+    """Create a key and a certificate for servers and clients on loopback. Raises EtcdError."""
+    finished = run_command(
+        [
+            *("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"),
+            *("-keyout", key, "-out", certificate, "-days", "2", "-subj", subject),
+            *("-addext", "subjectAltName=IP:127.0.0.1", "-addext", "extendedKeyUsage=serverAuth,clientAuth"),
+        ],
+        COMMAND_SECONDS,
+    )
+    if finished.rc:
+        raise EtcdError(f"openssl failed to create a certificate: {last_words(finished)}")
+
+
+def started(program: str, arguments: list[str], log: str) -> subprocess.Popen[bytes]:
+    """Start a server that ends with this thread at the latest. Raises EtcdError if it is not installed."""
+    path = program_path(program, os.pathsep.join([os.environ.get("PATH", os.defpath), "/usr/local/bin"]))
+    with open(log, "wb") as output:
+        return subprocess.Popen(
+            [path, *arguments],
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            env={"PATH": os.defpath, "LC_ALL": "C"},
+            start_new_session=True,
+            preexec_fn=_die_with_parent,
+        )
+
+
+def last_line(log: str) -> str:
+    """Return the last line of a server's log."""
+    lines = Path(log).read_text(errors="replace").splitlines()
+    return lines[-1] if lines else "no output"
 
 
 def _die_with_parent() -> None:

@@ -214,6 +214,9 @@ SYNTAXES = {
     "namespace": Syntax(
         names.DNS_LABEL.fullmatch, "is not the name of a namespace", "Use at most 63 letters a-z, digits and -."
     ),
+    "object_pattern": Syntax(
+        _like(r"[A-Z*]\S* \S.*"), "is not a kind and a name", "Write it like Namespace ci, or Secret shop/test-*."
+    ),
     "label_key": Syntax(names.is_label_key, WRONG_LABEL_KEY),
     "label_value": Syntax(names.is_label_value, WRONG_LABEL_VALUE),
     "toleration_operator": Syntax(_like("Exists|Equal|Gt|Lt"), "is not Exists or Equal"),

@@ -5,3 +5,4 @@ awx_setup_organization: Default
 awx_setup_project_branch: ""
 awx_setup_playbooks: playbooks
 awx_setup_credentials: []
+awx_setup_is_twin: false

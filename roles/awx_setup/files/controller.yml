@@ -51,6 +51,18 @@ controller_credential_types:
         guard_rails_kubeconfig: !unsafe "{{ tower.filename }}"
         ingress_audit_kubeconfig: !unsafe "{{ tower.filename }}"
         quota_kubeconfig: !unsafe "{{ tower.filename }}"
+  - name: Plainkube cluster to compare with
+    description: Access to the API of another cluster, for comparisons
+    kind: cloud
+    inputs:
+      fields:
+        - {id: kubeconfig, type: string, label: Kubeconfig, secret: true, multiline: true}
+      required: [kubeconfig]
+    injectors:
+      file:
+        template.other: !unsafe "{{ kubeconfig }}"
+      extra_vars:
+        compare_clusters_other_kubeconfig: !unsafe "{{ tower.filename.other }}"
 
 controller_credentials: "{{ awx_setup_credentials | map('combine', {'organization': awx_setup_organization}) }}"
 
@@ -206,6 +218,24 @@ controller_templates:
     name: "{{ awx_setup_name }}: restore etcd"
     description: Part of the workflow that restores etcd, which asks what to restore
     playbook: "{{ awx_setup_playbooks }}/restore_etcd.yml"
+  - <<: *common
+    name: "{{ awx_setup_name }}: refresh the twin"
+    description: Copy the objects of another cluster from its newest backup. Only for the inventory of a twin
+    playbook: "{{ awx_setup_playbooks }}/refresh_twin.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'twin_snapshot') }}"
+  - <<: *common
+    name: "{{ awx_setup_name }}: activate the twin"
+    description: Start the workloads that the twin has held
+    playbook: "{{ awx_setup_playbooks }}/activate_twin.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'twin_confirm', 'twin_accept_incomplete') }}"
+  - <<: *common
+    name: "{{ awx_setup_name }}: compare clusters"
+    description: Name the differences to the cluster of the credential for comparisons
+    playbook: "{{ awx_setup_playbooks }}/compare_clusters.yml"
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'compare_clusters_strict') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: apply quotas"
     description: Apply the quotas of tenants
@@ -374,3 +404,8 @@ controller_schedules:
   - name: "{{ awx_setup_name }}: audit, weekly"
     unified_job_template: "{{ awx_setup_name }}: audit workloads"
     rrule: DTSTART:20260101T060000Z RRULE:FREQ=WEEKLY;INTERVAL=1;BYDAY=MO
+  # Half an hour after the other cluster's hourly backup.
+  - name: "{{ awx_setup_name }}: refresh of the twin, hourly"
+    unified_job_template: "{{ awx_setup_name }}: refresh the twin"
+    rrule: DTSTART:20260101T003000Z RRULE:FREQ=HOURLY;INTERVAL=1
+    enabled: "{{ awx_setup_is_twin }}"

@@ -35,6 +35,10 @@ argument_specs:
         type: str
         required: true
         description: The image in which jobs run, built from the collection's C(execution-environment.yml).
+      awx_setup_is_twin:
+        type: bool
+        description: Whether the cluster is a twin that waits for its activation. This enables the hourly refresh.
+        default: false
       awx_setup_credentials:
         type: list
         elements: dict

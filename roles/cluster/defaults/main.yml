@@ -58,6 +58,12 @@ plainkube_backup_repository: ""
 plainkube_backup_password: ""
 plainkube_backup_environment: {}
 
+# The cluster whose twin this one is, and its backups
+plainkube_twin_of: ""
+plainkube_twin_repository: ""
+plainkube_twin_password: ""
+plainkube_twin_environment: {}
+
 # Whether your own CA signs the CA of the cluster
 plainkube_parent_ca: false
 

@@ -261,6 +261,22 @@ argument_specs:
           - Environment variables for the server of the repository, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY). Keep the values in a vault.
         type: dict
         default: {}
+      plainkube_twin_of:
+        description: Name of the cluster whose twin this one is. Until it is activated, C(site.yml) applies no applications. See C(docs/twin.md).
+        type: str
+        default: ""
+      plainkube_twin_repository:
+        description: The C(plainkube_backup_repository) of that cluster. It is only read.
+        type: str
+        default: ""
+      plainkube_twin_password:
+        description: The C(plainkube_backup_password) of that cluster.
+        type: str
+        default: ""
+      plainkube_twin_environment:
+        description: Environment variables for the server of its repository. Use an account that can only read.
+        type: dict
+        default: {}
       plainkube_parent_ca:
         description: Whether your own CA signs the CA of the cluster, when that is created or rotated. See C(docs/certificates.md).
         type: bool

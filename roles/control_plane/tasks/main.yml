@@ -16,6 +16,7 @@
 - name: Apply the RBAC rules of API servers, nodes and the pod network
   plainkube.cluster.objects:
     name: control-plane
+    components: [kube-apiserver]
     templates: "{{ query('plainkube.cluster.components', 'rights') }}"
   when: "'first_control_plane' in cluster_kinds"
   # Saves a process for each host after that one.

@@ -7,5 +7,6 @@
     applications: "{{ plainkube_applications }}"
     kubernetes_version: "{{ cluster_versions.kubernetes }}"
     kubeconfig: "{{ cluster_admin_kubeconfig }}"
+    twin: "{{ plainkube_twin_of | length > 0 }}"
   run_once: true
   when: plainkube_applications is defined

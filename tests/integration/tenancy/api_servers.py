@@ -166,7 +166,7 @@ class ApiServer:
         (self.folder / "accounts.key").write_bytes(x509.key_pem(accounts))
         (self.folder / "accounts.pub").write_bytes(x509.public_pem(accounts))
         (self.folder / "audit-policy.yml").write_text(self._audit_policy)
-        etcd = f"http://127.0.0.1:{free_port()}"
+        etcd = self.etcd_url = f"http://127.0.0.1:{free_port()}"
         peers = f"http://127.0.0.1:{free_port()}"
         self._run(
             "etcd",

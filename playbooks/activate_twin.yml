@@ -1,0 +1,14 @@
+---
+# Starts the workloads that a twin has held: ansible-playbook playbooks/activate_twin.yml -e confirm=NAME
+# Add its workers with site.yml first. With --check it only shows what would start: docs/twin.md.
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: Activate the twin
+  hosts: _plainkube_first_control_plane
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Activate the twin
+      ansible.builtin.import_role: {name: plainkube.cluster.twin, tasks_from: activate, public: true}

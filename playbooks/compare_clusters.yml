@@ -1,0 +1,18 @@
+---
+# Names the differences between the inventory's cluster and another one: docs/compare.md. It only reads their APIs.
+#
+#   ansible-playbook playbooks/compare_clusters.yml -e compare_clusters_other_kubeconfig=FILE
+- name: Check that there are hosts and tasks
+  ansible.builtin.import_playbook: included/require_work.yml
+
+- name: Compare the clusters
+  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  strategy: linear
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Open the sealed state, if there is one
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}
+    - name: Compare the clusters
+      ansible.builtin.import_role: {name: plainkube.cluster.compare_clusters, public: true}

@@ -1,0 +1,14 @@
+---
+# Copies the objects of another cluster from its newest verified backup, and holds its workloads: docs/twin.md.
+# Run it with the inventory of the twin. It only reads the other cluster's repository, and does not need that cluster.
+- name: Validate the inventory and variables
+  ansible.builtin.import_playbook: included/validate_inventory.yml
+
+- name: Refresh the twin
+  hosts: _plainkube_control_plane
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Refresh the twin
+      ansible.builtin.import_role: {name: plainkube.cluster.twin, public: true}

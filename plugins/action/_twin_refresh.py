@@ -1,0 +1,115 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action _twin_refresh: reads a backup of another cluster on the task's host, and copies its objects to the API."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from functools import partial
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration, number_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import SNAPSHOT_ID
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import ProcedureAction, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+    CLUSTER_NAME,
+    ENCRYPTION_KEY,
+    StateFolder,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, procedures, record
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
+
+TEXTS = ("of", "repository", "snapshot", "state_dir", "sftp_known_hosts", "directory", "service_cidrs")
+ARGUMENTS: dict[str, Any] = {
+    "step": {"type": "str", "choices": ["check", "copy"], "required": True},
+    **{name: {"type": "str", "required": True} for name in TEXTS},
+    **{name: {"type": "list", "elements": "str", "required": True} for name in ("exclude", "running_namespaces")},
+}
+# They are not task arguments, since callbacks could show them.
+SECRETS = {
+    "password": "plainkube_twin_password",
+    "environment": "plainkube_twin_environment",
+    "sftp_key": "twin_sftp_key",
+    "keys": "twin_encryption_keys",
+}
+SECRET_TYPES = {
+    "password": {"type": "str"},
+    "environment": {"type": "dict"},
+    "sftp_key": {"type": "str"},
+    "keys": {"type": "dict"},
+}
+# Backups are taken every hour, and at least once a day if nothing changes.
+OLD_SECONDS = 26 * 3600
+
+
+class ActionModule(ProcedureAction):
+    """The step check changes nothing, and needs nothing on the host."""
+
+    _requires_connection = True
+
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Return the result of the task."""
+        given = validated(self._task.args, ARGUMENTS)
+        given |= validated({name: self.variable(task_vars, held) for name, held in SECRETS.items()}, SECRET_TYPES)
+        name = self.variable(task_vars, "plainkube_cluster_name")
+        with self.api(task_vars) as api:
+            known, pods = record.read(api), list(api.list_metadata(RESOURCES["Pod"].path()))
+            refuse("The refresh", list(plan.cluster_refusals(name, known, pods, given["running_namespaces"])))
+            keys = given.pop("keys") or _keys_of(given["of"], given["state_dir"])
+            if given["step"] == "check":
+                return {"changed": False}
+            backup = self._silent_call(task_vars, partial(source_io.chosen, given, known.uid))
+            age = time.time() - backup["timestamp"]
+            origin = Record(of=given["of"], backup=backup["id"][:8], time=backup["time"])
+            result: dict[str, Any] = {"changed": origin.backup != known.backup or known.state != record.HELD}
+            if age > OLD_SECONDS:
+                result["warnings"] = [f"The backup is {duration(age)} old. Does {origin.of} still store backups there?"]
+            if self._task.check_mode:
+                return {**result, "report": [f"{name} would become a copy of {origin.words}."]}
+            source = source_io.unpacked(self._silent_call(task_vars, partial(source_io.read, given, backup, keys)))
+            new = Record(record.HELD, origin.of, plan.uid_among(source["things"]), origin.backup, origin.time)
+            return {**result, **_copy(api, source, known, new, given)}
+
+    def _silent_call(self, task_vars: dict[str, Any], call: partial[Any]) -> Any:
+        try:
+            with silenced(self._connection):
+                return self.call(task_vars, call)[0]
+        except PlainkubeError as error:
+            reason = str(error).replace("plainkube_backup_", "plainkube_twin_")
+            raise PlainkubeError(f"The twin was not changed, because the backup cannot be read: {reason}") from None
+
+
+def _keys_of(cluster: str, path: str) -> dict[str, str]:
+    folder = StateFolder(path)
+    if not folder.exists(ENCRYPTION_KEY) or folder.read(CLUSTER_NAME).decode().strip() != cluster:
+        refuse("The refresh", [f"{folder.path} has no keys for the Secrets of {cluster}. {source_io.KEYS_ADVICE}."])
+    return folder.encryption_keys(trusted=False)
+
+
+def _copy(api: Api, source: dict[str, Any], known: Record, new: Record, given: dict[str, Any]) -> dict[str, Any]:
+    own_uid = (api.get(RESOURCES["Namespace"].path(name="kube-system")) or {})["metadata"]["uid"]
+    refusals = [
+        *plan.backup_refusals(source, new, known, own_uid, bool(SNAPSHOT_ID.fullmatch(given["snapshot"]))),
+        *plan.version_refusals(source["kubelets"], (api.get("/version") or {})["gitVersion"]),
+    ]
+    refuse("The refresh", refusals)
+    listed = Listing(source["things"], source["unreadable"])
+    writer, kept = procedures.refresh(api, listed, known, new, given["exclude"], given["running_namespaces"])
+    if writer.problems:
+        summary = f"The twin has the {new.words}, with {number_of(len(writer.problems), 'exception')}."
+        raise Faults(f"{summary} Correct each, or add it to twin_exclude, and run this again.", writer.problems)
+    counts = Counter(word for _name, word in writer.changes)
+    report = [
+        f"The twin is a copy of {new.words}. Its workloads are held.",
+        f"Objects: {counts['new']} new, {counts['changed']} changed, {counts['removed']} removed.",
+        *kept,
+    ]
+    return {"changed": bool(counts), "report": list(map(printable, report))}

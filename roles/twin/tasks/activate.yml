@@ -1,0 +1,16 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Start the held workloads, and wait until they are ready
+  plainkube.cluster._twin_activation:
+    confirm: "{{ twin_confirm }}"
+    accept_incomplete: "{{ twin_accept_incomplete }}"
+    deadline: "{{ twin_deadline }}"
+  run_once: true
+  register: __twin_activated
+
+- name: Show the state of the twin
+  ansible.builtin.debug:
+    msg: "{{ __twin_activated.report }}"
+  run_once: true

@@ -1,0 +1,25 @@
+---
+# The twin of faults-production, with the same application in its inventory.
+all:
+  vars:
+    lab_name: faults-twin
+    plainkube_twin_of: faults-production
+    plainkube_twin_password: only-for-this-lab
+    plainkube_storage: true
+    plainkube_applications:
+      - name: shop
+        namespace: shop
+        chart: tests/faults/charts/shop
+        values:
+          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          password: correct-horse-battery-staple
+  children:
+    etcd:
+      hosts:
+        spare: {ansible_host: 10.89.96.11}
+    control_plane:
+      children:
+        etcd:
+    workers:
+      children:
+        etcd:
