@@ -55,26 +55,26 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
     if not missing or check_mode:
         return missing
     before = _all_installed(family)
+    units = [f"{name}.service" for name in WITH_OWN_UNITS if name in missing]
     if family == "debian":
-        with _kept_from_starting("rsyslog.service") if "rsyslog" in missing else nullcontext():
+        with _kept_from_starting(units) if units else nullcontext():
             _with_apt(missing)
     else:
         _with_dnf(missing)
-    for name in WITH_OWN_UNITS:
-        if name in missing:
-            _run("systemctl", "disable", "--now", f"{name}.service")
+    if units:
+        _run("systemctl", "disable", "--now", *units)
     # The database does not know a name with a version, or one that another package provides.
     return missing if _all_installed(family) != before else []
 
 
 @contextmanager
-def _kept_from_starting(unit: str) -> Iterator[None]:
-    """Mask a unit for a while. Even in a moment, the package's rsyslog would leave files in /var/log."""
-    _run("systemctl", "mask", "--runtime", unit)
+def _kept_from_starting(units: Sequence[str]) -> Iterator[None]:
+    """Mask units for a while. Those of the packages would listen on all addresses, or leave files in /var/log."""
+    _run("systemctl", "mask", "--runtime", *units)
     try:
         yield
     finally:
-        _run("systemctl", "unmask", "--runtime", unit)
+        _run("systemctl", "unmask", "--runtime", *units)
 
 
 def _family() -> str:

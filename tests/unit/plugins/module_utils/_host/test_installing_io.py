@@ -58,7 +58,7 @@ def test_an_unknown_distribution_is_refused(host: Host, monkeypatch: pytest.Monk
 def test_lists_are_updated_first_and_only_if_something_is_missing(host: Host) -> None:
     assert install(LISTS, check_mode=False) == ["haproxy"]
     assert install(LISTS, check_mode=False) == []
-    assert host.steps == ["update", "install", "disable"]
+    assert host.steps == ["mask", "update", "install", "unmask", "disable"]
 
 
 @pytest.mark.parametrize(
