@@ -17,6 +17,7 @@ RELEASES = sorted(path.parent.name for path in RELEASED.glob("*/stored"))
 # It has no sealed state, undo journal or local backups.
 FIRST = "503e27b5"
 LATER = [release for release in RELEASES if release != FIRST]
+ROTATING = sorted(path.parents[1].name for path in RELEASED.glob("*/stored/rotating-state"))
 
 
 class Samples:

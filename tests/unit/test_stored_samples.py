@@ -57,7 +57,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_stat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import DATA, shipped_rules
-from stored_samples import FIRST, LATER, RELEASES, Samples
+from stored_samples import FIRST, LATER, RELEASES, ROTATING, Samples
 
 YEAR = timedelta(days=365)
 SCHEMA = json.loads((DATA / "tenants.schema.json").read_text())
@@ -128,6 +128,16 @@ def test_a_newer_state_folder_is_refused(samples: Samples) -> None:
     (samples.path / "state/pki/format").write_text("99\n")
     with pytest.raises(PlainkubeError, match=f"pki/format has state folder {NEWER}"):
         StateFolder(str(samples.path / "state"))
+
+
+@pytest.mark.parametrize("samples", ROTATING, indirect=True)
+def test_a_state_folder_in_a_rotation_keeps_its_stage_and_all_keys(samples: Samples) -> None:
+    before, folder = (StateFolder(str(samples.path / name)) for name in ("state", "rotating-state"))
+    assert folder.generations.as_data() == samples.json("rotating-state/secrets/generations.json")
+    assert folder.generations.rotation.stage == "trust"
+    assert [*folder.encryption_keys()] == ["key2", "key5"]
+    assert folder.encryption_keys(trusted=False)["key1"] == before.encryption_keys()["key1"]
+    assert [key == before.key("service-account") for key in folder.keys("service-account")] == [False, True]
 
 
 def sealed_text(samples: Samples) -> str:
