@@ -112,4 +112,5 @@ def _copy(api: Api, source: dict[str, Any], known: Record, new: Record, given: d
         f"Objects: {counts['new']} new, {counts['changed']} changed, {counts['removed']} removed.",
         *kept,
     ]
-    return {"changed": bool(counts), "report": list(map(printable, report))}
+    changes = [{"what": name, "reasons": [word]} for name, word in writer.changes]
+    return {"changed": bool(changes), "changes": changes, "report": list(map(printable, report))}

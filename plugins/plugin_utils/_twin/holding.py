@@ -8,7 +8,6 @@ other cluster has done. One that the activation creates waits for its next.
 
 from __future__ import annotations
 
-import hashlib
 import json
 from collections.abc import Iterable, Sequence
 
@@ -16,6 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import (
     NAMESPACE,
+    digest,
     is_a,
     is_workload,
     labels,
@@ -45,7 +45,7 @@ def rank(thing: Object) -> int:
 def held(thing: Object) -> Object:
     """Return what a twin has in place of an object. That is the object itself if it does nothing."""
     if rank(thing):
-        name = f"{thing['kind'].lower()}-{hashlib.sha256(json.dumps(key(thing)).encode()).hexdigest()[:16]}"
+        name = f"{thing['kind'].lower()}-{digest(thing)}"
         metadata = {"namespace": NAMESPACE, "name": name, "labels": {HELD: thing["kind"]}}
         return {
             "apiVersion": "v1",

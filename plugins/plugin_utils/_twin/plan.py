@@ -21,6 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
 
 HOME: Object = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": portable.NAMESPACE}}
+# The cluster has objects of its own in them.
+NEVER_DELETED = ("Namespace default", "Namespace kube-*", "Namespace plainkube-*")
 
 
 @dataclass
@@ -33,8 +35,8 @@ class Plan:
 
 
 def is_copy(thing: Object) -> bool:
-    """Return whether a refresh has written an object."""
-    return COPY in portable.labels(thing)
+    """Return whether a refresh has written an object. Others inherit its label, such as a Service's endpoints."""
+    return portable.labels(thing).get(COPY) == portable.digest(thing)
 
 
 def may_replace(thing: Object) -> bool:
@@ -70,7 +72,7 @@ def plan(wanted: dict[Key, Object], things: Sequence[Object], unknown: Collectio
         name: thing
         for name, thing in live.items()
         if is_copy(thing) and name not in needed and "deletionTimestamp" not in thing["metadata"]
-        if holding.released(thing)["kind"] not in unknown
+        if holding.released(thing)["kind"] not in unknown and not portable.matches(title(thing), NEVER_DELETED)
     }
     staying = [live[name] for name in portable.selected(things) if name not in gone or has_data(live[name])]
     for thing in gone.values():

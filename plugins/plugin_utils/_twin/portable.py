@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import copy
+import hashlib
 import json
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
@@ -17,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import obje
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.plan import PREFIX
 
-# The label of what a refresh has written, and the field manager that writes it.
+# The label of what a refresh has written, with the object's digest, and the field manager that writes it.
 COPY = "plainkube.io/twin-copy"
 MANAGER = "plainkube-twin"
 # It has the held objects.
@@ -90,6 +91,11 @@ def matches(name: str, patterns: Iterable[str]) -> bool:
 def labels(thing: Object) -> dict[str, str]:
     """Return the labels of an object."""
     return thing["metadata"].get("labels") or {}
+
+
+def digest(thing: Object) -> str:
+    """Return a short text that stands for an object's kind, namespace and name."""
+    return hashlib.sha256(json.dumps(key(thing)).encode()).hexdigest()[:16]
 
 
 def namespace_of(thing: Object) -> Key:

@@ -9,7 +9,13 @@ from dataclasses import replace
 from itertools import groupby
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, title
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
+    RESOURCES,
+    Api,
+    Object,
+    path_of,
+    title,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
@@ -61,6 +67,9 @@ def _still(api: Api, known: Record) -> None:
 
 def waiting(api: Api) -> list[Object]:
     """Return the objects that an activation writes, in order. Raises ApiError."""
+    home = api.get(path_of(plan.HOME))
+    if not home or "deletionTimestamp" in home["metadata"]:
+        return []
     found = [
         {"apiVersion": RESOURCES[kind].api_version, "kind": kind, **thing}
         for kind in ("CustomResourceDefinition", "ConfigMap")

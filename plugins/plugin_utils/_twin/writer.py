@@ -92,7 +92,8 @@ class Writer:
 
     def _complete(self, thing: Object) -> Object:
         """Return an object with the label of copies, and with the UIDs that its owners have here."""
-        metadata = {**portable.without_managers(thing)["metadata"], "labels": {**portable.labels(thing), COPY: "true"}}
+        labels = {**portable.labels(thing), COPY: portable.digest(thing)}
+        metadata = {**portable.without_managers(thing)["metadata"], "labels": labels}
         references = []
         for owner in metadata.get("ownerReferences", ()):
             found = self._api.get(self._path({**owner, "metadata": metadata}, owner["name"]))

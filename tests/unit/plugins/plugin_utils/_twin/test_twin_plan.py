@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, record
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, portable, record
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.comparison import Description, differences
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
 
@@ -17,6 +17,11 @@ def cluster(name, *things, unreadable=(), **values):
 
 def thing(kind, **fields):
     return {"apiVersion": "v1", "kind": kind, "metadata": {"namespace": "shop", "name": "one"}, **fields}
+
+
+def copied(thing):
+    thing["metadata"] |= {"uid": "1", "labels": {portable.COPY: portable.digest(thing)}}
+    return thing
 
 
 @pytest.mark.parametrize(
@@ -35,11 +40,20 @@ def test_another_cluster_with_the_name_must_be_chosen():
 
 
 def test_a_kind_that_cannot_be_read_is_neither_pruned_nor_a_difference():
-    copy = thing("Shade")
-    copy["metadata"] |= {"uid": "1", "labels": {"plainkube.io/twin-copy": "true"}}
+    copy = copied(thing("Shade"))
     assert plan.plan({}, [copy]).unwanted == [copy]
     assert plan.plan({}, [copy], unknown=["Shade"]).unwanted == []
     assert differences(cluster("a", copy), cluster("b", unreadable=["Shade"])) == []
+
+
+def test_excluding_a_namespace_of_the_cluster_does_not_delete_it():
+    copies = [copied(thing("Namespace", metadata={"name": name})) for name in ("kube-system", "shop")]
+    assert plan.plan({}, copies).unwanted == copies[1:]
+
+
+def test_an_object_that_has_inherited_the_label_is_no_copy():
+    service = copied(thing("Service", spec={}))
+    assert plan.plan({}, [service, {**service, "kind": "Endpoints"}]).unwanted == [service]
 
 
 def test_versions_and_settings_are_only_compared_where_both_are_known():
