@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - >-
-    Audits - Both audits also read files, folders and the output of Helm or kustomize, without a cluster and without an
+    Audits - Both audits also read files, directories and the output of Helm or kustomize, without a cluster and without an
     inventory. Findings name file and line: `audit manifests <docs/audit.md#audit-manifests>`__.
   - >-
     Audits - ``workload_audit_report_sarif`` and ``ingress_audit_report_sarif`` write SARIF reports for code scanning.

@@ -6,7 +6,7 @@ bugfixes:
     ``Source Control`` goes to the project, and one of type ``Container Registry`` to the execution environment: `AWX <docs/awx.md#set-up-awx>`__.
   - >-
     AWX - The restore workflow needs only the name of the cluster to restore the newest backup. Run ``configure_awx.yml`` again to update its
-    survey. In a job, ``reset.yml`` refers to the survey and the sealed state instead of the command line and a folder.
+    survey. In a job, ``reset.yml`` refers to the survey and the sealed state instead of the command line and a directory.
   - >-
     Quotas - A tenant no longer exceeds its budget for a moment if one of its namespaces grows while another one moves to another tenant, or is
     reduced by a new or renamed quota.

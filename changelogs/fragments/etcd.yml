@@ -54,7 +54,7 @@ bugfixes:
     writes were lost. ``site.yml`` stops at an unfinished restore, and says what to do.
   - >-
     Restore - ``restore_etcd.yml`` never uses a snapshot that another run has left on the hosts. It refuses your own
-    snapshot in ``etcd_restore_folder``, because it removes that folder at the end.
+    snapshot in ``etcd_restore_folder``, because it removes that directory at the end.
   - >-
     Restore - Hosts of another cluster are refused, by a reset too, for example because an inventory was copied or
     ``ansible_host`` is wrong. Before, the data of a healthy cluster could be replaced or removed.

@@ -1,4 +1,6 @@
 ---
 bugfixes:
-  - roles - when ansible-playbook is killed with SIGKILL, its workers end too. They used to finish their tasks unseen.
-    A rolling restart went on to the other hosts, and the smoke test could delete the namespace of the next run.
+  - >-
+    Runs - When ``ansible-playbook`` is killed with SIGKILL, the collection's tasks end too. Before, a rolling restart went on to the other
+    hosts unseen.
+  - Smoke test - An older or killed run no longer removes the smoke test of a newer one, which made both fail.

@@ -17,8 +17,8 @@ breaking_changes:
     ``control_plane_admission_plugins``.
 major_changes:
   - >-
-    Patch releases - ``site.yml`` installs patch releases of Kubernetes on a running cluster, one host after the
-    other. With ``plainkube_artifact_checksums``, you can install one `on the day of its release
+    Patch releases - ``site.yml`` installs patch releases of Kubernetes on a running cluster, one host at
+    a time. With ``plainkube_artifact_checksums``, you can install one `on the day of its release
     <docs/security.md#install-a-patch-release-that-the-catalogue-does-not-have-yet>`__.
 minor_changes:
   - >-

@@ -13,4 +13,4 @@ minor_changes:
     Hosts - Playbooks use another API server if the one in the admin kubeconfig does not answer.
 bugfixes:
   - >-
-    State - With ``plainkube_state_passphrase``, an etcd host that did not answer ended every playbook without a message, also a restore.
+    State directory - With ``plainkube_state_passphrase``, an etcd host that did not answer ended every playbook without a message, also a restore.

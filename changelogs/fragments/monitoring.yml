@@ -1,8 +1,8 @@
 ---
-minor_changes:
+major_changes:
   - >-
-    ``plainkube_metrics`` serves the metrics of all components to a collector with its own certificate, and runs metrics-server,
-    kube-state-metrics and node exporter. ``playbooks/export_monitoring.yml`` writes the configuration for your own Prometheus.
-  - "``plainkube_monitoring`` runs Prometheus and Alertmanager with the collection's alerts on the hosts of the group ``monitoring``."
+    Monitoring - ``plainkube_metrics`` serves the metrics of all components, and runs metrics-server, kube-state-metrics and node exporter.
+    ``plainkube_monitoring`` adds Prometheus and Alertmanager, and ``export_monitoring.yml`` configures your own instead:
+    `monitoring <docs/monitoring.md>`__.
 bugfixes:
-  - Edge hosts without ``plainkube_zone`` no longer cause a warning about zones.
+  - Inventory - Edge hosts without ``plainkube_zone`` no longer cause a warning about zones.

@@ -6,7 +6,7 @@ minor_changes:
     `audit <docs/audit.md#start-with-a-baseline>`__.
 bugfixes:
   - >-
-    State folder - ``site.yml`` with a folder from before the replacement of the signer, such as a backup, no longer
+    State directory - ``site.yml`` with a directory from before the replacement of the signer, such as a backup, no longer
     disconnects all kubelets. It takes over the signer of the hosts, or stops before any change:
     `an old copy <docs/state.md#use-an-old-copy-of-the-directory>`__.
   - >-

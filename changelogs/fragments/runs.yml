@@ -4,7 +4,7 @@ breaking_changes:
     Messages - The texts of errors and warnings have changed. Update scripts and alerts that search logs for the old
     ones. Metrics and exit codes are the same.
   - >-
-    Paths - Relative paths of reports begin in the folder where you start ``ansible-playbook``, and no longer in that of
+    Paths - Relative paths of reports begin in the directory where you start ``ansible-playbook``, and no longer in that of
     the playbook. Check where your jobs collect them. Tenants documents, baselines and kubeconfigs are found in both.
 major_changes:
   - >-
@@ -28,8 +28,8 @@ minor_changes:
   - >-
     Roles - Each role runs in a play of its own: `on which hosts <docs/roles.md>`__.
   - >-
-    Runs - The first run takes a fifth less time. One with nothing to change needs fewer than half of the tasks. The
-    controller needs much less processor time, and half of the memory.
+    Runs - They need fewer tasks and round trips: `performance <docs/performance.md>`__. Most tasks no longer write a line to the
+    host's system log.
   - >-
     Runs - Workers and edge hosts that do not answer are skipped. The run finishes the others, and ends with exit
     code 4. Before, one unreachable worker stopped it. Run ``site.yml`` again when the host is back.

@@ -5,7 +5,7 @@ major_changes:
     credentials, a job template for each playbook, workflows with approvals, and schedules.
     ``execution-environment.yml`` builds the image in which jobs run: `how <docs/awx.md>`__.
   - >-
-    Keys - With ``plainkube_state_passphrase``, etcd hosts keep an encrypted copy of the controller's state folder.
+    Keys - With ``plainkube_state_passphrase``, etcd hosts keep an encrypted copy of the controller's state directory.
     The keys of a cluster are then no longer on a single machine, and runs can start anywhere, for example in AWX:
     `how <docs/state.md#the-sealed-state>`__.
 minor_changes:
@@ -18,15 +18,15 @@ minor_changes:
     ``plainkube.cluster.answers``.
 removed_features:
   - >-
-    Dependencies - The collection no longer depends on ``ansible.posix``. If your own playbooks use it, install it
-    yourself.
+    Dependencies - The collection no longer depends on ``ansible.posix`` and ``kubernetes.core``. If your own playbooks use them,
+    install them yourself.
 bugfixes:
   - >-
-    Keys - An existing cluster never gets new keys. If the state folder is missing or has lost keys, ``site.yml``
+    Keys - An existing cluster never gets new keys. If the state directory is missing or has lost keys, ``site.yml``
     recovers them from the hosts, or stops before it changes anything and says where to look for them.
   - >-
     Reset - ``reset.yml`` works on etcd hosts with backups. With ``--limit``, it refuses members that etcd needs for
     its quorum. To reset hosts that do not answer, list them in ``reset_unverified_hosts``.
   - >-
-    Reset - With ``reset_remove_state``, ``reset.yml`` refuses a state folder that has other content. Before, it
-    removed everything in the folder.
+    Reset - With ``reset_remove_state``, ``reset.yml`` refuses a state directory that has other content. Before, it
+    removed everything in the directory.

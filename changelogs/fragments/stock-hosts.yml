@@ -1,9 +1,6 @@
 ---
 minor_changes:
   - >-
-    Dependencies - The collection no longer needs ``kubernetes.core``, and does not install it. If your own playbooks use it, list it in
-    your ``requirements.yml``.
-  - >-
     Preflight - A first installation is refused if networks overlap, a route is missing, etcd would connect from another address, the
     kubelet would reserve all memory, or a mount or a sysctl is in the way. A running cluster gets a warning:
     `requirements <docs/requirements.md>`__.

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: answers
 type: aggregate
 short_description: Convert survey answers and extra variables to the right types
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Before the first play, converts extra variables that are inputs of plainkube.cluster to the type of the input. With

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 name: summary
 type: aggregate
 short_description: Summarise the changes, restarts and duration of a run
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Ends a run with a table of the changes on each host, the restarted processes with the reasons, and the time of each

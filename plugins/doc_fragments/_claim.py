@@ -13,5 +13,5 @@ options:
       - Set by the collection's playbooks. The task then stops before an interruption if a later run has claimed the
         cluster.
     type: str
-    version_added: 0.4.0
+    version_added: 1.0.0
 """

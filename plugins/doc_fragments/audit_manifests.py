@@ -17,10 +17,10 @@ options:
     type: list
     elements: path
     default: []
-    version_added: 0.4.0
+    version_added: 1.0.0
   manifests_namespace:
     description: The namespace of the objects in O(manifests) that name none.
     type: str
     default: default
-    version_added: 0.4.0
+    version_added: 1.0.0
 """

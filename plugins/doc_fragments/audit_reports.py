@@ -21,7 +21,7 @@ options:
       sarif:
         description: SARIF 2.1.0 report, for code scanning and editors.
         type: path
-        version_added: 0.4.0
+        version_added: 1.0.0
       html:
         description: HTML report, a self-contained page.
         type: path

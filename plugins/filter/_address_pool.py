@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_b
 DOCUMENTATION = r"""
 name: _address_pool
 short_description: "[INTERNAL] The addresses in a list of addresses, ranges and networks"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Expands C(plainkube_load_balancer_addresses).

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
 DOCUMENTATION = r"""
 name: _etcd_newcomers
 short_description: "[INTERNAL] The hosts that have yet to join a running etcd"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns a learner first, then the hosts that are not in the member list. Without a quorum, it returns none.

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 DOCUMENTATION = r"""
 name: _finding_lines
 short_description: "[INTERNAL] One line for each of the first new findings of an audit"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Do not use it in a task.

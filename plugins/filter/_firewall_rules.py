@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.fire
 DOCUMENTATION = r"""
 name: _firewall_rules
 short_description: "[INTERNAL] The sets and rules of a host's firewall"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Derives them from the ports in the records of the components.

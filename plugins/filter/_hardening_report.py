@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardenin
 DOCUMENTATION = r"""
 name: _hardening_report
 short_description: "[INTERNAL] The controls and exceptions of hardened hosts, as text"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Says each thing once, with the hosts if it does not concern all of them.

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text 
 DOCUMENTATION = r"""
 name: _kubeconfig
 short_description: "[INTERNAL] The kubeconfig of a component on a host"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - The file refers to the CA, the certificate and the key by their paths, so that they can be renewed.

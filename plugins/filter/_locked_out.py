@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
 DOCUMENTATION = r"""
 name: _locked_out
 short_description: "[INTERNAL] Whether the issuer of a kubelet's certificate is no longer trusted"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Compares a kubelet's client certificate with the CAs that API servers trust. Only for the role C(node).

@@ -16,7 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.oidc i
 DOCUMENTATION = r"""
 name: _oidc
 short_description: "[INTERNAL] What the API server gets for OpenID providers"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Adds the defaults of each provider, and the rules that keep tokens away from the cluster's own users and groups.

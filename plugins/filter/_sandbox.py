@@ -12,7 +12,7 @@ from ansible.errors import AnsibleFilterError
 DOCUMENTATION = r"""
 name: _sandbox
 short_description: "[INTERNAL] The sandbox of a systemd service"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - All services of this collection share one sandbox. A unit's template names only its exceptions.

@@ -12,7 +12,7 @@ from typing import Any, Callable
 DOCUMENTATION = r"""
 name: _shutdown_seconds
 short_description: "[INTERNAL] How long a kubelet delays the shutdown of its host"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the delay that a kubelet requests from systemd-logind. Only for the role C(node).

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_te
 DOCUMENTATION = r"""
 name: _systemd_command
 short_description: "[INTERNAL] A unit's command with a user's extra arguments"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Quotes each word that needs it, and puts the extra arguments in place of the word C(EXTRA_ARGUMENTS).

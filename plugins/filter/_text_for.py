@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import con
 DOCUMENTATION = r"""
 name: _text_for
 short_description: "[INTERNAL] A user's value as text in a program's file"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Quotes a value only if the format needs that, because a file that changes restarts its service.

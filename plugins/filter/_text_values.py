@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text 
 DOCUMENTATION = r"""
 name: _text_values
 short_description: "[INTERNAL] A mapping whose values are all text"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - The kubelet refuses a number where it expects text, such as the value of a taint or the reserved CPUs.

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
 DOCUMENTATION = r"""
 name: _wrong_signer
 short_description: "[INTERNAL] Whether a key rotation has to replace a kubelet's certificate"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Compares a kubelet's client certificate with the signer that issues. Only for the role C(node).

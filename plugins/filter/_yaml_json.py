@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text 
 DOCUMENTATION = r"""
 name: _yaml_json
 short_description: "[INTERNAL] JSON as a value in YAML"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - YAML reads all of JSON, except the way in which it writes characters beyond U+FFFF, such as emoji.

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text 
 DOCUMENTATION = r"""
 name: _yaml_text
 short_description: "[INTERNAL] A name as YAML that is read as text"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Quotes names such as V(102), V(true) and V(1e3), which Go or Python would read as a number or a boolean.

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.host
 DOCUMENTATION = r"""
 name: expected_on
 short_description: "[INTERNAL] The ports and units that a host should have"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the expected ports and units of a host from the components' records, for M(plainkube.cluster.host_info).

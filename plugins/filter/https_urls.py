@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topolo
 DOCUMENTATION = r"""
 name: https_urls
 short_description: "[INTERNAL] The URL of a port on each host"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns an HTTPS URL with the address of each host.

@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 DOCUMENTATION = r"""
 name: image_reference
 short_description: "[INTERNAL] The reference of an image that the collection runs"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the reference with a digest if nodes pull the image from a registry, so that nobody can replace the image

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.node_r
 DOCUMENTATION = r"""
 name: kube_reserved
 short_description: "[INTERNAL] Memory that is reserved for Kubernetes on a host"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the memory of a host that the kubelet reserves for Kubernetes.

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.host
 DOCUMENTATION = r"""
 name: listeners
 short_description: "[INTERNAL] Ports that must be free on a host"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the ports on which the cluster's programs listen on a host, for M(plainkube.cluster.preflight_facts).

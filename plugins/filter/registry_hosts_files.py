@@ -33,7 +33,7 @@ options:
     type: list
     elements: dict
     default: []
-    version_added: 0.4.0
+    version_added: 1.0.0
 """
 
 EXAMPLES = r"""

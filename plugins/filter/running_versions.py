@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.runn
 DOCUMENTATION = r"""
 name: running_versions
 short_description: "[INTERNAL] The component versions that a running cluster keeps"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the versions that C(site.yml) uses if the inventory sets none.

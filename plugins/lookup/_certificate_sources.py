@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _certificate_sources
 short_description: "[INTERNAL] Where a host has certificates, besides its files"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Reads the variables of the host, and connects to nothing.

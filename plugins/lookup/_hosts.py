@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _hosts
 short_description: "[INTERNAL] The inventory groups of the cluster"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Returns a pattern for C(hosts) of a playbook's first play. On C(all), Ansible would load the variables of

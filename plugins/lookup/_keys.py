@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _keys
 short_description: "[INTERNAL] What hosts trust, in the present stage of a key rotation"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Reads the state directory C(plainkube_state_dir). In check mode, returns placeholders for what is missing.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _monitoring
 short_description: "[INTERNAL] The metrics endpoints, scrape jobs and alerts of the cluster"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Derives them from C(metrics) and C(alerts) in the components' records.

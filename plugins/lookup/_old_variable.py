@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _old_variable
 short_description: "[INTERNAL] The value of a derived variable of an earlier release"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Computes the value as C(plugins/data/renamed.yml) says, and warns about the old name.

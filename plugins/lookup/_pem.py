@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _pem
 short_description: "[INTERNAL] The certificates or the key in a file"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Finds and decrypts a file as P(ansible.builtin.file#lookup) does, and returns its PEM blocks as OpenSSL

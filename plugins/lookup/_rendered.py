@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _rendered
 short_description: "[INTERNAL] The values of large variables"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Returns the same as P(ansible.builtin.vars#lookup), but renders the variables that many parts of a value

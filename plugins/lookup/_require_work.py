@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _require_work
 short_description: "[INTERNAL] Fail if a run has no hosts or no tasks"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. For C(hosts) of a play without tasks. Ansible evaluates that keyword with any inventory, limit and

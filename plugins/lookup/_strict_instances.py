@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: _strict_instances
 short_description: "[INTERNAL] Names of the Traefik instances that match paths strictly"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal to the role C(ingress_traefik). Not for playbooks.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: api_object
 short_description: "[INTERNAL] An object from the cluster's API"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Reads objects on the controller, with the kubeconfig in C(cluster_admin_kubeconfig).

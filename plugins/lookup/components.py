@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: components
 short_description: "[INTERNAL] Entries of the records of a host's components"
-version_added: 0.4.0
+version_added: 1.0.0
 description:
   - Reads the records (C(component.yml) in roles) of all components that run on the host.
 author:

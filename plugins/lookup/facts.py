@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: facts
 short_description: The hosts, addresses and endpoints that follow from the inventory
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Derives the facts that are the same on all hosts from the groups and the C(plainkube_*) variables. Requires the

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: ports
 short_description: "[INTERNAL] The fixed ports of all components"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns the ports that have a name in the components' records (C(component.yml) in roles).

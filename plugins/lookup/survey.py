@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: survey
 short_description: An AWX survey for inputs of roles
-version_added: 0.4.0
+version_added: 1.0.0
 description:
   - Returns a survey for a job template or workflow of AWX. The questions, types and choices come from the roles'
     argument specifications.

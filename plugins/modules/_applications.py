@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _applications
 short_description: "[INTERNAL] Apply the user's applications"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Renders manifests, kustomize directories and Helm charts on the controller, applies them in order, waits until they

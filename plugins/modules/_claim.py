@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _claim
 short_description: "[INTERNAL] Claim a host for this run, so that earlier runs stop"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Do not use it in a task.

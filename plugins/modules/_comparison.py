@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _comparison
 short_description: "[INTERNAL] Name the differences between two clusters"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Compares versions, settings and objects. See C(docs/compare.md).

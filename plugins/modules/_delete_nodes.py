@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _delete_nodes
 short_description: "[INTERNAL] Delete the Node objects of lost hosts"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Do not use it in a task.

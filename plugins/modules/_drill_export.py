@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _drill_export
 short_description: "[INTERNAL] Export experiments for Chaos Toolkit"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Do not use it in a task.

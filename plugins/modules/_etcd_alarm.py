@@ -10,7 +10,7 @@ short_description: "[INTERNAL] Disarm the alarm NOSPACE of etcd if every member 
 description:
   - Internal. Do not use it in a task.
   - Warns if the alarm has to stay. That must not keep a run from repairing other things.
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 extends_documentation_fragment:
   - plainkube.cluster.etcd_connection

@@ -10,7 +10,7 @@ short_description: "[INTERNAL] Change the peer URL of an etcd member, for the ro
 description:
   - Internal. Do not use it in a task.
   - Refuses unless all other members are healthy at one of O(endpoints).
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 extends_documentation_fragment:
   - plainkube.cluster.etcd_connection

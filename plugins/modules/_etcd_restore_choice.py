@@ -9,7 +9,7 @@ module: _etcd_restore_choice
 short_description: "[INTERNAL] Say which backup or file a restore of etcd uses, for the role etcd_restore"
 description:
   - Internal. Do not use it in a task.
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 options:
   source:

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _grants
 short_description: "[INTERNAL] Issue, end and list people's grants"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Use the role C(grant_access), whose inputs these options are.

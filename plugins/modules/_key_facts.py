@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _key_facts
 short_description: "[INTERNAL] Prove a host's stage of a key rotation, or read its keys"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Do not use it in a task.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _packages
 short_description: "[INTERNAL] Install missing packages of the distribution"
-version_added: 0.4.0
+version_added: 1.0.0
 description:
   - Only for the roles of this collection. It can change in any release.
   - Unlike M(ansible.builtin.apt), it needs no python3-apt, and sets no facts. It updates the package lists only if a

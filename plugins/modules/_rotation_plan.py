@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _rotation_plan
 short_description: "[INTERNAL] Plan a rotation of keys"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Internal. Use the role C(rotate_keys), whose inputs the options are.

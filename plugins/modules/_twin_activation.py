@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _twin_activation
 short_description: "[INTERNAL] Start the workloads of a twin"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Creates what refreshes have held, admits pods, and waits until they are ready. See C(docs/twin.md).

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _twin_refresh
 short_description: "[INTERNAL] Copy another cluster's objects from its backup"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Reads passwords and keys from the variables of the role C(twin). See C(docs/twin.md).

@@ -69,7 +69,7 @@ options:
             until C(parent-answer.pem) has the certificate and its chain. For one of the CAs at most.
         type: bool
         default: false
-        version_added: 0.4.0
+        version_added: 1.0.0
   signer:
     description:
       - The CA for the kubelets' client certificates, C(pki/signer.crt). Its key is used on control-plane hosts, so it

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: certificate_info
 short_description: List the certificates in files, on TLS ports, in the state directory and in the API
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Returns every certificate of each bundle and served chain, soonest expiry first. It verifies none of them, so it

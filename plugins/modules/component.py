@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: component
 short_description: "[INTERNAL] Run a component of the cluster, and roll back when a change fails"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Installs a component as its record in the role's C(component.yml) describes it, with binaries, certificates, files
@@ -61,7 +61,7 @@ options:
     description: Change only this part of the records. No process is restarted, and nothing is rolled back.
     type: str
     choices: [certificates]
-    version_added: 0.4.0
+    version_added: 1.0.0
   confirm_within:
     description:
       - For changes that could lock the controller out. The host rolls the change back by itself, unless the controller

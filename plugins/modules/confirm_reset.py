@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: confirm_reset
 short_description: "[INTERNAL] Refuse a reset of the wrong hosts"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Evaluates what M(plainkube.cluster.reset_facts) read on all hosts of the play, before anything is removed. Fails

@@ -13,7 +13,7 @@ description:
     three could create an empty cluster.
   - Queries the other members at their peer addresses, where they answer without a quorum too.
   - Assumes that a host that does not answer may have data. Changes nothing.
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 options:
   cluster:

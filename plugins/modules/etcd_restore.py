@@ -124,7 +124,7 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 0.4.0
+    version_added: 1.0.0
   revision:
     description: The newest revision that clients may have seen. The restored data gets a higher one.
     type: int

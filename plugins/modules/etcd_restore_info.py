@@ -12,7 +12,7 @@ description:
     services.
   - RV(next) says how to continue an interrupted restore.
   - M(plainkube.cluster.etcd_restore_step) decides on the next step from the results of all hosts.
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 options:
   kept:

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_restore_step
 short_description: "[INTERNAL] Decide on the next step of an etcd restore"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Takes the results of M(plainkube.cluster.etcd_restore_info) from every etcd and control-plane host. Returns the next

@@ -109,7 +109,7 @@ encryption_keys:
     - V(other) counts those that are not encrypted, or by another provider than C(secretbox).
   returned: when it is sound
   type: dict
-  version_added: 0.4.0
+  version_added: 1.0.0
   sample: {key1: 12}
 entries:
   description: The requested keys, sorted.

@@ -42,7 +42,7 @@ options:
         the cluster is unknown.
     type: dict
     default: {}
-    version_added: 0.4.0
+    version_added: 1.0.0
 """
 
 EXAMPLES = r"""
@@ -72,7 +72,7 @@ host:
         - What the host firewall has C(allowed), who was C(dropped) at which port during the last day, and the number
           of C(dropped_packets) since it was loaded. Empty without the firewall.
       type: dict
-      version_added: 0.4.0
+      version_added: 1.0.0
     mounts: {description: Mounts by purpose., type: list}
     certificates: {description: Certificates with the days until they expire., type: list}
 wrong:

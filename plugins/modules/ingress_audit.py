@@ -200,7 +200,7 @@ skipped_rules:
   returned: success
   type: list
   elements: dict
-  version_added: 0.4.0
+  version_added: 1.0.0
 requests:
   description: Number of requests to the API.
   returned: always

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: lost_secrets
 short_description: "[INTERNAL] Recover shared secrets that the controller's state folder has lost"
-version_added: 0.4.0
+version_added: 1.0.0
 description:
   - Recovers the key for encryption at rest and the service-account key from a control-plane host if they are missing in
     the state folder of an existing cluster.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: objects
 short_description: "[INTERNAL] Apply a set of Kubernetes API objects and remove what it no longer contains"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Renders templates on the controller, and applies the objects from there with server-side apply, several at a time.

@@ -43,23 +43,23 @@ options:
         Kubernetes, etcd and containerd, and a warning shows newer ones. A new cluster gets the newest.
       - If these versions are unknown, or no longer in the catalogue, that is an error.
     type: str
-    version_added: 0.4.0
+    version_added: 1.0.0
   component_versions:
     description: Requested versions of other components, as in C(plainkube_versions).
     type: dict
     default: {}
-    version_added: 0.4.0
+    version_added: 1.0.0
   checksums:
     description: Checksums that add versions to the catalogue, as in C(plainkube_artifact_checksums).
     type: dict
     default: {}
-    version_added: 0.4.0
+    version_added: 1.0.0
   controller_packages:
     description: Python packages that later tasks need on the controller.
     type: list
     elements: str
     default: []
-    version_added: 0.4.0
+    version_added: 1.0.0
 attributes:
   check_mode:
     description: Does the same in check mode.
@@ -86,7 +86,7 @@ complete_hosts:
   returned: success
   type: list
   elements: str
-  version_added: 0.4.0
+  version_added: 1.0.0
 msg:
   description: The number of errors, or of checked hosts.
   returned: always

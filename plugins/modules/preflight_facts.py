@@ -101,7 +101,7 @@ options:
             type: list
             elements: str
             default: []
-            version_added: 0.4.0
+            version_added: 1.0.0
           overhead:
             description: Bytes that it adds to a packet between hosts.
             type: int
@@ -163,7 +163,7 @@ options:
       reserved_memory:
         description: The memory that the kubelet keeps from pods. A node must have more.
         type: dict
-        version_added: 0.4.0
+        version_added: 1.0.0
         suboptions:
           system:
             description: For the system, as a quantity such as V(512Mi).
@@ -189,12 +189,12 @@ options:
         description: The sysctls that this host must have, with their values.
         type: dict
         default: {}
-        version_added: 0.4.0
+        version_added: 1.0.0
       allow_network_overlap:
         description: Accept pod and Service networks that overlap something that the host reaches.
         type: bool
         default: false
-        version_added: 0.4.0
+        version_added: 1.0.0
       allow_swap:
         description: Accept swap.
         type: bool
@@ -217,20 +217,20 @@ options:
     type: list
     elements: dict
     default: []
-    version_added: 0.4.0
+    version_added: 1.0.0
   artifacts:
     description: Artifacts to look for, each with its C(name) and C(version).
     type: list
     elements: dict
     default: []
-    version_added: 0.4.0
+    version_added: 1.0.0
   set_facts:
     description:
       - Also set the keys of RV(inspected) as facts of the host. Facts override variables of the same name, such as
         C(hostname), and are stored in a fact cache. The role C(preflight) turns this off.
     type: bool
     default: true
-    version_added: 0.4.0
+    version_added: 1.0.0
 attributes:
   check_mode:
     support: full
@@ -275,12 +275,12 @@ inspected:
       C(existing_users), the names of the host's own users. Later tasks only install what is missing.
   returned: success
   type: dict
-  version_added: 0.4.0
+  version_added: 1.0.0
 complete:
   description: Whether the host has all O(packages) and O(artifacts), and the users of all services.
   returned: success
   type: bool
-  version_added: 0.4.0
+  version_added: 1.0.0
 facts:
   description: All facts. The action plugin adds the options as C(asked) and the clock as C(clock).
   returned: success
@@ -307,22 +307,22 @@ facts:
       description: Each C(path) that the cluster cannot use, with its C(mount) and the C(option) V(ro) or V(noexec).
       type: list
       elements: dict
-      version_added: 0.4.0
+      version_added: 1.0.0
     sysctls:
       description: Of O(host.sysctls), those that later files change (C(overridden)), and read-only ones (C(locked)).
       type: dict
-      version_added: 0.4.0
+      version_added: 1.0.0
     foreign_files:
       description: Files that this collection has not written, at paths that a node needs.
       type: list
       elements: str
-      version_added: 0.4.0
+      version_added: 1.0.0
     routing:
       description: >-
         The C(interfaces) and C(routes) that overlap the pod or Service networks, the ways to C(services) and etcd's
         C(peers), and the address from which the C(controller) connects. Only C(error) if they cannot be read.
       type: dict
-      version_added: 0.4.0
+      version_added: 1.0.0
     folders:
       description: Free space and inodes of each folder, its device, and whether it already has contents.
       type: list

@@ -64,7 +64,7 @@ options:
         exceed them after the run. A warning names quotas that are not counted in time. V(0) does not wait.
     type: int
     default: 30
-    version_added: 0.4.0
+    version_added: 1.0.0
   report_csv:
     description: CSV file for a table of all objects with their results. Not written in check mode.
     type: path
@@ -73,7 +73,7 @@ options:
     type: path
   schema:
     description: The JSON Schema for tenants documents. The action plugin sets it.
-    version_added: 0.4.0
+    version_added: 1.0.0
     type: dict
 """
 

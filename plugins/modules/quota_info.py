@@ -44,7 +44,7 @@ options:
     default: 0
   schema:
     description: The JSON Schema for tenants documents. The action plugin sets it.
-    version_added: 0.4.0
+    version_added: 1.0.0
     type: dict
 """
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: reset_facts
 short_description: "[INTERNAL] Read the facts that decide whether a host may be reset"
-version_added: 0.4.0
+version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Reads which cluster the host belongs to, and the status of the etcd members. Changes nothing.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: sealed_state
 short_description: "[INTERNAL] Keep an encrypted copy of the controller's state folder on hosts"
-version_added: 0.4.0
+version_added: 1.0.0
 description:
   - Keeps an encrypted copy of the controller's state folder, with the keys of the CAs and of Secrets, on each host of
     the task, so that the controller can lose the folder. Copies are C(ansible-vault) files.

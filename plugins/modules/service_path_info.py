@@ -98,7 +98,7 @@ has_rules:
   description: Whether kube-proxy has rules on this host, for any Service.
   returned: always
   type: bool
-  version_added: 0.4.0
+  version_added: 1.0.0
 routes:
   description: The route from this host to each endpoint and its node.
   returned: always

@@ -51,7 +51,7 @@ options:
       - A newer run replaces the workload with its own. With this option, the older run leaves the new one alone.
     type: str
     default: ""
-    version_added: 0.4.0
+    version_added: 1.0.0
   image:
     description: Image of the workload. Required for O(state=running).
     type: str
@@ -124,12 +124,12 @@ uid:
   description: UID of the workload's namespace. Empty if none was created.
   returned: if the kubeconfig can be read, except in check mode
   type: str
-  version_added: 0.4.0
+  version_added: 1.0.0
 namespace:
   description: Name of the workload's namespace.
   returned: if the kubeconfig can be read, except in check mode
   type: str
-  version_added: 0.4.0
+  version_added: 1.0.0
 proven:
   description: Whether the cluster has passed the test, now or recently. Then nothing of the workload is left.
   returned: state is running or proven

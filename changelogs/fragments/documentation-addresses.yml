@@ -1,3 +1,0 @@
----
-trivial:
-  - The examples of the etcd modules use documentation addresses.

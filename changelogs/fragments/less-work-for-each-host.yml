@@ -1,3 +1,0 @@
----
-trivial:
-  - Calls on hosts exit sooner.

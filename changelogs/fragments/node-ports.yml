@@ -1,3 +1,0 @@
----
-trivial:
-  - The range of node ports is only in the record of kube-proxy.

@@ -1,3 +1,0 @@
----
-trivial:
-  - The summary of a run lists hosts by name.
