@@ -41,7 +41,7 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     given = os.environ.get("LAB_INVENTORY")
     name = getattr(request.module, "INVENTORY", "faults")
     found = Lab(Path(given).resolve() if given else FOLDER / "inventories" / name)
-    if images := getattr(request.module, "IMAGES", ()):
+    if images := getattr(request.module, "NEEDED_IMAGES", ()):
         subprocess.run(
             [sys.executable, "tools/artifacts", "fill", *(f"--only={name}" for name in images)],
             cwd=CHECKOUT,

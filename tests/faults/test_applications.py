@@ -14,7 +14,7 @@ import pytest
 from faults_lab import api_at, wait_for
 
 INVENTORY = "faults-applications"
-IMAGES = ("local-path-provisioner", "busybox")
+NEEDED_IMAGES = ("local-path-provisioner", "busybox")
 ADDRESS, SECOND = "10.89.94.101", "10.89.94.102"
 PASSWORD = "correct-horse-battery-staple"
 
