@@ -58,6 +58,11 @@ last:
     values: {build --tag registry.example.org/plainkube-ee: create}
   - {command: export CONTROLLER_HOST=https://awx.example.org CONTROLLER_OAUTH_TOKEN=..., values: {...: secret}}
   - {command: tools/artifacts pin --mirror /media/mirror, values: {/media/mirror: $CACHE/mirror}}
+  - {command: helm template, add: tests/faults/charts/shop --set password=any}
+  - command: kubectl kustomize
+    before: "mkdir blog; cd blog; echo 'configMapGenerator: [{name: page}]' > kustomization.yaml"
+  - {command: pytest tests/faults/test_hardening.py, add: --collect-only --quiet}
+  - {command: pytest tests/faults/test_running_cluster.py, add: --collect-only --quiet}
   - {shell: tests/lab/lab.py create --inventory tests/faults/inventories/faults-single}
   - {command: make destroy, add: INVENTORY=tests/faults/inventories/faults-single}
 
@@ -80,6 +85,7 @@ last:
     before: echo password > password; export ANSIBLE_VAULT_PASSWORD_FILE=password
     # There is no terminal, and the lab has a passphrase.
     values: {/dev/tty: /dev/stderr, inventories/mine/group_vars/all.yml: passphrase.yml}
+  - {command: ansible-vault encrypt_string, add: --vault-password-file password anything}
   - command: ansible-vault view <file>
     before: |-
       ssh -F "$LAB/ssh_config" alpha 'cat "$(ls -v /var/lib/plainkube-state/*/*.vault | tail -n 1)"' > copy.vault
@@ -110,7 +116,14 @@ last:
   - {shell: kubectl label node <node> node.kubernetes.io/exclude-from-external-load-balancers-}
   - {command: kubectl delete pods --all --all-namespaces, add: --dry-run=server}
 
+  - command: HTTPS_PROXY=socks5://127.0.0.1:1080 kubectl get nodes
+    before: ssh -F "$LAB/ssh_config" -S none -f -D 127.0.0.1:1080 alpha sleep 10 >/dev/null 2>&1
+
   # Host networking
+  - {command: nft -f, before: echo table inet documented > /root/own.nft, add: /root/own.nft}
+  # Neither unit exists in this lab.
+  - {command: systemctl stop plainkube-drill, status: 5}
+  - {command: systemctl stop plainkube-firewall, status: 5}
   - {command: "curl -v telnet://10.96.0.10:53", add: --max-time 5, status: 28}
   - command: curl --connect-to shop.example.org:443:192.0.2.21:8443 https://shop.example.org/
     values: {"192.0.2.21:8443": "10.89.84.11:443"}
@@ -298,6 +311,10 @@ elsewhere:
     - >-
       ansible-playbook -i inventories/recovery playbooks/compare_clusters.yml
       -e compare_clusters_other_kubeconfig=~/.plainkube/production/admin.conf
+  tests/faults/test_monitoring.py::test_kubectl_top_answers:
+    - kubectl top nodes
+  tests/faults/test_monitoring.py::test_the_export_serves_another_prometheus:
+    - ansible-playbook -i <inventory> playbooks/export_monitoring.yml
   tests/faults/test_hosts_come_and_go.py::test_a_worker_is_removed:
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> --check
     - ansible-playbook -i <inventory> playbooks/remove_node.yml -e host=<host> -e confirm=<cluster name>
