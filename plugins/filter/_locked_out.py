@@ -7,10 +7,6 @@ from __future__ import annotations
 from datetime import datetime, timezone
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import is_locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
-
 DOCUMENTATION = r"""
 name: _locked_out
 short_description: "[INTERNAL] Whether the issuer of a kubelet's certificate is no longer trusted"
@@ -44,6 +40,11 @@ _value:
 
 
 def locked_out(certificate: str, state_dir: str) -> bool:
+    # ansible-doc must be able to list the filters without cryptography.
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import is_locked_out
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+
     found = x509.load_certificates(certificate.encode())
     return bool(found) and is_locked_out(StateFolder(state_dir), found[0], datetime.now(timezone.utc))
 

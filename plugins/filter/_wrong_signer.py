@@ -6,10 +6,6 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
-
 DOCUMENTATION = r"""
 name: _wrong_signer
 short_description: "[INTERNAL] Whether a key rotation has to replace a kubelet's certificate"
@@ -43,6 +39,11 @@ _value:
 
 
 def wrong_signer(certificate: str, state_dir: str) -> bool:
+    # ansible-doc must be able to list the filters without cryptography.
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+
     found = x509.load_certificates(certificate.encode())
     return bool(found) and has_wrong_signer(StateFolder(state_dir), found[0])
 

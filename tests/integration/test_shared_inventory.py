@@ -72,7 +72,7 @@ def contacted(folder: Path) -> set[str]:
 def test_only_the_hosts_of_the_cluster_are_read_and_contacted(
     inventory: Path, options: tuple[str, ...], addresses: set[str]
 ) -> None:
-    _, said = play(inventory, "playbooks/explain_host.yml", *options, ANSIBLE_PRIVATE_ROLE_VARS="true")
+    _code, said = play(inventory, "playbooks/explain_host.yml", *options, ANSIBLE_PRIVATE_ROLE_VARS="true")
     assert contacted(inventory) == addresses, said
     assert "0-" not in said
     assert "Could not match" not in said
@@ -115,7 +115,7 @@ def test_quotas_without_tenants_name_the_variable(inventory: Path) -> None:
 
 
 def test_a_run_without_tasks_does_not_claim_that_nothing_would_change(inventory: Path) -> None:
-    _, said = play(inventory, "playbooks/site.yml", "--check", "--start-at-task", "Run etcd")
+    _code, said = play(inventory, "playbooks/site.yml", "--check", "--start-at-task", "Run etcd")
     assert "No task has looked at the cluster" in said
     assert "Nothing would change" not in said
     assert not contacted(inventory)

@@ -44,7 +44,7 @@ def generated(test):
 
 def texts(seed, count=600):
     dice = random.Random(seed)
-    return sorted({*PIECES, *("".join(dice.choices(PIECES, k=dice.randint(2, 6))) for _ in range(count))})
+    return sorted({*PIECES, *("".join(dice.choices(PIECES, k=dice.randint(2, 6))) for _number in range(count))})
 
 
 def written(target, values):

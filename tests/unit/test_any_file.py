@@ -63,7 +63,7 @@ def damaged(draw, *texts):
     """Return one of the texts in some encoding, with a few bytes replaced."""
     text = draw(st.sampled_from(texts))
     content = text if isinstance(text, bytes) else text.encode(draw(st.sampled_from(["utf-8"] * 7 + ["utf-16"])))
-    for _ in range(draw(st.integers(0, 4))):
+    for _number in range(draw(st.integers(0, 4))):
         start = draw(st.integers(0, len(content)))
         content = content[:start] + draw(BYTES) + content[start + draw(st.sampled_from([0, 1, 1, 3, 50])) :]
     return content
@@ -80,7 +80,7 @@ def places(data):
 def changed(draw, original):
     """Return data with a few values replaced, added, renamed or removed."""
     data = copy.deepcopy(original)
-    for _ in range(draw(st.integers(1, 3))):
+    for _number in range(draw(st.integers(1, 3))):
         place, key = draw(st.sampled_from(list(places(data)) or [({"a": 1}, "a")]))
         change = draw(st.sampled_from(["replace", "add", "rename", "remove"]))
         old = place.pop(key) if change in ("rename", "remove") else None

@@ -46,7 +46,7 @@ class Collector:
                 except Exception as error:
                     outcomes[name] = error
 
-        threads = [threading.Thread(target=work, daemon=True) for _ in range(AT_ONCE)]
+        threads = [threading.Thread(target=work, daemon=True) for _number in range(AT_ONCE)]
         for thread in threads:
             thread.start()
         for thread in threads:

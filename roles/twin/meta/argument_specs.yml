@@ -54,6 +54,8 @@ argument_specs:
         default: 600
   activate:
     short_description: Start the workloads that the twin has held
+    description:
+      - Creates what refreshes have held, admits pods, and waits until they are ready. No refresh is possible afterwards.
     options:
       twin_confirm: *confirm
       twin_accept_incomplete: *accept_incomplete

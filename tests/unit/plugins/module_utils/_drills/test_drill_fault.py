@@ -86,7 +86,10 @@ def test_no_fault_follows_the_claim_of_a_later_run(host):
 @pytest.mark.parametrize(("reason", "cordoned"), [("drill", False), ("maintenance", True)])
 def test_only_the_cordon_of_a_drill_is_removed(host, monkeypatch, reason, cordoned):
     versions = [{"metadata": {"annotations": {ANNOTATION: reason}}, "spec": {"unschedulable": True}}]
-    ask = lambda _server, _path, put=None: versions.append(put) if put else json.loads(json.dumps(versions[-1]))  # noqa: E731
+
+    def ask(_server, _path, put=None):
+        return versions.append(put) if put else json.loads(json.dumps(versions[-1]))
+
     monkeypatch.setattr(host_io, "ask_api", ask)
     host.arm(stop=[], uncordon="a", api="")
     fault_io.main()
