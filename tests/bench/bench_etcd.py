@@ -31,9 +31,9 @@ ENVIRONMENT = {**os.environ, "PYTHONPATH": str(CHECKOUT / "collections"), "ETCDC
 MODULES = "ansible_collections.plainkube.cluster.plugins"
 IMPORTS = f"import sys; from {MODULES}.module_utils._etcd"
 # Arguments: endpoint, etcdctl and folder.
-TAKE = f"""{IMPORTS}.snapshot_io import Connection, Wish, take_snapshot
+TAKE = f"""{IMPORTS}.snapshot_io import Connection, SnapshotOptions, take_snapshot
 connection = Connection(endpoints=(sys.argv[1],), etcdctl=sys.argv[2])
-assert take_snapshot(connection, Wish(sys.argv[3], name="ours.db")).changed
+assert take_snapshot(connection, SnapshotOptions(sys.argv[3], name="ours.db")).changed
 """
 VERIFY = f"{IMPORTS}.proofs import verify_snapshot; verify_snapshot(sys.argv[1])"
 VALUE_BYTES = 1100

@@ -29,7 +29,7 @@ sys.path[:0] = [
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenant_objects import objects  # noqa: E402
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import document_of, members  # noqa: E402
 from api_servers import ApiServer  # noqa: E402
-from module_runs import SHIPPED  # noqa: E402
+from module_processes import SHIPPED  # noqa: E402
 
 BIN = Path(sys.executable).parent
 SECOND_RUNS = 3
