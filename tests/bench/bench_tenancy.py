@@ -112,7 +112,7 @@ def module_run(server: ApiServer, file: Path) -> tuple[dict[str, Any], float]:
         "basic._ANSIBLE_PROFILE = 'legacy'\n"
         "main()\n"
     )
-    arguments = {**SHIPPED["quota"], "kubeconfig": str(server.kubeconfig), "tenants_file": str(file)}
+    arguments = {**SHIPPED["quota"], "kubeconfig": str(server.kubeconfig), "tenants_file": str(file), "deadline": 0}
     done = subprocess.run(
         [sys.executable, "-c", program],
         env={**os.environ, "PYTHONPATH": str(CHECKOUT / "collections")},
@@ -128,7 +128,8 @@ def ours(server: ApiServer, folder: Path, wanted: dict[str, Any]) -> dict[str, A
     """Return the figures of this collection's playbook."""
     file = folder / "tenants.yml"
     file.write_text(json.dumps(wanted))
-    options = ["-e", f"quota_file={file}", "-e", f"quota_kubeconfig={server.kubeconfig}"]
+    # No controller counts the usage here, and kubernetes.core does not wait for that either.
+    options = ["-e", f"quota_file={file}", "-e", f"quota_kubeconfig={server.kubeconfig}", "-e", "quota_deadline=0"]
     playbook = CHECKOUT / "playbooks" / "apply_quotas.yml"
     first, output = play(folder, playbook, *options)
     runs = [play(folder, playbook, *options) for _number in range(SECOND_RUNS)]
