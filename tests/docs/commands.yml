@@ -272,7 +272,7 @@ elsewhere:
     - make faults
   tests/repo/test_release.py::test_a_release_is_committed_tagged_and_built_but_not_published:
     - make changelog
-    - make release VERSION=1.0.0
+    - make release VERSION=1.1.0
   tests/repo/test_lint.py::test_a_linter_has_nothing_to_say:
     - make lint
   tests/integration/test_awx.py::test_one_command_sets_awx_up_and_the_next_one_changes_nothing:
