@@ -82,7 +82,7 @@ def test_a_name_with_a_version_is_no_change_if_it_is_installed(host: Host) -> No
 def test_an_interrupted_installation_is_finished_first(host: Host, tmp_path: Path) -> None:
     (tmp_path / "0001").touch()
     install(LISTS, check_mode=False)
-    assert host.steps[0] == "--configure"
+    assert host.steps[:3] == ["mask", "--configure", "update"]
 
 
 def test_a_dead_source_only_matters_if_the_installation_fails(host: Host) -> None:
