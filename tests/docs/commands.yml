@@ -375,7 +375,7 @@ never:
     - >-
       helm template cilium cilium/cilium --namespace kube-system --set ipam.mode=kubernetes
       --set kubeProxyReplacement=false --set k8sServiceHost=127.0.0.1 --set k8sServicePort=6443
-      > inventories/mine/cilium.yaml
+      > manifests/cilium.yaml
     - make sanity
   The lab's hosts do not have the program:
     - setsebool -P haproxy_connect_any 1
