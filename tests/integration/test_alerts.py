@@ -181,7 +181,12 @@ def ask_alertmanager(tmp_path):
         return True
 
     options = ["--config.file=settings.yml", "--storage.path=.", "--cluster.listen-address="]
-    with subprocess.Popen([alertmanager(), *options, f"--web.listen-address={address}"], cwd=tmp_path) as process:
+    # Debian's build does not start without these files of its package, which is only unpacked here.
+    templates = "/usr/share/prometheus/alertmanager"
+    empty = f"mkdir -p {templates} && touch {templates}/default.tmpl {templates}/email.tmpl"
+    script = f'mount -t tmpfs none /usr/share && {empty} && exec "$@"'
+    command = ["unshare", "--mount", "bash", "-c", script, "-", alertmanager(), *options]
+    with subprocess.Popen([*command, f"--web.listen-address={address}"], cwd=tmp_path) as process:
         try:
             assert not wait_for(is_starting, 60, 0.1)
             yield ask
