@@ -74,7 +74,7 @@ MANAGED = {
     "Container Registry": ("registry", "host username password verify_ssl"),
 }
 # A subset of what AWX supports: one start time with a time zone, and one rule with an interval.
-RULE = re.compile(r"DTSTART:\d{8}T\d{6}Z RRULE:FREQ=(DAILY|WEEKLY);INTERVAL=\d+(;BYDAY=[A-Z,]+)?")
+RULE = re.compile(r"DTSTART:\d{8}T\d{6}Z RRULE:FREQ=(HOURLY|DAILY|WEEKLY);INTERVAL=\d+(;BYDAY=[A-Z,]+)?")
 SURVEY_TYPES: dict[str, Any] = {
     **dict.fromkeys(("text", "textarea", "password", "multiplechoice", "multiselect"), str),
     "integer": int,

@@ -133,3 +133,5 @@ def check_what_there_is(awx: Awx) -> None:
         "approve the restore",
         "restore etcd",
     ]
+    idle = [schedule["name"] for schedule in awx.objects["schedules"].values() if schedule.get("enabled") is False]
+    assert idle == ["plainkube: refresh of the twin, hourly"]

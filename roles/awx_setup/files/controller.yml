@@ -60,9 +60,9 @@ controller_credential_types:
       required: [kubeconfig]
     injectors:
       file:
-        template.other: !unsafe "{{ kubeconfig }}"
+        template: !unsafe "{{ kubeconfig }}"
       extra_vars:
-        compare_clusters_other_kubeconfig: !unsafe "{{ tower.filename.other }}"
+        compare_clusters_other_kubeconfig: !unsafe "{{ tower.filename }}"
 
 controller_credentials: "{{ awx_setup_credentials | map('combine', {'organization': awx_setup_organization}) }}"
 
