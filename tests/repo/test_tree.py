@@ -23,7 +23,7 @@ INVENTORIES = sorted(path.parent.name for path in (ROOT / "inventories").glob("*
 PLAYBOOKS = [path.name for path in playbooks(ROOT)]
 SAMPLES = [name for name in INVENTORIES if name != "lab"]
 # Nobody reads these from top to bottom.
-LISTS = ("LICENSE", "surface.txt", "argument_specs.yml")
+LISTS = ("LICENSE", "surface.txt", "argument_specs.yml", "changelog.yaml")
 NOT_OURS = {
     ".venv",
     ".cache",
