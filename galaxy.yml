@@ -1,7 +1,7 @@
 ---
 namespace: plainkube
 name: cluster
-version: 0.3.0
+version: 1.0.0
 readme: README.md
 authors:
   - Plainkube contributors
