@@ -12,7 +12,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
+
+# The socket of a process that is ending has no owner until its last thread has gone.
+OWNER_SECONDS = 3
 
 
 def listeners(ports: set[int] | None, protocol: str = "tcp") -> list[dict[str, Any]]:
@@ -20,6 +24,14 @@ def listeners(ports: set[int] | None, protocol: str = "tcp") -> list[dict[str, A
 
     protocol: tcp or udp.
     """
+    for _last in attempts(OWNER_SECONDS, 0.2):
+        sockets = _sockets(ports, protocol)
+        if all(row["process"] for inode, row in sockets.items() if inode.isdecimal()):
+            break
+    return sorted(sockets.values(), key=lambda row: (row["port"], row["address"]))
+
+
+def _sockets(ports: set[int] | None, protocol: str) -> dict[str, dict[str, Any]]:
     sockets = {}
     for table in (f"/proc/net/{protocol}", f"/proc/net/{protocol}6"):
         for address, port, inode in host_facts.listening_sockets(text_of(table), sys.byteorder == "little", protocol):
@@ -29,7 +41,7 @@ def listeners(ports: set[int] | None, protocol: str = "tcp") -> list[dict[str, A
                 sockets[key] = {"address": address, "port": port, "process": "", "pid": 0}
     if sockets:
         _find_owners(sockets)
-    return sorted(sockets.values(), key=lambda row: (row["port"], row["address"]))
+    return sockets
 
 
 def etcd_peers(port: int) -> list[str]:
@@ -56,10 +68,10 @@ def _descriptors_of(process: Path) -> Iterator[str]:
 
 
 def _program_of(process: Path) -> str:
-    """Return the base name of a process's program. /proc/PID/comm has only its first 15 characters."""
-    with contextlib.suppress(OSError):
+    """Return the base name of a process's program, or nothing if the process is ending."""
+    try:
         name = (process / "exe").readlink().name.replace(" (deleted)", "")
-        # A script has its own name in comm.
-        if not name.startswith("python"):
-            return name
-    return text_of(str(process / "comm")).strip()
+    except OSError:
+        return ""
+    # A script has its own name in comm, but only its first 15 characters.
+    return text_of(str(process / "comm")).strip() if name.startswith("python") else name
