@@ -9,6 +9,7 @@ import grp
 import hashlib
 import os
 import pwd
+import shutil
 import stat
 from pathlib import Path
 from typing import Any
@@ -60,8 +61,9 @@ def create_missing_keys(items: list[dict[str, Any]]) -> None:
     """Create a key for each certificate that does not exist yet.
 
     The next inspect() returns their public keys, so that the controller can sign certificates without asking again.
+    That only saves time, so it is left out on a host that does not have its packages yet.
     """
-    for item in items:
+    for item in items if shutil.which("openssl", path=commands.PATH) else ():
         if not any(os.path.lexists(path) for path in (item["certificate"], item["key"], _pending(item["key"]))):
             _create_key(item)
 
