@@ -24,7 +24,7 @@
     __cluster_needed_group: etcd
 
 - name: Migrate etcd from v2 to v3
-  hosts: etcd:etcd_writers
+  hosts: "etcd{{ ':etcd_writers' if 'etcd_writers' in groups else '' }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

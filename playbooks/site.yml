@@ -34,7 +34,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: seal_state, rolespec_validate: false, public: true}
 
 - name: Prepare the hosts
-  hosts: _plainkube_hosts
+  hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -63,7 +63,7 @@
   tasks:
     - name: Skip this play unless the firewall is turned on, or has to be removed
       ansible.builtin.meta: end_play
-      when: not (plainkube_firewall or 'plainkube-firewall.service' in cluster_preflight['_units'])
+      when: "'host_firewall' not in cluster_preflight['_roles']"
     - name: Run the host firewall
       ansible.builtin.import_role: {name: plainkube.cluster.host_firewall, rolespec_validate: false, public: true}
 
@@ -151,15 +151,15 @@
   order: sorted
   any_errors_fatal: true
   tasks:
-    - name: Skip this play unless storage is turned on
+    - name: Skip this play unless storage is turned on, or has to be removed
       ansible.builtin.meta: end_play
-      when: not plainkube_storage
+      when: "'local_storage' not in cluster_preflight['_roles']"
     - name: Add the StorageClass
       ansible.builtin.import_role: {name: plainkube.cluster.local_storage, rolespec_validate: false, public: true}
 
 # Hosts outside the cluster. Without edge hosts in the inventory, the play is skipped.
 - name: Run the edge load balancers
-  hosts: _plainkube_and_edge:&_plainkube_edge
+  hosts: "{{ groups['_plainkube_edge'] | default('all:!all') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -168,14 +168,14 @@
       ansible.builtin.import_role: {name: plainkube.cluster.edge, rolespec_validate: false, public: true}
 
 - name: Serve Services of the type LoadBalancer
-  hosts: _plainkube_and_edge:&_plainkube_edge
+  hosts: "{{ groups['_plainkube_edge'] | default('all:!all') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
   tasks:
     - name: Skip this play unless there is a pool of addresses, or there was one
       ansible.builtin.meta: end_play
-      when: not (plainkube_load_balancer_addresses or 'plainkube-load-balancer.service' in cluster_preflight['_units'])
+      when: "'load_balancer' not in cluster_preflight['_roles']"
     - name: Serve Services of the type LoadBalancer
       ansible.builtin.import_role: {name: plainkube.cluster.load_balancer, rolespec_validate: false, public: true}
 
@@ -187,7 +187,7 @@
   tasks:
     - name: Skip this play unless there is a log server, or there was one
       ansible.builtin.meta: end_play
-      when: not (plainkube_log_server or 'plainkube-log-shipping.service' in cluster_preflight['_units'])
+      when: "'log_shipping' not in cluster_preflight['_roles']"
     - name: Send logs to the log server
       ansible.builtin.import_role: {name: plainkube.cluster.log_shipping, rolespec_validate: false, public: true}
 
@@ -209,7 +209,7 @@
   tasks:
     - name: Skip this play unless metrics are turned on, or have to be removed
       ansible.builtin.meta: end_play
-      when: not (plainkube_metrics or 'plainkube-metrics-proxy.service' in cluster_preflight['_units'])
+      when: "'kube_metrics' not in cluster_preflight['_roles']"
     - name: Serve metrics
       ansible.builtin.import_role: {name: plainkube.cluster.kube_metrics, rolespec_validate: false, public: true}
 
@@ -221,9 +221,12 @@
   tasks:
     - name: Skip this play unless monitoring is turned on, or has to be removed
       ansible.builtin.meta: end_play
-      when: not (plainkube_monitoring or 'plainkube-prometheus.service' in cluster_preflight['_units'])
+      when: "'kube_monitoring' not in cluster_preflight['_roles']"
     - name: Run Prometheus and Alertmanager
       ansible.builtin.import_role: {name: plainkube.cluster.kube_monitoring, rolespec_validate: false, public: true}
+
+- name: Finish turning options off
+  ansible.builtin.import_playbook: included/turned_off.yml
 
 - name: Verify the cluster
   hosts: _plainkube_hosts

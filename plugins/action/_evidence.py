@@ -22,13 +22,16 @@ from ansible import constants as C
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.host_io import collect
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import redacted, without
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import verdict
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, removal
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence import (
     archive,
@@ -99,7 +102,9 @@ class ActionModule(ApiAction):
         }
 
     def _of_host(self, task_vars: dict[str, Any]) -> Section:
-        wanted, log = plan.of_host(self.task)
+        [components] = self.call(task_vars, partial(optional_io.find, removal.traces()))
+        states = host_states.of_optional(self.task, components)
+        wanted, log = plan.of_host(self.task, [name for name, state in states.items() if state == KEPT])
         host, api = task_vars["inventory_hostname"], json.loads((self.spool / "api").read_text())
         wanted |= {
             "checks": named_definitions(None, wanted["checks"], self._templar, task_vars),

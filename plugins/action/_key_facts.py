@@ -15,11 +15,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_key
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import keys_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import BOTH
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.rotation_api import going_key_ids
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.sources import kubelet_port
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import lost_keys, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
@@ -87,13 +88,9 @@ class ActionModule(BaseAction):
 
     def _ports(self, task_vars: dict[str, Any]) -> dict[str, tuple[str, str, int]]:
         """Return the CA, the address and the number of the host's ports, by name."""
-        kinds, address, api = (
-            self._templar.template(task_vars[name])
-            for name in ("cluster_kinds", "plainkube_address", "plainkube_api_port")
-        )
-        by_kind = {
-            "etcd": {f"etcd's {name} port": ("etcd", address, ports()["etcd"][name]) for name in ("client", "peer")},
-            "control_plane": {"the API server": ("cluster", address, api)},
-            "nodes": {"the kubelet": ("cluster", address, kubelet_port())},
+        found = tls_ports.of_host(Renderer(self._templar, task_vars))
+        return {
+            f"port {port.number} ({port.name})": (port.authority, port.address, port.number)
+            for port in found
+            if port.authority
         }
-        return {name: port for kind in kinds for name, port in by_kind.get(kind, {}).items()}

@@ -52,7 +52,7 @@ KUBECONFIGS = (
 )
 RESTORED = (
     "The backup is from before the cluster's CA was rotated. Pods that the restore has started may have read the old "
-    "CA: restart those that use the API. CoreDNS and the ingress controller are being restarted."
+    "CA: restart those that use the API. Only the cluster's own workloads are being restarted: {}."
 )
 
 
@@ -209,8 +209,9 @@ class ActionModule(ProcedureAction):
         with self.api(self._task_vars) as api:
             if rotation_api.knows_former_ca(api, self._folder):
                 rotation_api.prove(api, self._folder, self._given["deadline"], extensions=False)
-                for workload in rotation_api.own_workloads(api):
+                own = rotation_api.own_workloads(api)
+                for workload in own:
                     rotation_api.restart(api, workload, moment(now()))
-                self._warnings.append(RESTORED)
+                self._warnings.append(RESTORED.format(", ".join(map(dependents.title, own)) or "none"))
             rotation_api.tidy_extensions(api, self._folder)
             return api.writes > 0

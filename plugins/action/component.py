@@ -18,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     resolve,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     Query,
     certificates_to_read_again,
@@ -36,12 +37,19 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.message
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_io import retire
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records as all_records
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import LEAVING, optional
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
+    artifact_supply,
+    host_states,
+    records,
+    removal,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
     ComponentChange,
@@ -60,6 +68,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns impor
 
 ARGUMENTS = {
     "name": {"type": "list", "elements": "str", "required": True},
+    "state": {"type": "str", "choices": ["auto", "present", "absent"], "default": "auto"},
     "take_turns": {"type": "str"},
     "at_once": {"type": "str", "choices": ["one", "growing"], "default": "one"},
     "defer": {"type": "list", "elements": "str", "default": []},
@@ -87,8 +96,43 @@ class ActionModule(ChangingAction):
         self._renderer = Renderer(self._templar, task_vars)
         self._host = str(task_vars.get("inventory_hostname", ""))
         self._arguments = validated(self._task.args, ARGUMENTS)
-        self._component = " and ".join(self._arguments["name"])
-        record = self._record()
+        names = self._arguments["name"]
+        wanted = [name for name in names if self._is_wanted(name)]
+        nothing: dict[str, Any] = {"changed": False, "deferred": False, "changes": [], "units": []}
+        answer = self._install(wanted) if wanted else nothing
+        removed = self._remove([name for name in names if name not in wanted]) if wanted != names else {}
+        for key in removed.keys() - {"changed"}:
+            answer[key] = [*answer.get(key, []), *removed[key]]
+        return {**answer, "changed": answer["changed"] or removed.get("changed", False)}
+
+    def _is_wanted(self, name: str) -> bool:
+        state = self._arguments["state"]
+        if state == "absent" and name not in optional():
+            raise PlainkubeError(f"the component {name} cannot be turned off: reset.yml removes it")
+        if state == "auto" and name in optional():
+            # A role for every host also works alone on hosts that are in no group of the cluster.
+            decides = records.is_on if optional()[name]["hosts"] == "and_edge" else host_states.is_wanted
+            return decides(self._renderer, name)
+        return bool(state != "absent")
+
+    def _remove(self, names: list[str]) -> dict[str, Any]:
+        """Remove those of these components that the host has, unless they are kept."""
+        [found] = self.call(self._task_vars, partial(optional_io.find, removal.traces()))
+        leaving = [name for name in names if host_states.when_off(self._renderer, name, found) == LEAVING]
+        if not leaving:
+            return {}
+        required = [name for name in all_records() if name not in optional()]
+        staying = {*found, *(name for name in required if host_states.is_wanted(self._renderer, name))} - {*leaving}
+        [there] = self._on_host(partial(optional_io.existing, removal.plan(leaving, staying)))
+        if not self._task.check_mode:
+            facts_cache.forget(self._host)
+            self._on_host(partial(optional_io.remove, there, self.run_of(self._task_vars)["id"]))
+        return removal.result(there, self._task.diff)
+
+    def _install(self, names: list[str]) -> dict[str, Any]:
+        """Bring these components to what their records say, in one transaction."""
+        self._component = " and ".join(names)
+        record = self._record(names)
         wanted = parse_leaves(record["certificates"])
         own = query_of(record)
         places, facts = self._facts(own)
@@ -109,11 +153,11 @@ class ActionModule(ChangingAction):
         facts_cache.forget(self._host)
         return {**answer, "deferred": False, "units": self._change(change, own, places, facts)}
 
-    def _record(self) -> dict[str, list[Any]]:
+    def _record(self, names: list[str]) -> dict[str, list[Any]]:
         """Return the rendered and validated record, with its artifacts as described in the catalogue."""
         if "role_path" not in self._task_vars:
             raise PlainkubeError("this module reads the records of a role: use it only in the tasks of a role")
-        found = records.named(self._task_vars["role_path"], self._arguments["name"], self._renderer)
+        found = records.named(self._task_vars["role_path"], names, self._renderer)
         if self._arguments["only"]:
             found = {key: items if key == self._arguments["only"] else [] for key, items in found.items()}
         record = validated(found, RECORD_ARGUMENTS)

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import mani
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet, Outcome
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
@@ -25,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates i
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "default": ""},
     "components": {"type": "list", "elements": "str", "default": []},
+    "from_records": {"type": "bool", "default": False},
     "templates": {"type": "list", "elements": "str", "default": []},
     "definitions": {"type": "list", "elements": "raw", "default": []},
     "manifests": {"type": "list", "elements": "path", "default": []},
@@ -39,8 +40,12 @@ class ActionModule(ApiAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
-        templates = [template for component in arguments["components"] for template in records.objects(component)]
-        renderer = Renderer(self._templar, task_vars)
+        renderer, components = Renderer(self._templar, task_vars), arguments["components"]
+        if arguments["from_records"]:
+            components = host_states.of_object_set(renderer, arguments["name"])
+        if components is None:
+            return {"changed": False, "skipped": True, "msg": "The set is turned off, and kept as it is."}
+        templates = [template for component in components for template in records.objects(component)]
         things = [thing for name in templates + arguments["templates"] for thing in self._rendered(name, renderer)]
         for number, given in enumerate(arguments["definitions"], start=1):
             things += objects.read(given, f"Definition {number}") if isinstance(given, str) else [given]

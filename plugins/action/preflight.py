@@ -18,9 +18,17 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import (
+    KEPT,
+    LEAVING,
+    WANTED,
+    hosts_by_component,
+    kept_warning,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import site_roles
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import Choice, choose
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
     compare,
@@ -82,15 +90,20 @@ class ActionModule(BaseAction):
         faults = [*map(str, report.faults), *choice.faults, *self._state_faults(arguments, hostvars, recovers)]
         # The upgrade says more about versions itself.
         about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer
-        for warning in [*map(str, report.warnings), *filter(None, [about_versions])]:
+        components = {host: said[host].get("inspected", {}).get("_states", {}) for host in hosts}
+        kept = [kept_warning(*found) for found in hosts_by_component(components, KEPT).items()]
+        for warning in [*map(str, report.warnings), *filter(None, [about_versions]), *kept]:
             display.warning(printable(warning))
         if faults:
             raise Faults(f"The hosts have {number_of(len(faults), 'error')}; nothing was changed.", faults)
         msg = f"{number_of(len(hosts), 'host')} checked without errors."
         complete = [host for host in hosts if said[host].get("complete")]
-        # They show what has to be removed after an option was turned off.
-        units = {unit for host in hosts for unit in said[host].get("inspected", {}).get("units", ())}
-        internal = {"_held": held, "_units": sorted(units)}
+        internal = {
+            "_held": held,
+            # Plays skip the roles of optional components that have nothing to install or remove.
+            "_roles": site_roles.running(hosts_by_component(components, WANTED, LEAVING)),
+            "_turned_off": list(hosts_by_component(components, LEAVING)),
+        }
         return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, **internal}
 
     @staticmethod

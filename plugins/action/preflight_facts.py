@@ -15,15 +15,22 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     describe,
     fault_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, ports, users
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import (
+    authority_files,
+    own_units,
+    ports,
+    users,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import latest
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, host_states, removal
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 PORT = {
@@ -96,12 +103,23 @@ def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
     )
 
 
+def from_records() -> dict[str, Any]:
+    """Return what to look for on a host according to the components' records."""
+    return {
+        "own_units": own_units(),
+        "etcd_ports": ports()["etcd"],
+        "authority_files": authority_files(),
+        "traces": removal.traces(),
+        "found_at": {name: record["found_at"] for name, record in optional().items() if "found_at" in record},
+    }
+
+
 class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(old_names.with_old_host(self._task.args), ARGUMENTS)
         arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}
         items = self._described(arguments["artifacts"], task_vars)
-        order = {**arguments, "artifacts": items, "own_units": own_units(), "etcd_ports": ports()["etcd"]}
+        order = {**arguments, "artifacts": items, **from_records()}
         sent = time.time()
         found, claim = self.call(task_vars, partial(inspect, order, self._task.check_mode), partial(latest))
         clock = clock_offset(sent, found["began"], found["ended"], time.time())
@@ -113,6 +131,9 @@ class ActionModule(BaseAction):
             if not is_change(compare(ROOT, item, state, architecture))
         ]
         known = {**found["inspected"], "installed_artifacts": installed}
+        # Outside of a role, nothing is known about the options.
+        if "cluster_kinds" in task_vars:
+            known["_states"] = host_states.of_optional(Renderer(self._templar, task_vars), known["_components"])
         return {
             "changed": False,
             "facts": {**found["facts"], "asked": arguments["host"], "clock": clock},

@@ -3,7 +3,7 @@
 #
 # A heading is a syntax from plugins/plugin_utils/_inputs/syntaxes.py, or a range of numbers. Below it are inputs or their parts:
 #   name[]  each item      name.key  the value of a key      name{}  each key      *  any text      name?  may be empty
-# The first entry that matches a part decides.
+# The first entry that matches a part decides. A role can declare its own inputs in roles/<role>/inputs.yml, which comes first.
 
 # Durations and schedules
 go_duration:
@@ -199,6 +199,8 @@ namespace:
 object_pattern:
   - compare_clusters_ignore[]
   - twin_exclude[]
+kept_component:
+  - plainkube_remove_kept[]
 hardening_switch:
   - host_hardening_skip[]
 group_name:

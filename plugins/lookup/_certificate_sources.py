@@ -44,6 +44,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import sources
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
@@ -62,7 +63,7 @@ class LookupModule(LookupBase):
 
     def _value(self, term: str, task: Renderer) -> Any:
         if term == "ports":
-            return list(sources.ports(task.variable))
+            return list(sources.ports(task.variable, tls_ports.of_host(task)))
         if term == "texts":
             return sources.texts(task.variable)
         left = {endpoint["name"]: endpoint for endpoint in sources.third_parties(task.variable)}

@@ -53,7 +53,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import purposes, users
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
@@ -82,6 +82,6 @@ class LookupModule(LookupBase):
             return records.of_family(lists, family) if family else lists
         if term == "certificates":
             found = records.of_host(task, term, "explained")
-            return [path for record, _known in found for path in purposes(record)[term]]
+            return [path for record, known in found for path in records.certificate_paths(record, known)]
         found = records.of_host(task, term)
         return [entry for record, known in found for entry in known.template(record[term])]

@@ -28,6 +28,15 @@ options:
     type: list
     elements: str
     required: true
+  state:
+    description:
+      - With V(auto), an optional component is installed where its record wants it. Elsewhere it is removed, unless its
+        record keeps it. Packages and data always stay.
+      - V(present) and V(absent) act as if its option were on or off.
+    type: str
+    choices: [auto, present, absent]
+    default: auto
+    version_added: 1.1.0
   take_turns:
     description:
       - Any name. Hosts that have to interrupt a running process take turns if they have the same name here. By default,
@@ -66,7 +75,7 @@ options:
     description:
       - For changes that could lock the controller out. The host rolls the change back by itself, unless the controller
         confirms it over a new connection within these seconds. Such changes always take turns.
-      - Requires the component C(lockout-guard) on the host. V(0) turns this off.
+      - Requires the component C(rollback) on the host. V(0) turns this off.
     type: int
     default: 0
 attributes:

@@ -33,6 +33,13 @@ options:
     type: list
     elements: str
     default: []
+  from_records:
+    description: >-
+      Instead of O(components), use those that have O(name) as their C(object_set) and are turned on. If one is turned
+      off and kept, the set stays as it is.
+    type: bool
+    default: false
+    version_added: 1.1.0
   templates:
     description: Templates in the C(templates) folder of the calling role. Each renders one or more YAML documents.
     type: list

@@ -20,6 +20,10 @@ options:
     description: Whether to query etcd. This requires a client certificate on the host.
     type: bool
     default: false
+  authority_files:
+    description: The files with the certificate of each CA. The action plugin sets it from the components' records.
+    type: dict
+    version_added: 1.1.0
 attributes:
   check_mode:
     support: full
@@ -71,7 +75,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory, member_name
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import identity
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES, of_this_host
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
 
 
@@ -95,13 +99,17 @@ def etcd_facts(params: dict[str, Any]) -> dict[str, Any]:
 
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={**CONNECTION_ARGUMENTS, "ask_etcd": {"type": "bool", "default": False}},
+        argument_spec={
+            **CONNECTION_ARGUMENTS,
+            "ask_etcd": {"type": "bool", "default": False},
+            "authority_files": {"type": "dict"},
+        },
         supports_check_mode=True,
     )
     unit = text_of(f"{reset.UNIT_FOLDER}/etcd.service")
     data = data_directory(unit)
     facts = {
-        "identity": identity(text_of),
+        "identity": of_this_host(module.params["authority_files"] or AUTHORITIES),
         "etcd_name": member_name(unit),
         "etcd_data": data if Path(data, "member").exists() else "",
         **(etcd_facts(module.params) if module.params["ask_etcd"] else {"members": [], "silent": ""}),

@@ -5,13 +5,17 @@ kube-apiserver:
   hosts: control_plane
   verify: [kube-apiserver]
   ports:
-    - {port: "{api}", from: [nodes, pods, controller, clients, edge, monitoring], purpose: the API}
+    - port: "{api}"
+      from: [nodes, pods, controller, clients, edge, monitoring]
+      purpose: the API
+      tls: {certificate: /etc/kubernetes/pki/apiserver.crt, address: "{{ control_plane_address }}"}
   metrics:
     - {job: apiserver, port: "{{ plainkube_api_port }}", access: direct}
   users:
     - {name: kube-apiserver, purpose: Kubernetes API server}
   rights: [objects/control-plane.yml.j2]
   objects: [objects/settings.yml.j2]
+  object_set: control-plane
   artifacts:
     - {name: kube-apiserver, version: "{{ control_plane_version }}"}
   certificates:
@@ -109,7 +113,7 @@ kube-controller-manager:
   hosts: control_plane
   verify: [kube-controller-manager]
   ports:
-    - {name: health, port: 10257, purpose: health and metrics}
+    - {name: health, port: 10257, purpose: health and metrics, tls: {}}
   metrics:
     - {job: kube-controller-manager, port: "{{ cluster_ports['kube-controller-manager'].health }}", access: loopback_tls}
   users:
@@ -150,7 +154,7 @@ kube-scheduler:
   hosts: control_plane
   verify: [kube-scheduler]
   ports:
-    - {name: health, port: 10259, purpose: health and metrics}
+    - {name: health, port: 10259, purpose: health and metrics, tls: {}}
   metrics:
     - {job: kube-scheduler, port: "{{ cluster_ports['kube-scheduler'].health }}", access: loopback_tls}
   users:

@@ -5,5 +5,6 @@ coredns:
   images:
     - {name: coredns, version: "{{ cluster_versions.coredns }}"}
   objects: [objects/coredns.yml.j2]
+  object_set: dns
   metrics:
     - {job: kube-dns, port: 9153, namespace: kube-system, selector: {k8s-app: kube-dns}}

@@ -4,6 +4,8 @@ drill:
   hosts: hosts
   # No run of site.yml installs it. The unit exists while a drill lasts: see module_utils/_drills/fault_io.py.
   when: false
+  option: "`run_drill.yml`"
+  when_off: ignore
   units:
     - {name: plainkube-drill.service, state: stopped, inputs: []}
   cleanup:

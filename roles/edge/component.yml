@@ -40,6 +40,7 @@ edge-backends:
   hosts: edge
   verify: [edge-backends]
   objects: [objects/edge-backends.yml.j2]
+  object_set: edge
   certificates:
     - name: edge-backends
       purpose: edge-backends, as a client of the API
@@ -83,15 +84,21 @@ keepalived:
   purpose: moves the shared address to a healthy edge host
   hosts: edge
   when: "{{ __edge_has_address }}"
+  option: "`plainkube_edge_address`"
+  when_off: remove
+  kept_for: clients that still use the shared address
+  # Up to release 1.0.0, it ran on without its option.
+  kept_without: &follows /etc/plainkube/edge/keepalived.follows-option
   verify: [edge-address]
   packages: "{{ edge_address_packages }}"
   ports:
-    - {protocol: vrrp, from: [edge], only: edge_address, purpose: VRRP announcements for the shared address (IP protocol 112)}
+    - {protocol: vrrp, from: [edge], purpose: VRRP announcements for the shared address (IP protocol 112)}
   files:
     - {template: etc/plainkube/edge/keepalived.conf.j2, mode: "0600", secret: true, validate: /usr/sbin/keepalived --config-test --use-file=%s}
+    - {path: *follows, content: "# Managed by plainkube.cluster. Without plainkube_edge_address, a run removes keepalived.\n", mode: "0644"}
     - {template: etc/systemd/system/plainkube-edge-address.service.j2, mode: "0600"}
   units:
-    - {name: plainkube-edge-address.service, reload: true, ready: [edge-address]}
+    - {name: plainkube-edge-address.service, reload: true, ready: [edge-address], ignores: [*follows]}
   replaces:
     - {path: /etc/keepalived/keepalived.conf, unit: keepalived.service}
   checks:

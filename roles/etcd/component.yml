@@ -53,8 +53,16 @@ etcd:
   hosts: etcd
   verify: [etcd-member, etcd-members, etcd-figures]
   ports:
-    - {name: client, port: &client 2379, from: [control_plane, etcd], purpose: "API servers, health checks, backups"}
-    - {name: peer, port: 2380, from: [etcd], purpose: etcd peer traffic}
+    - name: client
+      port: &client 2379
+      from: [control_plane, etcd]
+      purpose: API servers, health checks, backups
+      tls: {certificate: /etc/etcd/pki/server.crt, address: "{{ etcd_address }}"}
+    - name: peer
+      port: 2380
+      from: [etcd]
+      purpose: etcd peer traffic
+      tls: {name: etcd peers, certificate: /etc/etcd/pki/peer.crt, address: "{{ etcd_address }}"}
     - {port: *client, purpose: etcdctl on this host}
     - {name: metrics, port: 2381, purpose: health and metrics of the etcd member}
   metrics:

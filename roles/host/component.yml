@@ -29,13 +29,15 @@ host:
       /run/credentials/*: credentials that systemd passes to its units
       /srv/plainkube-mirror: artifact mirror
 
-# The role edge also installs the next two, on hosts outside the cluster.
 rollback:
   purpose: rolls back a change that a power failure interrupted
-  hosts: hosts
+  hosts: and_edge
+  follows_rotation: true
   verify: [changes-finished]
   files:
     - {path: /usr/local/lib/plainkube/undo, entry_point: plugins/module_utils/_host/undo.py}
+    # It rolls back a change of SSH, sudo or the firewall that the controller does not confirm.
+    - {path: /usr/local/lib/plainkube/lockout-guard, entry_point: plugins/module_utils/_host/guard.py}
     - {template: etc/systemd/system/plainkube-undo.service.j2, mode: "0600"}
     # It is part of this component because every host has it. The number is HOST_FILES of module_utils/_base/formats.py.
     - {path: /var/lib/plainkube/format, content: "# Managed by plainkube.cluster. The format of its files on this host.\n2\n", mode: "0644"}
@@ -56,7 +58,7 @@ rollback:
 
 certificate-metrics:
   purpose: metrics about when certificates expire
-  hosts: hosts
+  hosts: and_edge
   files:
     - {path: /usr/local/lib/plainkube/certificate-metrics, entry_point: plugins/module_utils/_host/certificate_metrics.py}
     - {template: etc/systemd/system/certificate-metrics.service.j2, mode: "0600"}
@@ -67,11 +69,3 @@ certificate-metrics:
     folders:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/prometheus/node-exporter/plainkube-certificates.prom
-
-# The roles host_firewall and host_hardening install it.
-lockout-guard:
-  purpose: rolls back a change of SSH, sudo or the firewall that the controller does not confirm
-  hosts: and_edge
-  when: "{{ plainkube_firewall or plainkube_hardening }}"
-  files:
-    - {path: /usr/local/lib/plainkube/lockout-guard, entry_point: plugins/module_utils/_host/guard.py}

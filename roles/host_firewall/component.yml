@@ -3,6 +3,8 @@ firewall:
   purpose: the host firewall
   hosts: and_edge
   when: "{{ plainkube_firewall }}"
+  option: "`plainkube_firewall`"
+  when_off: remove
   verify: [firewall]
   packages: {Debian: [nftables], RedHat: [nftables]}
   files:

@@ -3,6 +3,8 @@ ingress:
   purpose: ingress controller, on host ports of its pods
   hosts: ingress
   when: "{{ plainkube_ingress != 'none' }}"
+  option: "`plainkube_ingress`"
+  when_off: remove
   verify: [ingress]
   objects: [objects/ingress.yml.j2]
   ports:

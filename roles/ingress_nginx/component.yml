@@ -4,7 +4,10 @@ nginx:
   purpose: NGINX as the ingress controller
   hosts: ingress
   when: "{{ plainkube_ingress == 'nginx' }}"
+  option: "`plainkube_ingress: nginx`"
+  when_off: remove
   objects: [objects/nginx.yml.j2]
+  object_set: ingress-nginx
   metrics:
     - {job: nginx-ingress, port: 9113, namespace: "{{ cluster_ingress_namespace }}", selector: {app.kubernetes.io/name: nginx-ingress}}
 
@@ -12,4 +15,6 @@ nginx-definitions:
   purpose: the CRDs of NGINX Ingress Controller, which one host downloads for the cluster
   hosts: first_control_plane
   when: "{{ __ingress_nginx_has_definitions }}"
+  option: "`plainkube_ingress: nginx`"
+  when_off: ignore
   artifacts: "{{ __ingress_nginx_artifacts }}"

@@ -3,9 +3,14 @@ traefik:
   purpose: Traefik as the ingress controller
   hosts: ingress
   when: "{{ plainkube_ingress == 'traefik' }}"
+  option: "`plainkube_ingress: traefik`"
+  when_off: remove
+  # Within five minutes. A restart would cut the connections of a host's clients.
+  reloads_ca: true
   images:
     - {name: traefik, version: "{{ cluster_versions.traefik }}"}
   objects: [objects/traefik.yml.j2]
+  object_set: ingress-traefik
   metrics:
     - {job: traefik, port: 9100, namespace: "{{ cluster_ingress_namespace }}", selector: {app.kubernetes.io/name: traefik}}
 
@@ -13,4 +18,6 @@ gateway-api:
   purpose: the CRDs of the Gateway API, which one host downloads for the cluster
   hosts: first_control_plane
   when: "{{ __ingress_traefik_gateways | length > 0 }}"
+  option: "`gateway` of an ingress instance"
+  when_off: ignore
   artifacts: "{{ __ingress_traefik_gateway_artifacts }}"

@@ -3,11 +3,19 @@ metrics-proxy:
   purpose: serves the metrics of this host and its pods to the collector
   hosts: and_edge
   when: "{{ plainkube_metrics }}"
+  option: "`plainkube_metrics`"
+  when_off: remove
   verify: [metrics-proxy]
   packages: {Debian: [haproxy, openssl], RedHat: [haproxy, openssl]}
   ports:
-    - {name: https, port: 9900, program: haproxy, from: [monitoring], only: metrics, purpose: "metrics, for the collector's certificate"}
+    - name: https
+      port: 9900
+      program: haproxy
+      from: [monitoring]
+      purpose: metrics, for the collector's certificate
+      tls: {certificate: /etc/plainkube/metrics/proxy.crt}
   objects: [objects/collector.yml.j2]
+  object_set: metrics
   certificates:
     - name: metrics-proxy
       purpose: metrics proxy, as a server and as a client of the controller manager and the scheduler
@@ -41,9 +49,11 @@ pod-targets:
   purpose: tells the collector which pods of this node have metrics
   hosts: nodes
   when: "{{ plainkube_metrics }}"
+  option: "`plainkube_metrics`"
+  when_off: remove
   verify: [pod-targets]
   ports:
-    - {name: http, port: 9903, only: metrics, purpose: the pods of this node that have metrics}
+    - {name: http, port: 9903, purpose: the pods of this node that have metrics}
   files:
     - {path: /usr/local/lib/plainkube/pod-targets, entry_point: roles/kube_metrics/files/pod_targets.py}
     - {template: etc/plainkube/pod-targets/configuration.json.j2, mode: "0644"}
@@ -61,12 +71,14 @@ pod-targets:
 node-exporter:
   purpose: metrics of this host, its backups and its certificates
   hosts: and_edge
-  when: "{{ __kube_metrics_has_node_exporter }}"
+  when: "{{ plainkube_metrics and kube_metrics_node_exporter }}"
+  option: "`plainkube_metrics` and `kube_metrics_node_exporter`"
+  when_off: remove
   verify: [node-exporter]
   packages: {Debian: [prometheus-node-exporter], RedHat: [golang-github-prometheus-node-exporter]}
   ports:
     # Not 9100, which a node exporter of the site may use.
-    - {name: metrics, port: 9901, program: prometheus-node-exporter, only: metrics, purpose: metrics of the host}
+    - {name: metrics, port: 9901, program: prometheus-node-exporter, purpose: metrics of the host}
   metrics:
     - {job: node-exporter, port: "{{ cluster_ports['node-exporter'].metrics }}", honor_labels: true}
   files:
@@ -85,16 +97,22 @@ metrics-server:
   purpose: the CPU and memory usage of nodes and pods, for kubectl top and autoscaling
   hosts: nodes
   when: "{{ plainkube_metrics and kube_metrics_server }}"
+  option: "`plainkube_metrics` and `kube_metrics_server`"
+  when_off: remove
   images:
     - {name: metrics-server, version: "{{ cluster_versions['metrics-server'] }}"}
   objects: [objects/metrics-server.yml.j2]
+  object_set: metrics
 
 kube-state-metrics:
   purpose: metrics about the objects in the API
   hosts: nodes
   when: "{{ plainkube_metrics and kube_metrics_state }}"
+  option: "`plainkube_metrics` and `kube_metrics_state`"
+  when_off: remove
   images:
     - {name: kube-state-metrics, version: "{{ cluster_versions['kube-state-metrics'] }}"}
   objects: [objects/kube-state-metrics.yml.j2]
+  object_set: metrics
   metrics:
     - {job: kube-state-metrics, port: 9902, namespace: kube-system, selector: {app.kubernetes.io/name: kube-state-metrics}, honor_labels: true}

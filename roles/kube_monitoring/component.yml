@@ -3,6 +3,9 @@ prometheus:
   purpose: collects metrics, and evaluates the alerting rules
   hosts: monitoring
   when: "{{ plainkube_monitoring }}"
+  option: "`plainkube_monitoring`"
+  when_off: remove
+  data: [/var/lib/plainkube-prometheus]
   verify: [prometheus]
   packages: {Debian: [prometheus], RedHat: [golang-github-prometheus]}
   ports:
@@ -44,6 +47,9 @@ alertmanager:
   purpose: sends alerts to their receivers
   hosts: monitoring
   when: "{{ plainkube_monitoring }}"
+  option: "`plainkube_monitoring`"
+  when_off: remove
+  data: [/var/lib/plainkube-alertmanager]
   verify: [alertmanager]
   packages: {Debian: [prometheus-alertmanager], RedHat: [golang-github-prometheus-alertmanager]}
   ports:
@@ -69,6 +75,8 @@ blackbox-exporter:
   purpose: asks whether registries and your URLs answer
   hosts: monitoring
   when: "{{ plainkube_monitoring }}"
+  option: "`plainkube_monitoring`"
+  when_off: remove
   verify: [blackbox-exporter]
   packages: {Debian: [ca-certificates, prometheus-blackbox-exporter], RedHat: [ca-certificates, golang-github-prometheus-blackbox-exporter]}
   ports:
@@ -87,3 +95,13 @@ blackbox-exporter:
       unit: plainkube-blackbox-exporter.service
   cleanup:
     folders: [/etc/plainkube/blackbox-exporter]
+
+# Without the option, the group of monitoring hosts may be somebody else's. This tells a run that it was the cluster's.
+monitoring-note:
+  purpose: notes that the cluster has monitoring hosts
+  hosts: control_plane
+  when: "{{ plainkube_monitoring }}"
+  option: "`plainkube_monitoring`"
+  when_off: remove
+  files:
+    - {path: /etc/plainkube/monitored, content: "# Managed by plainkube.cluster. This cluster has monitoring hosts.\n", mode: "0644"}

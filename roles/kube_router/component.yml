@@ -3,13 +3,16 @@ kube-router:
   purpose: enforces NetworkPolicies, and announces pod routes by BGP if it is the pod network
   hosts: nodes
   when: "{{ cluster_facts.runs_kube_router }}"
+  option: "network `kube_router` or `plainkube_network_policy`"
+  when_off: remove
+  run_by: [network, network_policy]
   verify: "{{ ['kube-router'] + (['network-policy'] if cluster_facts.enforces_policies else []) }}"
   ports:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: kube_router, purpose: "pod traffic between nodes, with pod addresses"}
     - {name: bgp, port: 179, from: [nodes, peers], only: kube_router, purpose: BGP}
     - {protocol: ipip, program: "", from: [nodes], only: bgp_tunnel, purpose: pod traffic in IP-in-IP (IP protocol 4)}
-    - {name: metrics, port: 20241, only: policies, purpose: metrics of kube-router}
-    - {name: health, port: 20244, only: policies, purpose: health of kube-router}
+    - {name: metrics, port: 20241, purpose: metrics of kube-router}
+    - {name: health, port: 20244, purpose: health of kube-router}
   metrics:
     - {job: kube-router, port: "{{ cluster_ports['kube-router'].metrics }}"}
   # It writes iptables rules, which all supported distributions implement with nftables.

@@ -3,6 +3,8 @@ load-balancer:
   purpose: forwards connections to Services of the type LoadBalancer
   hosts: edge
   when: "{{ __load_balancer_is_on }}"
+  option: "`plainkube_load_balancer_addresses`"
+  when_off: remove
   verify: [load-balancer]
   ports:
     - name: listeners
@@ -10,7 +12,6 @@ load-balancer:
       program: haproxy
       from: [clients, nodes]
       address: 0.0.0.0
-      only: load_balancer
       purpose: Services of the type LoadBalancer, redirected from their own addresses and ports
   files:
     - {template: etc/plainkube/load-balancer/listeners.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
@@ -23,16 +24,19 @@ load-balancer:
       name: plainkube-load-balancer.service
       unit: plainkube-load-balancer.service
   cleanup:
-    folders: [/etc/plainkube/load-balancer, /var/lib/plainkube-load-balancer]
+    folders: &folders [/etc/plainkube/load-balancer, /var/lib/plainkube-load-balancer]
     tables: {plainkube_load_balancer: hands connections to the addresses of Services to haproxy}
 
 service-addresses:
   purpose: gives Services of the type LoadBalancer an address, and follows their endpoints
   hosts: edge
   when: "{{ __load_balancer_is_on }}"
+  option: "`plainkube_load_balancer_addresses`"
+  when_off: remove
   verify: [service-addresses]
   packages: {Debian: [nftables], RedHat: [nftables]}
   objects: [objects/service-addresses.yml.j2]
+  object_set: load-balancer
   certificates:
     - name: service-addresses
       purpose: service-addresses, as a client of the API
@@ -57,5 +61,7 @@ service-addresses:
       type: command
       argv: [nft, list, table, ip, plainkube_load_balancer]
       unit: plainkube-service-addresses.service
+  cleanup:
+    folders: *folders
   explained:
     certificates: {/etc/plainkube/load-balancer/ca.crt: CA of the cluster}

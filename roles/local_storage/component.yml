@@ -3,13 +3,22 @@ local-storage:
   purpose: creates volumes on the nodes' own disks
   hosts: nodes
   when: "{{ plainkube_storage }}"
+  option: "`plainkube_storage`"
+  when_off: keep
+  kept_for: existing volumes, which only it deletes
+  found_at: /apis/apps/v1/namespaces/plainkube-storage/deployments/local-path-provisioner
+  data: ["{{ local_storage_directory }}"]
+  follows_rotation: true
   images:
     - {name: local-path-provisioner, version: "{{ cluster_versions['local-path-provisioner'] }}"}
     - {name: busybox, version: "{{ cluster_versions.busybox }}"}
   objects: [objects/local-storage.yml.j2]
+  object_set: storage
 
 nfs-clients:
   purpose: lets the kubelet mount NFS volumes
   hosts: nodes
   when: "{{ plainkube_nfs_clients }}"
+  option: "`plainkube_nfs_clients`"
+  when_off: remove
   packages: {Debian: [nfs-common], RedHat: [nfs-utils]}

@@ -3,6 +3,8 @@ log-shipping:
   purpose: sends the journal and the logs of containers to the log server
   hosts: and_edge
   when: "{{ plainkube_log_server != '' }}"
+  option: "`plainkube_log_server`"
+  when_off: remove
   verify: [log-shipping]
   packages: {Debian: [ca-certificates, rsyslog, rsyslog-gnutls], RedHat: [ca-certificates, rsyslog, rsyslog-gnutls]}
   files:
@@ -33,6 +35,7 @@ log-shipping:
       unit: plainkube-log-shipping.service
   cleanup:
     folders: [/etc/plainkube/log-shipping, /var/lib/private/plainkube]
+    links: [/var/lib/plainkube/log-shipping]
   explained:
     certificates:
       /etc/plainkube/log-shipping/ca.crt: CA of the log server

@@ -3,9 +3,11 @@ node-routes:
   purpose: maintains routes to the pods of all other nodes
   hosts: nodes
   when: "{{ plainkube_network == 'bridge' }}"
+  option: "network `bridge`"
+  when_off: ignore
   verify: [node-routes]
   ports:
-    - {port: "{pods}", protocol: any, program: "", from: [nodes], only: bridge, purpose: "pod traffic between nodes, with pod addresses"}
+    - {port: "{pods}", protocol: any, program: "", from: [nodes], purpose: "pod traffic between nodes, with pod addresses"}
   rights: [objects/node-routes.yml.j2]
   certificates:
     - name: node-routes
@@ -40,6 +42,8 @@ flannel:
   purpose: connects pods on different nodes
   hosts: nodes
   when: "{{ plainkube_network == 'flannel' }}"
+  option: "network `flannel`"
+  when_off: ignore
   verify: [flanneld]
   ports:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: host_gw, purpose: "pod traffic between nodes, with pod addresses"}

@@ -4,7 +4,11 @@ kubelet:
   hosts: nodes
   verify: [kubelet, node]
   ports:
-    - {port: &api 10250, from: [control_plane, nodes, pods, monitoring], address: 0.0.0.0, purpose: "kubelet API: logs, exec, metrics"}
+    - port: &api 10250
+      from: [control_plane, nodes, pods, monitoring]
+      address: 0.0.0.0
+      purpose: "kubelet API: logs, exec, metrics"
+      tls: {certificate: /etc/kubernetes/pki/kubelet.crt}
     - {name: health, port: 10248, purpose: health}
     - {protocol: icmpv6, program: "", from: [nodes, pods], only: dual_stack, purpose: neighbour discovery and path MTU discovery}
   metrics:

@@ -3,12 +3,15 @@ node-dns:
   purpose: node-local DNS cache
   hosts: nodes
   when: "{{ plainkube_node_dns }}"
+  option: "`plainkube_node_dns`"
+  when_off: keep
+  kept_for: pods that were started with it as their name server
   verify: [node-dns]
   ports:
-    - {port: 53, program: coredns, from: [pods], address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
-    - {port: 53, protocol: udp, program: coredns, from: [pods], address: "{node_dns}", only: node_dns, purpose: DNS for the pods of this node}
-    - {name: metrics, port: 9253, program: coredns, only: node_dns, purpose: metrics of the DNS cache}
-    - {name: health, port: 9254, program: coredns, only: node_dns, purpose: health of the DNS cache}
+    - {port: 53, program: coredns, from: [pods], address: "{node_dns}", purpose: DNS for the pods of this node}
+    - {port: 53, protocol: udp, program: coredns, from: [pods], address: "{node_dns}", purpose: DNS for the pods of this node}
+    - {name: metrics, port: 9253, program: coredns, purpose: metrics of the DNS cache}
+    - {name: health, port: 9254, program: coredns, purpose: health of the DNS cache}
   metrics:
     - {job: node-dns, port: "{{ cluster_ports['node-dns'].metrics }}"}
   users:

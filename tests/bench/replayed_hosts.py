@@ -111,6 +111,7 @@ class Host:
             "preflight_io.inspect": self._preflight_facts,
             "runs_io.latest": dict,
             "runs_io.enter": lambda _run: None,
+            "optional_io.find": lambda _traces: {},
             "facts_io.gather": self._look,
             "switch_io.prepare": self._prepare,
             "switch_io.switch": self._switch,
@@ -156,6 +157,7 @@ class Host:
             "name_servers": SOUND["name_servers"],
             "client_authorities": "/etc/kubernetes/pki/client-ca.crt" if host["control_plane"] else "",
             "installed_packages": [name for by_family in arguments["packages"] for name in by_family["Debian"]],
+            "_components": {},
             "existing_users": [user["name"] for user in users()],
         }
         return {

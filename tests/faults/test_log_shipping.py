@@ -22,7 +22,7 @@ PLAYBOOK = f"""
   gather_facts: false
   tasks:
     - import_role: {{name: plainkube.cluster.log_shipping, rolespec_validate: false}}
-      when: plainkube_log_server != '' or 'plainkube-log-shipping.service' in cluster_preflight['_units']
+      when: ('log_shipping' in cluster_preflight['_roles'])
 """
 GELF_SERVER = """
 import socketserver, sys

@@ -1,6 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A component that is added by its role alone is known to every playbook. Runs in a copy of the checkout."""
+"""An optional component needs its role, site.yml and its variable, and every playbook knows it.
+
+Runs in a copy of the checkout.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +25,9 @@ ROLE = {
 greeter:
   purpose: greets other nodes
   hosts: nodes
+  when: "{{ plainkube_greeter }}"
+  option: "`plainkube_greeter`"
+  when_off: remove
   verify: [greeting]
   ports:
     - {name: web, port: PORT, program: python3, from: [nodes], address: 0.0.0.0, purpose: greetings over HTTP}
@@ -51,6 +57,7 @@ greeter:
     folders: [/etc/greeter]
 """.replace("PORT", str(PORT)),
     "defaults/main.yml": "greeter_text: Good morning",
+    "inputs.yml": "free: [greeter_text]",
     "meta/argument_specs.yml": """
 argument_specs:
   main:
@@ -73,6 +80,21 @@ ExecStart={SERVER} {{{{ cluster_ports.greeter.web }}}}
 WantedBy=multi-user.target
 """,
 }
+# All that changes outside the role: a line of each file, and what comes before it.
+OUTSIDE = {
+    "playbooks/site.yml": (
+        "    - name: Run kube-proxy\n",
+        "    - ansible.builtin.import_role: {name: plainkube.cluster.greeter}\n",
+    ),
+    "roles/cluster/defaults/main.yml": ("plainkube_storage:", "plainkube_greeter: false\n"),
+    "roles/cluster/meta/argument_specs.yml": (
+        "      plainkube_storage:",
+        "      plainkube_greeter: {type: bool, description: Whether to greet., default: false}\n",
+    ),
+}
+ON = '{"plainkube_greeter": true, "plainkube_firewall": true, "verify_workload": false}'
+RULES = "nft list chain inet plainkube_firewall allowed"
+TRACES = f"find /etc -name '*greeter*'; ss -Hltn sport = {PORT}"
 
 
 @pytest.fixture(scope="module")
@@ -84,15 +106,15 @@ def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
         path = folder / "roles/greeter" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
-    site, following = folder / "playbooks/site.yml", "    - name: Run kube-proxy\n"
-    task = "    - ansible.builtin.import_role: {name: plainkube.cluster.greeter}\n"
-    site.write_text(site.read_text().replace(following, task + following))
+    for name, (following, added) in OUTSIDE.items():
+        (folder / name).write_text((folder / name).read_text().replace(following, added + following))
     return folder
 
 
 def output(copy: Path, lab: Lab, playbook: str, variables: str = "{}", fails: bool = False) -> str:
     """Run a playbook of the copy, and return its output as one line."""
-    command = [program("ansible-playbook"), "-i", str(lab.inventory), f"playbooks/{playbook}.yml", "-e", variables]
+    command = [program("ansible-playbook"), "-i", str(lab.inventory), f"playbooks/{playbook}.yml"]
+    command += ["-e", ON, "-e", variables]
     run = run_command(command, copy, {**environment(), "ANSIBLE_CONFIG": str(copy / "ansible.cfg")})
     assert bool(run.code) == fails, run.output[-6000:]
     return " ".join(run.output.split())
@@ -100,7 +122,10 @@ def output(copy: Path, lab: Lab, playbook: str, variables: str = "{}", fails: bo
 
 def test_its_port_is_on_the_firewall_page(copy: Path) -> None:
     subprocess.run([sys.executable, "tools/generate-docs"], cwd=copy, check=True)
-    assert f"| nodes | tcp | {PORT} | `python3` | greetings over HTTP |" in (copy / "docs/firewall.md").read_text()
+    assert (
+        f"| nodes | tcp | {PORT} | `python3` | greetings over HTTP | with `plainkube_greeter` |"
+        in (copy / "docs/firewall.md").read_text()
+    )
 
 
 def test_the_contract_refuses_its_port_for_the_api(copy: Path, single: Lab) -> None:
@@ -119,7 +144,7 @@ def test_preflight_finds_another_program_on_its_port(copy: Path, single: Lab) ->
         single.ssh(HOST, "systemctl stop other")
 
 
-def test_it_is_installed_explained_verified_and_removed(copy: Path, single: Lab) -> None:
+def test_it_is_installed_explained_and_verified(copy: Path, single: Lab) -> None:
     output(copy, single, "site")
     single.ssh(HOST, installing("curl"))
     assert "Good morning" in single.ssh(HOST, f"curl -s http://127.0.0.1:{PORT}/")
@@ -134,7 +159,29 @@ def test_it_is_installed_explained_verified_and_removed(copy: Path, single: Lab)
     verified = output(copy, single, "verify_cluster", "verify_deadline=10", fails=True)
     assert "greeting" in verified
     assert "Good morning" in verified
+    single.ssh(HOST, "rm /etc/greeter/pages/index.html")
+    output(copy, single, "site")
 
+
+def test_it_is_in_the_firewall_the_list_of_certificates_and_the_rotation(copy: Path, single: Lab) -> None:
+    assert f"tcp dport {PORT} accept" in single.ssh(HOST, RULES)
+    assert "/etc/greeter/client.crt" in output(copy, single, "list_certificates")
+    before = single.ssh(HOST, "cat /etc/greeter/client.crt")
+    output(copy, single, "rotate_keys", "confirm=faults-single rotate_keys_only=cluster rotate_keys_settle_seconds=0")
+    assert single.ssh(HOST, "cat /etc/greeter/client.crt") != before
+    single.ssh(HOST, "openssl verify -CAfile /etc/kubernetes/pki/ca.crt /etc/greeter/client.crt")
+
+
+def test_it_goes_with_its_option(copy: Path, single: Lab) -> None:
+    said = output(copy, single, "site", "plainkube_greeter=false")
+    assert "Could not match supplied host pattern" not in said
+    assert single.ssh(HOST, TRACES) == ""
+    assert str(PORT) not in single.ssh(HOST, RULES)
+    assert "greeter" not in single.ssh(HOST, "kubectl --kubeconfig=/etc/kubernetes/admin.conf get clusterroles")
+
+
+def test_it_goes_with_a_reset(copy: Path, single: Lab) -> None:
+    output(copy, single, "site")
     output(copy, single, "reset", "confirm=faults-single")
-    assert single.ssh(HOST, f"find /etc -name '*greeter*'; ss -Hltn sport = {PORT}") == ""
+    assert single.ssh(HOST, TRACES) == ""
     assert "greeter" not in single.ssh(HOST, "getent passwd")

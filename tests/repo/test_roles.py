@@ -28,7 +28,7 @@ TASK_LISTS = ("block", "rescue", "always", "tasks", "pre_tasks", "post_tasks", "
 
 
 def loaded(path: Path) -> Any:
-    return yaml.safe_load(path.read_text(encoding="utf-8")) if path.is_file() else None
+    return yaml.load(path.read_text(encoding="utf-8"), Loader=yaml.CSafeLoader) if path.is_file() else None
 
 
 def defaults_of(role: str) -> dict[str, Any]:

@@ -7,15 +7,33 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records, role_names
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import site_roles
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 HAS_KEYS = re.compile(r"^  certificates:|cluster\._keys|cluster\.state_file|/pki/", re.MULTILINE)
 
 
 def test_every_role_with_keys_is_rotated():
-    rotated = yaml.safe_load((ROLES / "rotate_keys/vars/main.yml").read_text())["__rotate_keys_roles"]
     with_keys = {path.parent.name for path in ROLES.glob("*/component.yml") if HAS_KEYS.search(path.read_text())}
-    # The role host notes the stage. The roles network and network_policy run kube_router.
-    # The role local_storage replaces its pod.
-    assert with_keys - {"kube_router"} == set(rotated) - {"host", "local_storage", "network_policy"}
+    for record in ROLES.glob("*/component.yml"):
+        files = [*record.parent.glob("vars/*.yml"), *record.parent.rglob("*.j2")]
+        with_keys |= {record.parent.name for path in files if "cluster._keys" in path.read_text()}
+    assert set(site_roles.rotated(role_names())) == (with_keys - {"kube_router"}) | {
+        *records()["kube-router"]["run_by"]
+    }
+
+
+def test_they_run_where_and_in_the_order_that_site_yml_has():
+    rotated = site_roles.rotated(role_names())
+    assert [*rotated][:5] == ["host", "etcd", "control_plane", "api_proxy", "node"]
+    assert [rotated[role] for role in ("host", "edge", "local_storage")] == [
+        ["and_edge"],
+        ["edge"],
+        ["first_control_plane"],
+    ]
+    assert all(rotated.values())
+
+
+def test_an_option_that_is_off_adds_no_role():
+    assert set(site_roles.rotated(["kube_metrics", "log_shipping"])) - set(site_roles.rotated([])) == {"kube_metrics"}

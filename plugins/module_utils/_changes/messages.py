@@ -72,3 +72,21 @@ class ChangeSet(TypedDict):
     definitions: dict[str, Any]
     deadline: int
     wait: bool
+
+
+class Traces(TypedDict):
+    """To the host: the files whose header shows that it has a component, and the units that would run it."""
+
+    files: list[str]
+    units: list[str]
+
+
+class Removal(TypedDict):
+    """To the host: what goes with some components. units: in the order in which they stop. links: to artifacts."""
+
+    components: list[str]
+    units: list[str]
+    replaces: list[Item]
+    tables: list[str]
+    links: list[str]
+    paths: list[str]

@@ -13,11 +13,12 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS, PLACES, kinds_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes, records
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT, WANTED
+from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.switches import components_of_switches
 
-# Conditions under which a port is needed, as the firewall page words them. "" means always.
+# The variants of a component that need a port, as the firewall page words them. "" means all.
 CONDITIONS: dict[str, str] = {
     "": "",
-    "bridge": "with network `bridge`",
     "host_gw": "with flannel's `host-gw`",
     "vxlan": "with flannel's `vxlan`",
     "wireguard": "with flannel's `wireguard`",
@@ -25,13 +26,8 @@ CONDITIONS: dict[str, str] = {
     "dual_stack": "with dual-stack",
     "bgp_tunnel": "with `plainkube_bgp_tunnel`",
     "kube_router": "with network `kube_router`",
-    "node_dns": "with `plainkube_node_dns`",
-    "policies": "with network `kube_router` or `plainkube_network_policy`",
     "ingress": "for each instance in `plainkube_ingress_instances`",
     "edge": "for each service in `plainkube_edge_services`",
-    "edge_address": "with `plainkube_edge_address`",
-    "load_balancer": "with `plainkube_load_balancer_addresses`",
-    "metrics": "with `plainkube_metrics`",
 }
 
 
@@ -45,6 +41,7 @@ class Port:
     the address that the program binds, or a {name}; by default loopback for local ports and else the host's address.
     """
 
+    component: str
     hosts: str
     sources: tuple[str, ...]
     protocol: str
@@ -54,10 +51,17 @@ class Port:
     only: str = ""
     address: str = ""
 
+    @property
+    def condition(self) -> str:
+        """When the port is needed, in the words of the firewall page. Empty if always."""
+        option = records()[self.component].get("option")
+        return CONDITIONS[self.only] or (f"with {option}" if option else "")
+
 
 EVERY_ADDRESS = "0.0.0.0"
 
 # The settings of a cluster that determine its ports, with their defaults. api_port must be given too.
+# "_states" has the state of each component with a condition, unless it is absent.
 CLUSTER: dict[str, Any] = {
     "topology": {},
     "ssh_port": 22,
@@ -65,15 +69,10 @@ CLUSTER: dict[str, Any] = {
     "network": "bridge",
     "backend": "",
     "bgp_tunnel": "none",
-    "policies": False,
-    "node_dns": False,
     "node_dns_address": "",
     "ingress": "",
     "ingress_instances": [],
     "edge_services": [],
-    "edge_address": "",
-    "load_balancer": False,
-    "metrics": False,
 }
 TUNNELS = ("vxlan", "wireguard")
 INGRESS_PORTS = {"{ingress_http}": "http_port", "{ingress_https}": "https_port", "{ingress_ping}": "ping_port"}
@@ -86,6 +85,7 @@ def all_ports() -> list[Port]:
     """Return the ports of all components' records."""
     return [
         Port(
+            name,
             "hosts" if record["hosts"] == "and_edge" else record["hosts"],
             tuple(entry.get("from", ["itself"])),
             entry.get("protocol", "tcp"),
@@ -106,18 +106,20 @@ def expected_on(cluster: Cluster, host: str) -> dict[str, Any]:
     The result has ports (the rows of ports_of), units (name -> purpose), idle (the units that need not run), and for
     each kind of purposes() the names or patterns with their component and purpose.
     """
-    held, kinds = conditions(cluster), ["hosts", "and_edge", *kinds_of(complete(cluster)["topology"], host)]
+    cluster = complete(cluster)
+    kinds = ["hosts", "and_edge", *kinds_of(cluster["topology"], host)]
 
     def nearness(entry: tuple[str, Mapping[str, Any]]) -> tuple[bool, bool]:
         """Sort the components that run on this host last: their purpose counts if several have the same thing."""
-        _name, record = entry
-        return record["hosts"] in kinds, any(port.get("only", "") in held for port in record.get("ports", [{}]))
+        name, record = entry
+        return record["hosts"] in kinds, _counts(cluster, name)
 
     known: dict[str, Any] = {"ports": ports_of(cluster, host), "units": {}, "idle": []}
     for name, record in sorted(records().items(), key=nearness):
         # Without units that the distribution starts.
         units = [unit for unit in record.get("units", ()) if unit.get("enabled", True)]
-        known["units"].update({unit["name"]: record["purpose"] for unit in units})
+        kept = f" (turned off, but kept for {record['kept_for']})" if cluster["_states"].get(name) == KEPT else ""
+        known["units"].update({unit["name"]: record["purpose"] + kept for unit in units})
         known["idle"] += [unit["name"] for unit in units if unit.get("state") == "stopped"]
         for kind, things in purposes(record).items():
             known.setdefault(kind, {}).update({thing: [name, purpose] for thing, purpose in things.items()})
@@ -126,7 +128,13 @@ def expected_on(cluster: Cluster, host: str) -> dict[str, Any]:
 
 def complete(cluster: Cluster) -> dict[str, Any]:
     """Return the settings that determine a cluster's ports, with defaults."""
-    return {**CLUSTER, **cluster}
+    meant = {**CLUSTER, **cluster}
+    return meant if "_states" in meant else {**meant, "_states": dict.fromkeys(components_of_switches(meant), WANTED)}
+
+
+def _counts(cluster: Cluster, component: str) -> bool:
+    """Return whether the ports of a component count on its hosts. They do for as long as it runs."""
+    return "when" not in records()[component] or component in cluster["_states"]
 
 
 def conditions(cluster: Cluster) -> set[str]:
@@ -136,7 +144,6 @@ def conditions(cluster: Cluster) -> set[str]:
     dual_stack = len(meant["pod_cidrs"]) > 1
     held = {
         "": True,
-        "bridge": network == "bridge",
         "host_gw": network == "flannel" and backend not in TUNNELS,
         "kube_router": network == "kube_router",
         "vxlan": network == "flannel" and backend == "vxlan",
@@ -144,13 +151,8 @@ def conditions(cluster: Cluster) -> set[str]:
         "wireguard_ipv6": network == "flannel" and backend == "wireguard" and dual_stack,
         "dual_stack": dual_stack,
         "bgp_tunnel": network == "kube_router" and meant["bgp_tunnel"] != "none",
-        "policies": network == "kube_router" or (network != "none" and bool(meant["policies"])),
-        "node_dns": bool(meant["node_dns"]),
         "ingress": bool(meant["ingress_instances"]),
         "edge": bool(meant["edge_services"]),
-        "edge_address": bool(meant["edge_address"]),
-        "load_balancer": bool(meant["load_balancer"]),
-        "metrics": bool(meant["metrics"]),
     }
     return {name for name, holds in held.items() if holds}
 
@@ -202,7 +204,7 @@ def needed(cluster: Cluster, host: str) -> Iterator[tuple[Port, tuple[str, str, 
     )
     own = next(addresses, "")
     for defined in all_ports():
-        if defined.only in held and defined.hosts in kinds:
+        if defined.only in held and defined.hosts in kinds and _counts(cluster, defined.component):
             yield from ((defined, port) for port in _ports(cluster, defined, host, own))
 
 
@@ -303,7 +305,5 @@ def _page_table(rows: Sequence[Port], defaults: Mapping[str, int]) -> list[str]:
         port = PORT_WORDS.get(row.port, row.port).format_map(defaults)
         port = port or ("random" if row.program == "containerd" else "-")
         listens = f"`{row.program}`" if row.program else "the kernel"
-        lines.append(
-            f"| {first} | {row.protocol} | {port} | {listens} | {row.purpose} | {CONDITIONS[row.only] or 'always'} |"
-        )
+        lines.append(f"| {first} | {row.protocol} | {port} | {listens} | {row.purpose} | {row.condition or 'always'} |")
     return lines

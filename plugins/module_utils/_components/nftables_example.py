@@ -8,7 +8,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import (
-    CONDITIONS,
     EVERY_ADDRESS,
     Port,
     all_ports,
@@ -100,7 +99,7 @@ def example(defaults: Mapping[str, Any]) -> list[str]:
 
 def _rules(row: Port) -> Iterator[str]:
     """Yield a comment, and a rule for each address family in which the port is reached."""
-    condition = CONDITIONS[row.only].replace("`", "")
+    condition = row.condition.replace("`", "")
     yield f"# {row.purpose}" + (f" ({condition})" if condition else "")
     sources = ("etcd", "nodes", "edge", "monitoring") if row.sources == ("hosts",) else row.sources
     yield f"ip saddr {_any_of([source.upper() for source in sources])} {_traffic(row)} accept"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -15,6 +16,8 @@ with contextlib.suppress(ImportError):
     import yaml
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
+# The content of a file with the certificates of a CA.
+AUTHORITY = re.compile(r"""cluster\._keys['"], *['"](cluster|etcd|front-proxy)['"]\) *}}""")
 
 
 def role_names() -> list[str]:
@@ -47,19 +50,61 @@ def users() -> list[dict[str, str]]:
     return sorted(found, key=lambda user: user["name"])
 
 
-def cleanups() -> dict[str, dict[str, list[str]]]:
+def listed(record: Mapping[str, Any], key: str) -> list[Any]:
+    """Return a list of a record, or nothing if only the component's role can compute it."""
+    found = record.get(key)
+    return found if isinstance(found, list) else []
+
+
+def authority_files() -> dict[str, list[str]]:
+    """Return the files with the certificates of each CA, which prove the cluster that a host belongs to.
+
+    Those of optional components come last.
+    """
+    named = {
+        ("when" in record, item["path"], match[1])
+        for record in records().values()
+        for item in listed(record, "files")
+        if (match := AUTHORITY.search(item.get("content", "")))
+    }
+    found: dict[str, list[str]] = {}
+    for _optional, path, authority in sorted(named):
+        found.setdefault(authority, []).append(path)
+    return found
+
+
+def has_keys(record: Mapping[str, Any]) -> bool:
+    """Return whether a component must take part in each stage of a key rotation."""
+    trusts = any(AUTHORITY.search(item.get("content", "")) for item in listed(record, "files"))
+    return trusts or "certificates" in record or bool(record.get("follows_rotation"))
+
+
+def object_sets() -> dict[str, list[str]]:
+    """Return the names of the sets of API objects that belong to the cluster itself, with the components of each."""
+    found: dict[str, list[str]] = {}
+    for name, record in records().items():
+        if "object_set" in record:
+            found.setdefault(record["object_set"], []).append(name)
+    return found
+
+
+def cleanups(with_data: bool = True) -> dict[str, dict[str, list[str]]]:
     """Return what components leave on a host, by the names of the components and of their units.
 
-    What an earlier release left is under the path of the file whose header proves it.
+    What an earlier release left is under the path of the file whose header proves it. Under "identity" are the files
+    that prove which cluster the host belongs to.
     """
     found: dict[str, dict[str, list[str]]] = {}
     for name, record in records().items():
         units = [unit["name"].rpartition(".")[0] for unit in record.get("units", ())]
         for known in {name, *units} if "cleanup" in record else ():
             for kind, names in record["cleanup"].items():
-                found.setdefault(known, {}).setdefault(kind, []).extend(names)
+                going = [one for one in names if with_data or one not in record.get("data", ())]
+                found.setdefault(known, {}).setdefault(kind, []).extend(going)
         for item in record.get("replaces", ()):
             found[item["path"]] = {"folders": [*record.get("cleanup", {}).get("folders", ()), *item.get("also", ())]}
+    if proofs := [path for paths in authority_files().values() for path in paths]:
+        found["identity"] = {"files": proofs}
     return found
 
 

@@ -6,14 +6,15 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import version_in
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
 
-# The files in which roles store the certificate of each CA. The first certificate of the first existing file counts.
+# Where nodes and etcd members have the certificate of each CA. records.authority_files() also knows other hosts.
 AUTHORITIES: dict[str, tuple[str, ...]] = {
-    "cluster": ("/etc/kubernetes/pki/ca.crt", "/etc/plainkube/edge/ca.crt"),
+    "cluster": ("/etc/kubernetes/pki/ca.crt",),
     "etcd": ("/etc/etcd/pki/ca.crt", "/etc/kubernetes/pki/etcd-ca.crt"),
     "front-proxy": ("/etc/kubernetes/pki/front-proxy-ca.crt",),
 }
@@ -68,14 +69,15 @@ def digest(secret: str) -> str:
     return hashlib.sha256(secret.strip().encode("utf-8")).hexdigest()
 
 
-def identity(read: Callable[[str], str]) -> dict[str, Any]:
+def identity(read: Callable[[str], str], places: Mapping[str, Sequence[str]] = AUTHORITIES) -> dict[str, Any]:
     """Return the identity of the cluster that a host belongs to; empty if it belongs to none.
 
-    read: returns a file's text, or an empty string if the file does not exist.
+    read: returns a file's text, or an empty string if the file does not exist. places: the files of each CA. The first
+    certificate of the first existing one counts.
     """
     found: dict[str, Any] = {}
     authorities = {}
-    for name, paths in AUTHORITIES.items():
+    for name, paths in places.items():
         certificates = [match for path in paths for match in CERTIFICATE.findall(read(path))]
         if certificates:
             authorities[name] = certificates[0] + "\n"
@@ -106,9 +108,6 @@ def identity(read: Callable[[str], str]) -> dict[str, Any]:
     return found
 
 
-def tells_identity(folder: str) -> bool:
-    """Return whether a folder contains a CA certificate that identifies the host's cluster.
-
-    A reset removes such a folder last: if it is interrupted, the next reset has to identify the cluster again.
-    """
-    return any(path.startswith(folder + "/") for paths in AUTHORITIES.values() for path in paths)
+def of_this_host(places: Mapping[str, Sequence[str]]) -> dict[str, Any]:
+    """Return the identity in the files of this host."""
+    return identity(text_of, places)

@@ -21,6 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import condition_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
@@ -103,6 +104,12 @@ def with_owner(listener: dict[str, Any]) -> dict[str, Any]:
     unit = host_facts.service_of(text_of(f"/proc/{listener['pid']}/cgroup"))
     files = [f"/etc/systemd/system/{unit}", host_facts.CONFIGURED_UNITS.get(unit, "")]
     return {**listener, "unit": unit, "ours": any(is_ours(Path(path)) for path in files)}
+
+
+def owned_listeners(ports: set[int]) -> list[dict[str, Any]]:
+    """Return the listeners with their owners, without those whose process has ended in the meantime."""
+    found = [with_owner(listener) for listener in listeners(ports)]
+    return [one for one in found if not one["process"] or os.path.exists(f"/proc/{one['pid']}/exe")]  # noqa: PTH110 - never raises
 
 
 def package_of(path: str) -> str:
@@ -235,21 +242,34 @@ def emulated_version() -> str:
     return found[1] if found else api_server_argument("emulated-version").rpartition("=")[2]
 
 
-def cluster_nodes(folder: str = "/etc/kubernetes") -> dict[str, bool]:
-    """Return the nodes that this host's API server knows, and whether each is a control-plane host."""
+def _ask_api(path: str, folder: str = "/etc/kubernetes") -> tuple[int, str]:
+    """Return the status and the body with which this host's API server answers. Raises OSError."""
     server = re.search(r"server: (https://\S+)", text_of(f"{folder}/admin.conf"))
     if not server:
-        return {}
+        raise FileNotFoundError(f"{folder}/admin.conf")
     tls = Tls(f"{folder}/pki/ca.crt", f"{folder}/pki/admin.crt", f"{folder}/pki/admin.key")
+    # Any recent answer will do, so the server need not ask etcd.
+    return ask(f"{server[1]}{path}?resourceVersion=0", 5, tls)
+
+
+def cluster_nodes(folder: str = "/etc/kubernetes") -> dict[str, bool]:
+    """Return the nodes that this host's API server knows, and whether each is a control-plane host."""
     try:
-        # Any recent list will do, so the server need not ask etcd.
-        return host_facts.nodes_of(ask(f"{server[1]}/api/v1/nodes?resourceVersion=0", 5, tls)[1])
+        return host_facts.nodes_of(_ask_api("/api/v1/nodes", folder)[1])
+    except (OSError, ValueError):
+        return {}
+
+
+def components_in_api(paths: dict[str, str]) -> dict[str, dict[str, Any]]:
+    """Return the components whose object this host's API server has. Without an answer, nothing is removed."""
+    try:
+        return {name: {"files": [], "runs": True} for name, path in paths.items() if _ask_api(path)[0] == 200}
     except (OSError, ValueError):
         return {}
 
 
 def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
-    """Return the facts of this host. order: the task's arguments, own_units and etcd_ports."""
+    """Return the facts of this host. order: the task's arguments, and what the records say to look for."""
     began = time.time()
     host = order["host"]
     data = etcd_data(host["etcd_data_dir"] if host["etcd"] else "")
@@ -265,7 +285,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         **package_facts(host["programs"]),
         "kernel_modules": kernel_module_states(host["kernel_modules"]),
         "folders": folder_facts(host["minimum_disk_mib"]),
-        "listeners": [with_owner(found) for found in listeners({port["port"] for port in host["ports"]})],
+        "listeners": owned_listeners({port["port"] for port in host["ports"]}),
         "mounts": unusable_mounts(host),
         "sysctls": {"overridden": sysctls.contradictions(host["sysctls"]), "locked": sysctls.locked(host["sysctls"])},
         "foreign_files": [path for path in host_facts.SHARED_PATHS if text_of(path) and not is_ours(Path(path))],
@@ -291,7 +311,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "foreign_networks": [] if is_ours(Path("/etc/systemd/system/kubelet.service")) else foreign,
         "network": network,
         "firewall_flushed_by": firewall.flushed_by(firewall.shown_unit(), text_of),
-        "identity": identity.identity(text_of),
+        "identity": identity.of_this_host(order["authority_files"]),
         "link": {"name": link[0], "mtu": link[1]} if link else {},
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
@@ -317,7 +337,10 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
-        "units": sorted(path.name for path in Path("/etc/systemd/system").glob("plainkube-*") if is_ours(path)),
+        "_components": {
+            **optional_io.find(order["traces"]),
+            **(components_in_api(order["found_at"]) if facts["cluster_nodes"] else {}),
+        },
         "client_authorities": api_server_argument("client-ca-file") if host["control_plane"] else "",
         "installed_packages": packages_io.installed(facts["family"], packages_io.names_for(family, order["packages"])),
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],

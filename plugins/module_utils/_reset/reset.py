@@ -20,7 +20,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import (
     ETCD_DATA,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import tells_identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import (
     plan_iptables,
 )
@@ -410,7 +409,9 @@ def _network(facts: Facts, ours: set[str]) -> Iterator[Step]:
 
 def _data(facts: Facts, ours: set[str]) -> Iterator[Step]:
     wanted = wanted_folders(facts, ours)
-    for path, folder in sorted(wanted.items(), key=lambda item: (tells_identity(item[0]), item[0])):
+    # These go last: if this reset is interrupted, the next one has to identify the cluster again.
+    proving = {path for path in wanted for proof in facts.left({"identity"}, "files") if is_below(proof, path)}
+    for path, folder in sorted(wanted.items(), key=lambda item: (item[0] in proving, item[0])):
         if folder.keep and not folder.empty:
             yield Step("data", "empty", path, "a mount point or link, which stays")
         elif not folder.keep:

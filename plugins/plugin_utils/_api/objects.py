@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import object_sets
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, Resource, content, title
 
 # The label with the name of the set.
@@ -163,6 +164,12 @@ def is_part_of(thing: Mapping[str, Any], name: str) -> bool:
         f"f:{PART_OF}" in entry.get("fieldsV1", {}).get("f:metadata", {}).get("f:labels", {})
         for entry in _applied(thing)
     )
+
+
+def cluster_set(thing: Mapping[str, Any]) -> str:
+    """Return the set of an object that belongs to a component of the cluster. Empty for everything of the users."""
+    name = str((thing["metadata"].get("labels") or {}).get(PART_OF))
+    return name if name in object_sets() and is_part_of(thing, name) else ""
 
 
 def was_ours(thing: Mapping[str, Any]) -> bool:

@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import object_sets, records
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
@@ -38,8 +39,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
 
 FIELD_MANAGER = "plainkube-rotation"
 RESTARTED = "plainkube.io/restarted-for-ca"
-# It reads the CA again within five minutes. A restart would cut the connections of a host's clients.
-RELOADS = {"app.kubernetes.io/name": "traefik"}
 # Extension API servers, such as metrics-server, learn from it whom to trust. API servers add to it, but never remove.
 EXTENSIONS = RESOURCES["ConfigMap"].path("kube-system", "extension-apiserver-authentication")
 PAUSE_SECONDS = 2
@@ -125,6 +124,7 @@ def own_workloads(api: Api) -> list[Object]:
         {**thing, "apiVersion": "apps/v1", "kind": kind}
         for kind in ("Deployment", "DaemonSet")
         for thing in api.list(RESOURCES[kind].path(), labelSelector=objects.PART_OF)
+        if objects.cluster_set(thing)
     ]
 
 
@@ -135,7 +135,7 @@ def is_pod_of(pod: dependents.Object, workload: Object) -> bool:
 
 def reloads(workload: Object) -> bool:
     """Return whether one of the cluster's own workloads reads the CA again by itself."""
-    return bool(RELOADS.items() <= workload["spec"]["template"]["metadata"].get("labels", {}).items())
+    return all(records()[name].get("reloads_ca") for name in object_sets()[objects.cluster_set(workload)])
 
 
 def restart(api: Api, workload: Object, since: str, seconds: float = 0) -> None:

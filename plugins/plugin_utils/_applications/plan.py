@@ -107,11 +107,7 @@ def reason_to_keep(thing: Object, claims: Sequence[Object]) -> str:
 
 def conflicts(wanted: Mapping[str, Sequence[Object]], live: Iterable[Object]) -> list[str]:
     """Return the objects that two applications have, or that belong to the cluster itself. wanted: by application."""
-    owners = {}
-    for thing in live:
-        label = thing["metadata"]["labels"][objects.PART_OF]
-        if not label.startswith(PREFIX) and objects.is_part_of(thing, label):
-            owners[objects.key(thing)] = f"the cluster's own {label}"
+    owners = {objects.key(one): f"the cluster's own {name}" for one in live if (name := objects.cluster_set(one))}
     found = []
     for name, things in wanted.items():
         for thing in (thing for thing in things if thing["kind"] not in objects.SHARED):

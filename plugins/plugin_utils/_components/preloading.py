@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls 
 
 COLLECTION = "plainkube.cluster"
 # Those that every host uses, as templates name them: Ansible stores what it finds by that name.
-OWN_LOOKUPS = ("_keys", "_rendered", "components", "ports", "state_file")
+OWN_LOOKUPS = ("_components", "_keys", "_rendered", "components", "ports", "state_file")
 LOOKUPS = ("env", "ansible.builtin.file", *(f"{COLLECTION}.{name}" for name in OWN_LOOKUPS))
 # To find one filter or test, Ansible imports all of its collection. It looks for those of Jinja in ansible.builtin.
 WITH_PLUGINS = f"({{}} | {COLLECTION}.without_empty | length) is number and '' is {COLLECTION}.ip_address"

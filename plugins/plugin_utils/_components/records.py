@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     query_of,
     with_inputs,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, purposes
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
@@ -62,12 +62,32 @@ def _completed(record: dict[str, list[Any]]) -> dict[str, list[Any]]:
     return with_inputs({**record, "files": expanded(files)})
 
 
-def of_host(task: Renderer, *keys: str) -> Iterator[tuple[dict[str, Any], Renderer]]:
-    """Yield the records of a host's components that have one of these keys, each with a renderer for its role."""
-    kinds = task.variable("cluster_kinds", [])
+def is_on(task: Renderer, component: str) -> bool:
+    """Return whether the cluster has a component, according to the variables of this host."""
+    role = role_of(component)
+    record = role.records[component]
+    return "when" not in record or bool(role.renderer(task).template(record["when"]))
+
+
+def of_host(task: Renderer, *keys: str, also: Collection[str] = ()) -> Iterator[tuple[dict[str, Any], Renderer]]:
+    """Yield the records of a host's components that have one of these keys, each with a renderer for its role.
+
+    also: components that count even if they are turned off.
+    """
+    kinds, others = task.variable("cluster_kinds", []), [role_of(name).records[name] for name in also]
     for _role, record, known in _with(keys, task):
-        if record["hosts"] in kinds and known.template(record.get("when", True)):
+        if record in others or (record["hosts"] in kinds and known.template(record.get("when", True))):
             yield record, known
+
+
+def certificate_paths(record: Mapping[str, Any], known: Renderer) -> list[str]:
+    """Return the paths and patterns of a component's certificates, without files that its settings leave out."""
+    paths = list(purposes(record)["certificates"])
+    for item in listed(record, "files"):
+        is_written = item.get("path") in paths and "content" in item
+        if is_written and (not known.template(item.get("when", True)) or known.template(item.get("state")) == "absent"):
+            paths.remove(item["path"])
+    return paths
 
 
 def packages(task: Renderer, component: str | None) -> list[dict[str, list[str]]]:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import path_of_template
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
@@ -41,12 +41,12 @@ def _rendered(items: Any, keys: Iterable[str], renderer: Renderer) -> list[dict[
     return found
 
 
-def of_host(task: Renderer) -> tuple[dict[str, Any], list[tuple[str, str, str]]]:
+def of_host(task: Renderer, kept: Iterable[str] = ()) -> tuple[dict[str, Any], list[tuple[str, str, str]]]:
     """Return the plan of a host with the names of its checks, and lines for the log about what it lacks."""
     certificates: list[str] = []
     files, units, checks, log = [], [], [], []
-    for record, known in records.of_host(task, "files", "units", "certificates", "explained", "verify"):
-        certificates += purposes(record)["certificates"]
+    for record, known in records.of_host(task, "files", "units", "certificates", "explained", "verify", also=[*kept]):
+        certificates += records.certificate_paths(record, known)
         files += [{"path": one[key]} for one in record.get("certificates", ()) for key in ("certificate", "key")]
         try:
             checks += known.template(record.get("verify", []))

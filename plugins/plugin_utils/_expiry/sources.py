@@ -4,17 +4,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import MIRRORS, REGISTRIES, SERVERS
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import in_file, in_text
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.tls_ports import TlsPort
 
 # Returns a variable of the host, or the default that follows its name.
 Variable = Callable[..., Any]
@@ -28,24 +28,16 @@ def kubelet_port() -> int:
     return int(next(entry["port"] for entry in records()["kubelet"]["ports"] if "from" in entry))
 
 
-def ports(variable: Variable) -> Iterator[Endpoint]:
+def ports(variable: Variable, of_records: Iterable[TlsPort]) -> Iterator[Endpoint]:
     """Yield the TLS ports of a host, as endpoints of the module certificate_info."""
-    kinds, numbers, own = variable("cluster_kinds"), variable("cluster_ports"), variable("plainkube_address")
+    kinds, own = variable("cluster_kinds"), variable("plainkube_address")
 
     def port(name: str, address: str, number: int, **more: Any) -> Endpoint:
         return {"name": f"port {number} ({name})", "address": address, "port": number, **more}
 
-    if "etcd" in kinds:
-        address = variable("etcd_address", own)
-        yield port("etcd", address, numbers["etcd"]["client"], files=["/etc/etcd/pki/server.crt"])
-        yield port("etcd peers", address, numbers["etcd"]["peer"], files=["/etc/etcd/pki/peer.crt"])
-    if "control_plane" in kinds:
-        address, number = variable("control_plane_address", own), variable("plainkube_api_port")
-        yield port("kube-apiserver", address, number, files=["/etc/kubernetes/pki/apiserver.crt"])
-        for name in ("kube-controller-manager", "kube-scheduler"):
-            yield port(name, LOOPBACK, numbers[name]["health"], self_signed=True)
-    if "nodes" in kinds:
-        yield port("kubelet", own, kubelet_port(), files=["/etc/kubernetes/pki/kubelet.crt"])
+    for known in of_records:
+        served = {"files": [known.certificate]} if known.certificate else {"self_signed": True}
+        yield port(known.name, known.address, known.number, **served)
     is_nginx = variable("plainkube_ingress") == "nginx"
     for instance in variable("cluster_facts")["ingress_instances"]:
         # Without a default certificate, NGINX refuses a handshake for an unknown name, and Traefik makes one up.

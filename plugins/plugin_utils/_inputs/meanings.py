@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
     PREFIX,
     Fault,
@@ -47,9 +48,10 @@ class Rule(NamedTuple):
 @functools.cache
 def rules() -> list[Rule]:
     """Return all declarations."""
-    declared = yaml.load(DECLARATIONS.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    paths = [*sorted(ROLES.glob(f"*/{DECLARATIONS.name}")), DECLARATIONS]
+    files = [yaml.load(path.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) for path in paths]
     found = []
-    for name, places in declared.items():
+    for name, places in (entry for declared in files for entry in declared.items()):
         for place in places:
             variable, part = re.split(r"(?=[.\[{]|$)", place.removesuffix("?"), maxsplit=1)
             found.append(Rule(variable, part, place.endswith("?"), name))

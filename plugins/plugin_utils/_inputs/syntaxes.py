@@ -10,6 +10,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import keepable
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import (
     WRONG_LABEL_KEY,
@@ -178,6 +179,11 @@ SYNTAXES = {
         lambda text: text in switches(shipped("controls")),
         "is neither a topic nor a control",
         "docs/hardening-controls.md lists them.",
+    ),
+    "kept_component": Syntax(
+        lambda text: text in keepable(),
+        "is not a component that is kept after it was turned off",
+        "docs/options.md lists them.",
     ),
     "group_name": Syntax(_like(r"[\w][\w.@-]*"), "is not the name of a group"),
     "port_range": Syntax(_is_port_range, "is not a port or a range of ports", "Write it like 9100 or 7000-7010."),

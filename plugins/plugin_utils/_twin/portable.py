@@ -16,7 +16,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scra
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import grants
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.plan import PREFIX
 
 # The label of what a refresh has written, with the object's digest, and the field manager that writes it.
 COPY = "plainkube.io/twin-copy"
@@ -114,7 +113,7 @@ def is_a(thing: Object, group: str, *kinds: str) -> bool:
 
 
 def _is_local(thing: Object) -> bool:
-    own, part_of = labels(thing), labels(thing).get(objects.PART_OF, PREFIX)
+    own = labels(thing)
     return bool(
         "deletionTimestamp" in thing["metadata"]
         or OWN_LABELS & set(own)
@@ -122,7 +121,7 @@ def _is_local(thing: Object) -> bool:
         or any(own.get(name) in CONTROLLERS for name in MANAGED_BY)
         or (thing["metadata"].get("annotations") or {}).get("apf.kubernetes.io/autoupdate-spec") == "true"
         or (is_a(thing, "", "Secret") and thing.get("type") == "bootstrap.kubernetes.io/token")
-        or (not part_of.startswith(PREFIX) and objects.is_part_of(thing, part_of))
+        or objects.cluster_set(thing)
     )
 
 

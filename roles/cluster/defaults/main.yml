@@ -121,6 +121,9 @@ plainkube_nfs_clients: false
 plainkube_metrics: "{{ plainkube_monitoring }}"
 plainkube_monitoring: false
 
+# Components that are removed, although they would be kept after their option was turned off
+plainkube_remove_kept: []
+
 # Not inputs: old names of derived values, from plugins/data/renamed.yml. As defaults, they give way to users' own variables.
 cluster_api_behind_edge: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_behind_edge') }}"
 cluster_api_endpoint: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_endpoint') }}"

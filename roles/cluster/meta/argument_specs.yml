@@ -645,6 +645,13 @@ argument_specs:
         description: Whether to install what nodes need to mount NFS volumes.
         type: bool
         default: false
+      plainkube_remove_kept:
+        description:
+          - Components to remove that still run after you have turned their option off. Each run names them in a warning.
+          - It has no effect on a component that is turned on. See C(docs/options.md).
+        type: list
+        elements: str
+        default: []
       plainkube_metrics:
         description:
           - Whether to serve the metrics of all components to a collector, and to run metrics-server, kube-state-metrics and node exporter.

@@ -51,7 +51,9 @@ cluster_ingress_namespace: plainkube-ingress
 # What preflight has found on this host in this run; empty if it has not run. Not in ansible_facts, which override the user's
 # variables and may come from a cache.
 __cluster_inspected: "{{ __preflight_facts.inspected | default({}) }}"
-# The same for roles that cannot do without it. A guess instead would change the configuration of a running host.
+# The optional components that this host had when preflight, or tasks/_find_components.yml, looked.
+__cluster_found: "{{ __cluster_inspected['_components'] | default(__cluster_search.components | default({})) }}"
+# The same as __cluster_inspected, for roles that cannot do without it. A guess would change the configuration of a running host.
 cluster_host_facts: >-
   {{ __cluster_inspected
      or undef('this role needs facts about the host: run the role plainkube.cluster.preflight before it in the same play') }}
@@ -86,12 +88,14 @@ cluster_traffic:
   network: "{{ plainkube_network }}"
   backend: "{{ plainkube_network_backend }}"
   bgp_tunnel: "{{ plainkube_bgp_tunnel }}"
-  policies: "{{ cluster_facts.enforces_policies }}"
-  node_dns: "{{ plainkube_node_dns }}"
   node_dns_address: "{{ plainkube_node_dns_address }}"
   ingress: "{{ plainkube_ingress }}"
   ingress_instances: "{{ cluster_facts.ingress_instances }}"
   edge_services: "{{ cluster_edge_services }}"
+  _states: "{{ lookup('plainkube.cluster._components', 'with_ports', found=__cluster_found, removed=__cluster_removed | default([])) }}"
+  # Only for users' playbooks that read them.
+  policies: "{{ cluster_facts.enforces_policies }}"
+  node_dns: "{{ plainkube_node_dns }}"
   edge_address: "{{ plainkube_edge_address }}"
   metrics: "{{ plainkube_metrics }}"
   load_balancer: "{{ plainkube_load_balancer_addresses | length > 0 }}"

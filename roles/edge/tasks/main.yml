@@ -33,11 +33,9 @@
     components: [edge-backends]
   when: inventory_hostname == __edge_first_host
 
-- name: Install packages of the distribution
-  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages, public: true}
-
-- name: Install what every host needs
-  ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: outside, rolespec_validate: false, public: true}
+- name: Prepare the host, unless the role host has
+  ansible.builtin.include_role: {name: plainkube.cluster.host, tasks_from: _alone, rolespec_validate: false}
+  when: __cluster_prepared is undefined
 
 - name: List the installed server certificates
   # The module find would warn about hosts on which the folder does not exist yet.
@@ -53,8 +51,7 @@
     name: [edge-certificates, edge, edge-backends]
     take_turns: "edge of {{ plainkube_cluster_name }}"
 
-- name: Run keepalived for the shared address, one host at a time
+- name: Run or remove keepalived for the shared address, one host at a time
   plainkube.cluster.component:
     name: keepalived
     take_turns: "edge of {{ plainkube_cluster_name }}"
-  when: __edge_has_address

@@ -10,6 +10,10 @@
     quiet: true
   run_once: true
 
+- name: Find out what still runs on the host
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _find_components, rolespec_validate: false, public: true}
+  when: __explain_is_meant
+
 - name: Inspect the host
   plainkube.cluster.host_info:
     name: "{{ inventory_hostname }}"

@@ -7,6 +7,8 @@
   when: __host_lacks_something
   run_once: "{{ cluster_hosts_are_complete and not __host_lacks_something }}"
 
+# Hosts outside the cluster need no kernel settings for Kubernetes.
 - name: Configure kernel modules, sysctls and limits
   plainkube.cluster.component:
-    name: [host, rollback, certificate-metrics]
+    name: "{{ ([] if __cluster_is_outside else ['host']) + ['rollback', 'certificate-metrics'] }}"
+  register: __cluster_prepared # noqa: var-naming[no-role-prefix]

@@ -10,8 +10,8 @@ __host_recommended_sysctls:
   fs.inotify.max_user_watches: 524288
 __host_sysctls: "{{ __cluster_sysctls | combine(__host_recommended_sysctls, host_sysctls) | plainkube.cluster.without_empty }}"
 
-# Every host has all of them, so that a reset still finds the user of a component that was turned off.
-__host_users: "{{ query('plainkube.cluster.components', 'users') }}"
+# Every host of the cluster has all of them, so that a reset still finds the user of a component that was turned off.
+__host_users: "{{ [] if __cluster_is_outside else query('plainkube.cluster.components', 'users') }}"
 __host_users_missing: "{{ __host_users | map(attribute='name') | difference(__cluster_inspected.existing_users | default([])) }}"
 
 __host_lacks_something: "{{ __host_lacks_packages or __host_users_missing | length > 0 }}"

@@ -10,7 +10,7 @@
 
 - name: Install the lock-out guard
   ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: _guard, rolespec_validate: false, public: true}
-  when: __host_hardening_found.has_work
+  when: __host_hardening_found.has_work and __cluster_prepared is undefined
 
 - name: Apply the controls, one host first
   plainkube.cluster._harden:

@@ -1,7 +1,6 @@
 ---
 __kube_metrics_endpoints: "{{ lookup('plainkube.cluster._monitoring', 'endpoints') }}"
 __kube_metrics_of_pods: "{{ __kube_metrics_endpoints | selectattr('namespace') | list }}"
-__kube_metrics_has_node_exporter: "{{ plainkube_metrics and kube_metrics_node_exporter }}"
 
 __kube_metrics_pod_targets:
   cluster: "{{ plainkube_cluster_name }}"
@@ -10,11 +9,6 @@ __kube_metrics_pod_targets:
   proxy: "{{ plainkube_address }}:{{ cluster_ports['metrics-proxy'].https }}"
   # Without their hosts, so that a new host does not restart the unit on all others.
   endpoints: "{{ __kube_metrics_of_pods | map('combine', {'hosts': []}) | list }}"
-
-__kube_metrics_removable:
-  - {unit: plainkube-pod-targets.service, files: /etc/plainkube/pod-targets, wanted: "{{ plainkube_metrics }}"}
-  - {unit: plainkube-node-exporter.service, files: /etc/plainkube/node-exporter, wanted: "{{ __kube_metrics_has_node_exporter }}"}
-  - {unit: plainkube-metrics-proxy.service, files: /etc/plainkube/metrics, wanted: "{{ plainkube_metrics }}"}
 
 __kube_metrics_pod:
   priorityClassName: system-cluster-critical

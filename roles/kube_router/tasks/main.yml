@@ -6,6 +6,7 @@
 - name: Run kube-router
   plainkube.cluster.component:
     name: kube-router
+    state: present
     take_turns: "nodes of {{ plainkube_cluster_name }}"
     at_once: growing
     deadline: 300

@@ -22,7 +22,3 @@ __load_balancer_configuration:
   nodes: "{{ cluster_facts.topology.nodes }}"
   pod_network: "{{ plainkube_pod_cidr }}"
   node_prefix: "{{ plainkube_node_cidr_size }}"
-
-__load_balancer_removable:
-  - {unit: plainkube-service-addresses.service, files: /usr/local/lib/plainkube/service-addresses}
-  - {unit: plainkube-load-balancer.service, files: /etc/plainkube/load-balancer}

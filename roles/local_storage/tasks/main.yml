@@ -2,10 +2,9 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-- name: Run local-path-provisioner
+- name: Run or remove local-path-provisioner
   plainkube.cluster.objects:
     name: storage
-    components: [local-storage]
+    from_records: true
     deadline: 300
   run_once: true
-  when: plainkube_storage

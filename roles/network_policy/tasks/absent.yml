@@ -1,13 +1,8 @@
 ---
-- name: Stop kube-router, unless it is the pod network too
-  plainkube.cluster.units:
-    items:
-      - {name: kube-router.service, state: stopped}
-  when: plainkube_network != 'kube_router'
-
-- name: Remove its unit and configuration
-  plainkube.cluster.files:
-    items: "{{ __network_policy_absent_files }}"
+- name: Remove kube-router, unless it is the pod network too
+  plainkube.cluster.component:
+    name: kube-router
+    state: absent
   when: plainkube_network != 'kube_router'
 
 # The rules contain pod addresses, and must not apply to the next pods that get these addresses.

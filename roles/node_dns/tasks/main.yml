@@ -5,5 +5,6 @@
 - name: Run the node-local DNS cache
   plainkube.cluster.component:
     name: node-dns
+    state: present
     take_turns: "nodes of {{ plainkube_cluster_name }}"
     at_once: growing

@@ -35,9 +35,10 @@
 
 - name: Bring the hosts into the stage
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/_role.yml"
-  loop: "{{ __rotate_keys_roles | list }}"
+  loop: "{{ __rotate_keys_roles | dict2items }}"
   loop_control:
     loop_var: __rotate_keys_role
+    label: "{{ __rotate_keys_role.key }}"
 
 - name: Prove that the API hands out the keys of the stage
   plainkube.cluster._rotation_step: {step: published, deadline: "{{ rotate_keys_deadline }}"}

@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible.template import Templar
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes, records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import in_api, sources
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from tls_servers import made, pem, with_key
 
 HOST = {
@@ -29,8 +32,8 @@ def asked(**variables):
 
 
 def test_ports_and_their_files_are_those_of_the_records():
-    found = list(sources.ports(HOST.get))
-    assert [endpoint["port"] for endpoint in found] == [2379, 2380, 6443, 10257, 10259, 10250]
+    found = list(sources.ports(HOST.get, tls_ports.of_host(Renderer(Templar(), HOST))))
+    assert sorted(endpoint["port"] for endpoint in found) == [2379, 2380, 6443, 10250, 10257, 10259]
     known = {path for record in records().values() for path in purposes(record)["certificates"]}
     assert {path for endpoint in found for path in endpoint.get("files", ())} <= known
 
@@ -43,7 +46,7 @@ def test_an_ingress_without_a_default_certificate(controller, numbers):
         "plainkube_ingress": controller,
         "cluster_facts": {"ingress_instances": [instance]},
     }
-    assert [found["port"] for found in sources.ports({**HOST, **variables}.get) if found["self_signed"]] == numbers
+    assert [found["port"] for found in sources.ports({**HOST, **variables}.get, ()) if found["self_signed"]] == numbers
 
 
 def test_only_what_the_inventory_names_is_asked():

@@ -1,4 +1,5 @@
 ---
+# For the roles of hosts outside the cluster, which also work if the role host has not run before them.
 - name: Install packages of the distribution
   ansible.builtin.import_tasks: packages.yml
 

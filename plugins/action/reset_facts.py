@@ -1,0 +1,15 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action reset_facts: tells its module where components keep the certificates of CAs according to their records."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import authority_files
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+
+
+class ActionModule(BaseAction):
+    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return self.on_host("reset_facts", {"authority_files": authority_files(), **self._task.args}, task_vars)

@@ -1,0 +1,44 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Which roles run some components, and where and in which order site.yml runs them."""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections.abc import Collection, Iterable
+
+import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, has_keys, records
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import role_of
+
+SITE = ROLES.parent / "playbooks" / "site.yml"
+KIND = re.compile(r"_plainkube_(\w+)")
+
+
+def running(components: Iterable[str]) -> list[str]:
+    """Return the roles that install and remove these components."""
+    return sorted({role for name in components for role in records()[name].get("run_by", [role_of(name).folder.name])})
+
+
+def rotated(active: Collection[str]) -> dict[str, list[str]]:
+    """Return the roles that bring hosts into a stage of a key rotation, in order, each with its kinds of hosts.
+
+    active: the roles of those optional components that the cluster has.
+    """
+    with_keys = [name for name, record in records().items() if has_keys(record)]
+    needed = {*running(name for name in with_keys if name not in optional()), *(set(running(with_keys)) & set(active))}
+    return {role: kinds for role, kinds in in_site().items() if role in needed}
+
+
+@functools.cache
+def in_site() -> dict[str, list[str]]:
+    """Return the roles that site.yml runs as a whole, in order, each with the kinds of hosts of its first play."""
+    found: dict[str, list[str]] = {}
+    for play in yaml.load(SITE.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+        for task in play.get("tasks", ()):
+            role = task.get("ansible.builtin.import_role") or task.get("ansible.builtin.include_role")
+            if role and "tasks_from" not in role:
+                found.setdefault(role["name"].rpartition(".")[2], KIND.findall(play["hosts"]))
+    return found
