@@ -1,0 +1,45 @@
+---
+# The hosts and settings of inventories/ha, with an ingress, two edge hosts and every other option.
+all:
+  vars:
+    lab_name: faults-options
+    plainkube_hardening: true
+    plainkube_firewall: true
+    plainkube_monitoring: true
+    kube_monitoring_receivers: []
+    plainkube_api_names: [k8s.example.org]
+    # The machine that runs the lab masquerades packets from a node to another node's pods, which no switch does.
+    host_firewall_pod_clients: [10.89.97.1]
+    plainkube_storage: true
+    plainkube_nfs_clients: true
+    plainkube_load_balancer_addresses: [10.89.97.101-10.89.97.102]
+    plainkube_log_server: syslog+tcp://10.89.97.41:6514
+    plainkube_applications:
+      - {name: demo, manifests: [docs/examples/demo.yml, tests/faults/manifests/keeper.yml]}
+  children:
+    etcd:
+      hosts:
+        control-1: {ansible_host: 10.89.97.11, plainkube_zone: room-a}
+        control-2: {ansible_host: 10.89.97.12, plainkube_zone: room-b}
+        control-3: {ansible_host: 10.89.97.13, plainkube_zone: room-c}
+    control_plane:
+      children:
+        etcd:
+    workers:
+      hosts:
+        worker-1: {ansible_host: 10.89.97.21, plainkube_zone: room-a}
+        worker-2: {ansible_host: 10.89.97.22, plainkube_zone: room-b}
+    ingress:
+      children:
+        workers:
+    edge:
+      hosts:
+        edge-1: {ansible_host: 10.89.97.31}
+        edge-2: {ansible_host: 10.89.97.32}
+      vars:
+        plainkube_edge_address: 10.89.97.100
+        plainkube_edge_interface: eth0
+        plainkube_edge_services: [{name: web, kind: http, port: 80}]
+    monitoring:
+      hosts:
+        watch-1: {ansible_host: 10.89.97.41}

@@ -1,0 +1,43 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Every playbook works on a cluster that has every option and every kind of host."""
+
+from __future__ import annotations
+
+import pytest
+from all_options import PLAYBOOKS, REMOVED, shows_demo
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
+from faults_lab import wait_for
+from plainkube_lab.access import lab_folder
+
+TENANTS = "{tenants: {demo: {profile: a, namespaces: [demo]}}, profiles: {a: {quotas: {pods: {hard: {pods: 20}}}}}}"
+
+
+def test_a_page_answers_through_the_edge():
+    wait_for("the page at the shared address", lambda: shows_demo("10.89.80.100"), 60)
+
+
+@pytest.mark.parametrize("name", PLAYBOOKS)
+def test_the_playbook_runs(lab, name, tmp_path):
+    use, cluster = PLAYBOOKS[name], lab.description.name
+    (tmp_path / "tenants.yml").write_text(TENANTS)
+    values = {"tmp": tmp_path, "cluster": cluster, "state": lab_folder(cluster) / "state"}
+    run = lab.site(*(word.format_map(values) for word in use.arguments.split()), playbook=f"playbooks/{name}.yml")
+    print(run.output[-6000:])
+    assert bool(run.code) == use.refuses
+    assert use.says in " ".join(run.output.split())
+    assert "Could not match supplied host pattern" not in run.output
+
+
+def test_a_dry_run_without_the_options_shows_each_removal_and_makes_none(lab):
+    listed = "ls /etc/plainkube /etc/systemd/system; systemctl list-units --state=running --plain 'plainkube-*'"
+    hosts = ["alpha", "beta", "front", "store", "watch"]
+    before = lab.each(hosts, listed)
+    run = lab.converge("--check", "--diff", extra=REMOVED)
+    # Here, kube-router is also the pod network.
+    units = [unit["name"] for name, one in optional().items() if name != "kube-router" for unit in one.get("units", ())]
+    assert [unit for unit in units if f"\n-/etc/systemd/system/{unit}\n" not in run.output] == []
+    assert "Deployment plainkube-storage/local-path-provisioner" in run.output
+    assert "\n-/var/lib/plainkube-prometheus" not in run.output
+    assert run.changed == set(hosts)
+    assert lab.each(hosts, listed) == before

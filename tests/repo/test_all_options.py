@@ -1,0 +1,64 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The labs with every option have every optional component, and the scenario runs every playbook."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+from all_options import ELSEWHERE, OFF, PLAYBOOKS
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
+from faults_lab import CHECKOUT, environment, program
+
+SCENARIO, FAULTS = "molecule/external-etcd/inventory", "tests/faults/inventories/faults-options"
+# A cluster has one ingress controller.
+ALTERNATIVES = {"nginx"}
+LOOKUP = """
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+class LookupModule(LookupBase):
+    def run(self, terms, variables):
+        return list(host_states.of_optional(Renderer(self._templar, variables), {}))
+"""
+PLAYS = f"""
+- import_playbook: {CHECKOUT}/playbooks/included/validate_inventory.yml
+- hosts: _plainkube_and_edge
+  tasks:
+    - import_role: {{name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}}
+    - debug: {{msg: "{{{{ query('wanted') }}}}"}}
+"""
+
+
+def wanted(inventory: str, folder: Path, variables: dict) -> set[str]:
+    (folder / "lookup_plugins").mkdir()
+    (folder / "lookup_plugins/wanted.py").write_text(LOOKUP)
+    (folder / "plays.yml").write_text(PLAYS)
+    command = [program("ansible-playbook"), "-i", inventory, "-e", json.dumps(variables), str(folder / "plays.yml")]
+    # Without a passphrase, no task connects to a host.
+    command += ["-e", '{"plainkube_state_passphrase": ""}']
+    settings = {**environment(), "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json"}
+    done = subprocess.run(command, cwd=CHECKOUT, env=settings, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    results = json.loads(done.stdout[done.stdout.index("{") :])["plays"][-1]["tasks"][-1]["hosts"]
+    return {name for result in results.values() for name in result["msg"]}
+
+
+@pytest.mark.parametrize("inventory", [SCENARIO, FAULTS])
+def test_every_optional_component_is_on(inventory, tmp_path):
+    assert wanted(inventory, tmp_path, {}) == set(optional()) - ALTERNATIVES
+
+
+def test_the_tests_turn_every_optional_component_off(tmp_path):
+    assert wanted(FAULTS, tmp_path, OFF) == set()
+
+
+def test_every_playbook_runs_in_the_scenario():
+    """An old name only imports its successor."""
+    names = {path.stem for path in CHECKOUT.glob("playbooks/*.yml") if "included/renamed.yml" not in path.read_text()}
+    assert names == {*PLAYBOOKS, *ELSEWHERE}
+    assert [name for name, path in ELSEWHERE.items() if name not in (CHECKOUT / path).read_text()] == []
