@@ -25,7 +25,8 @@ HELD = "plainkube.io/held"
 # The annotation that has the conversion webhook of a definition.
 CONVERSION = "plainkube.io/held-conversion"
 ADMISSION = "admissionregistration.k8s.io"
-ALWAYS_RUNNING = ("kube-system", "plainkube-")
+# The namespaces of the cluster's own pods, which always run.
+SYSTEM_NAMESPACE, OWN_PREFIX = "kube-system", "plainkube-"
 
 
 def rank(thing: Object) -> int:
@@ -87,15 +88,15 @@ def as_if_active(things: Iterable[Object]) -> list[Object]:
 
 def may_run(namespace: str, running: Sequence[str]) -> bool:
     """Return whether the policy admits pods in a namespace."""
-    return namespace in (ALWAYS_RUNNING[0], *running) or namespace.startswith(ALWAYS_RUNNING[1])
+    return namespace in (SYSTEM_NAMESPACE, *running) or namespace.startswith(OWN_PREFIX)
 
 
 def gate(running: Sequence[str] = ()) -> list[Object]:
     """Return the policy that refuses pods outside these namespaces and the cluster's own, and its binding."""
-    names = json.dumps([ALWAYS_RUNNING[0], *running])
+    names = json.dumps([SYSTEM_NAMESPACE, *running])
     rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
     validation = {
-        "expression": f"request.namespace in {names} || request.namespace.startsWith('{ALWAYS_RUNNING[1]}')",
+        "expression": f"request.namespace in {names} || request.namespace.startsWith('{OWN_PREFIX}')",
         "message": "This cluster is a twin, and runs no workloads until playbooks/activate_twin.yml has run.",
     }
     specs = {

@@ -25,7 +25,7 @@
       exclude: "{{ twin_exclude }}"
       running_namespaces: "{{ twin_running_namespaces }}"
   block:
-    - name: Check that the cluster may be overwritten
+    - name: Check that nothing stands in the way of a refresh
       plainkube.cluster._twin_refresh:
         step: check
 
@@ -40,6 +40,6 @@
       register: __twin_refreshed
       when: not (ansible_check_mode and __twin_installed is changed)
 
-    - name: Show what the twin has
+    - name: Show the result of the refresh
       ansible.builtin.debug:
         msg: "{{ __twin_refreshed.report | default('Without restic, check mode cannot look for the backup.') }}"
