@@ -29,4 +29,4 @@
       vars:
         __hardening_report: >-
           {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__hardening_result')))
-             | plainkube.cluster._hardening_report }}
+             | plainkube.cluster._compute('hardening_report') }}

@@ -40,7 +40,7 @@ __cluster_is_outside: "{{ 'and_edge' in cluster_kinds and 'hosts' not in cluster
 cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_services(cluster_facts.topology, plainkube_api_port, plainkube_ingress) }}"
 
 # The addresses for Services of the type LoadBalancer.
-__cluster_address_pool: "{{ plainkube_load_balancer_addresses | plainkube.cluster._address_pool }}"
+__cluster_address_pool: "{{ plainkube_load_balancer_addresses | plainkube.cluster._compute('address_pool') }}"
 
 # The common name of the certificates with which Prometheus reads metrics.
 __cluster_collector: "plainkube:collector"

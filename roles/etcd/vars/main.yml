@@ -13,7 +13,7 @@ __etcd_changes_address: "{{ __etcd_found['etcd_has_data'] and __etcd_found['etcd
 
 # Until a member's first start is complete, members.env names several members, and so no peer URL of its own.
 __etcd_is_starting: "{{ not __etcd_found['etcd_has_data'] or __etcd_found['etcd_peer_url'] | default('-') == '' }}"
-__etcd_newcomers: "{{ __etcd_cluster | default({}) | plainkube.cluster._etcd_newcomers(__etcd_peer_urls) }}"
+__etcd_newcomers: "{{ __etcd_cluster | default({}) | plainkube.cluster._compute('etcd_newcomers', __etcd_peer_urls) }}"
 
 __etcd_names: ["{{ etcd_name }}", localhost]
 __etcd_addresses: ["{{ etcd_address }}", 127.0.0.1]

@@ -41,6 +41,6 @@
 - name: List the new findings
   ansible.builtin.debug:
     msg: "{{ __ingress_audit_finding }}"
-  loop: "{{ __ingress_audit_result.findings | plainkube.cluster._finding_lines }}"
+  loop: "{{ __ingress_audit_result.findings | plainkube.cluster._compute('finding_lines') }}"
   loop_control: {loop_var: __ingress_audit_finding, label: "{{ __ingress_audit_finding | split(':') | first }}"}
   run_once: true

@@ -10,7 +10,8 @@ __node_more_config: >-
   {{ {'imageGCHighThresholdPercent': 75, 'imageGCLowThresholdPercent': 65, 'containerLogMaxSize': '100Mi'} | combine(__node_swap, node_extra_config) }}
 __node_swap: "{{ {'failSwapOn': false} if preflight_allow_swap | default(false) | bool else {} }}"
 
-__node_shutdown_seconds: "{{ {'shutdownGracePeriod': node_shutdown_grace_period} | combine(node_extra_config) | plainkube.cluster._shutdown_seconds }}"
+__node_shutdown_seconds: >-
+  {{ {'shutdownGracePeriod': node_shutdown_grace_period} | combine(node_extra_config) | plainkube.cluster._compute('shutdown_seconds') }}
 # unattended-upgrades limits the delay of a shutdown to 30 s. With less than it needs, the kubelet does not delay it at all.
 __node_sets_shutdown_delay: "{{ __node_shutdown_seconds | int > 30 }}"
 
@@ -19,5 +20,5 @@ __node_registration_labels: "{{ {'topology.kubernetes.io/zone': node_zone} if no
 __node_registration_taints: "{{ node_taints + ([] if cluster_is_worker else [{'key': 'node-role.kubernetes.io/control-plane', 'effect': 'NoSchedule'}]) }}"
 
 __node_client_certificate: "{{ __preflight_facts.facts.identity.kubelet | default('') }}"
-__node_has_wrong_signer: "{{ __node_client_certificate | plainkube.cluster._wrong_signer(plainkube_state_dir) }}"
+__node_has_wrong_signer: "{{ __node_client_certificate | plainkube.cluster._compute('wrong_signer', plainkube_state_dir) }}"
 __node_token_generation: "{{ lookup('plainkube.cluster._keys', 'kubelets') }}"

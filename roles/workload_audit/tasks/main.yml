@@ -43,6 +43,6 @@
 - name: List the new findings
   ansible.builtin.debug:
     msg: "{{ __workload_audit_finding }}"
-  loop: "{{ __workload_audit_result.findings | plainkube.cluster._finding_lines }}"
+  loop: "{{ __workload_audit_result.findings | plainkube.cluster._compute('finding_lines') }}"
   loop_control: {loop_var: __workload_audit_finding, label: "{{ __workload_audit_finding | split(':') | first }}"}
   run_once: true

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.filter._finding_lines import finding_lines
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.finding_lines import finding_lines
 
 FINDING = {"severity": "high", "kind": "Pod", "namespace": "shop", "name": "web", "rule": "root", "parts": ["a", "b"]}
 

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.filter._hardening_report import report
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import (
     RELEASES,
     SYSCTLS,
@@ -14,6 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.contr
     turned_on,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import SAKES, shipped
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_report import report
 
 TOPICS = shipped("controls")
 EVERY = turned_on(TOPICS, ())

@@ -11,11 +11,11 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.filter._locked_out import locked_out
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, Leaf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, host_signers, signer, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import compare_soundly, read_host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.kubelet_certificate import locked_out
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import TRUSTED_CLIENTS, StateFolder
 from cryptography.hazmat.primitives.asymmetric import ec
 

@@ -1,42 +1,14 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Filter _finding_lines: the new findings of an audit, for the output of a run."""
+"""The new findings of an audit, for the output of a run."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import place_words
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
-
-DOCUMENTATION = r"""
-name: _finding_lines
-short_description: "[INTERNAL] One line for each of the first new findings of an audit"
-version_added: 1.0.0
-author: Plainkube contributors (@plainkube)
-description:
-  - Internal. Do not use it in a task.
-options:
-  _input:
-    description: The findings of the workload audit or the Ingress audit, most severe first.
-    type: list
-    elements: dict
-    required: true
-"""
-
-EXAMPLES = r"""
-- name: List the new findings
-  ansible.builtin.debug:
-    msg: "{{ audit.findings | plainkube.cluster._finding_lines }}"
-"""
-
-RETURN = r"""
-_value:
-  description: At most 50 lines of limited length, and one that counts the rest.
-  type: list
-  elements: str
-"""
 
 LISTED = 50
 LONGEST = 600
@@ -55,10 +27,3 @@ def _line(finding: Mapping[str, Any]) -> str:
     parts = f" ({'; '.join(finding['parts'])})" if finding["parts"] else ""
     place = f" in {place_words(finding)}" if finding.get("file") else ""
     return f"{finding['severity']}: {finding['kind']} {name}{place}: {finding['rule']}{parts}"
-
-
-class FilterModule:
-    """Registers the filter."""
-
-    def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_finding_lines": finding_lines}

@@ -1,43 +1,16 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter _hardening_report."""
+"""The report of harden_hosts.yml: what each host does not meet, and why."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Callable
+from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of, paragraph
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import SAKES, shipped
-
-DOCUMENTATION = r"""
-name: _hardening_report
-short_description: "[INTERNAL] The controls and exceptions of hardened hosts, as text"
-version_added: 1.0.0
-author: Plainkube contributors (@plainkube)
-description:
-  - Says each thing once, with the hosts if it does not concern all of them.
-options:
-  _input:
-    description: The results of the module C(_harden) by host.
-    type: dict
-    required: true
-"""
-
-EXAMPLES = r"""
-- name: Show the report
-  ansible.builtin.debug:
-    msg: "{{ {inventory_hostname: __host_hardening_found} | plainkube.cluster._hardening_report }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The lines.
-  type: list
-  elements: str
-"""
 
 TURNED_OFF, FINDINGS = "Turned off by host_hardening_skip", "Needs your attention"
 
@@ -73,10 +46,3 @@ def _entries(result: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         yield TURNED_OFF, ", ".join(off)
     for finding in result["findings"]:
         yield FINDINGS, finding
-
-
-class FilterModule:
-    """Registers the filter."""
-
-    def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_hardening_report": report}

@@ -1,0 +1,74 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Filter _compute: calls a typed function of the collection by its name."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from importlib import import_module
+from typing import Any
+
+DOCUMENTATION = r"""
+name: _compute
+short_description: "[INTERNAL] Call a function of the collection"
+version_added: 1.1.0
+author: Plainkube contributors (@plainkube)
+description:
+  - Internal. The input is the function's first argument, and further arguments follow its name.
+positional: name
+options:
+  _input:
+    description: The first argument.
+    type: raw
+    required: true
+  name:
+    description: A key of C(FUNCTIONS) in this file.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show each address of a pool
+  ansible.builtin.debug:
+    msg: "{{ ['192.0.2.1-192.0.2.3'] | plainkube.cluster._compute('address_pool') }}"
+"""
+
+RETURN = r"""
+_value:
+  description: What the function returns.
+  type: raw
+"""
+
+PACKAGE = "ansible_collections.plainkube.cluster.plugins"
+# They are imported when they are used: ansible-doc must be able to list the filters without cryptography.
+FUNCTIONS = {
+    "address_pool": "module_utils._contract.load_balancer.pool",
+    "etcd_newcomers": "module_utils._etcd.members.newcomers",
+    "finding_lines": "module_utils._audit.finding_lines.finding_lines",
+    "firewall_rules": "module_utils._components.firewall_rules.ruleset",
+    "hardening_report": "plugin_utils._inputs.hardening_report.report",
+    "locked_out": "plugin_utils._pki.kubelet_certificate.locked_out",
+    "oidc_authenticators": "module_utils._contract.oidc.authenticators",
+    "oidc_groups_by_role": "module_utils._contract.oidc.groups_by_role",
+    "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
+    "text_values": "plugin_utils._text.yaml_text.text_values",
+    "wrong_signer": "plugin_utils._pki.kubelet_certificate.wrong_signer",
+}
+
+
+def function_named(name: str) -> Any:
+    """Return one of FUNCTIONS."""
+    module, _dot, function = FUNCTIONS[name].rpartition(".")
+    return getattr(import_module(f"{PACKAGE}.{module}"), function)
+
+
+def compute(value: Any, name: str, *arguments: Any) -> Any:
+    """Return what a function returns for a value and further arguments."""
+    return function_named(name)(value, *arguments)
+
+
+class FilterModule:
+    """Registers the filter."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"_compute": compute}

@@ -1,0 +1,22 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether a kubelet needs another client certificate than the one that preflight has found."""
+
+from __future__ import annotations
+
+from datetime import datetime, timezone
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer, is_locked_out
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+
+
+def locked_out(pem: str, state_dir: str) -> bool:
+    """Return whether the API servers no longer trust its issuer."""
+    now = datetime.now(timezone.utc)
+    return any(is_locked_out(StateFolder(state_dir), own, now) for own in x509.load_certificates(pem.encode())[:1])
+
+
+def wrong_signer(pem: str, state_dir: str) -> bool:
+    """Return whether it is from the signer that does not issue in this stage of a rotation."""
+    return any(has_wrong_signer(StateFolder(state_dir), own) for own in x509.load_certificates(pem.encode())[:1])
