@@ -50,8 +50,7 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
     """Install the missing packages, and return their names. lists: names by family. Raises PackageError."""
     family = _family()
     names = sorted(set(packages_io.names_for(FAMILIES[family], lists)))
-    installed = packages_io.installed(family, names)
-    missing = [name for name in names if name not in installed]
+    missing = missing_packages(family, names)
     if not missing or check_mode:
         return missing
     before = _all_installed(family)
@@ -63,8 +62,27 @@ def install(lists: Sequence[Mapping[str, Sequence[str]]], check_mode: bool) -> l
         _with_dnf(missing)
     if units:
         _run("systemctl", "disable", "--now", *units)
-    # The database does not know a name with a version, or one that another package provides.
+    # The database does not know a name with a version.
     return missing if _all_installed(family) != before else []
+
+
+def missing_packages(family: str, names: Sequence[str]) -> list[str]:
+    """Return the names that no installed package has or provides. Raises PackageError.
+
+    A package often conflicts with the one whose name it provides, as Docker's containerd.io does with runc.
+    """
+    installed = packages_io.installed(family, names)
+    others = [name for name in names if name not in installed]
+    provided = _provided(family) if others else set()
+    return [name for name in others if name not in provided]
+
+
+def _provided(family: str) -> set[str]:
+    if family != "debian":
+        return set(_run("rpm", "--query", "--all", "--queryformat=[%{PROVIDENAME}\n]").split())
+    shown = _run("dpkg-query", "--show", "--showformat=${db:Status-Status} ${Provides}\n")
+    lists = re.findall(r"^installed (.+)", shown, re.MULTILINE)
+    return {relation.split()[0] for listed in lists for relation in listed.split(",")}
 
 
 @contextmanager

@@ -31,6 +31,7 @@ class Host:
         if step in self.failing:
             raise PackageError(f"{' '.join(argv)}: E: {step} has failed")
         if step == "install":
+            assert "--no-remove" in argv
             self.packages = sorted({*self.packages, *(name.partition("=")[0] for name in argv[argv.index("--") + 1 :])})
         return ""
 
@@ -77,6 +78,17 @@ def test_an_haproxy_that_was_there_keeps_running(host: Host) -> None:
 
 def test_a_name_with_a_version_is_no_change_if_it_is_installed(host: Host) -> None:
     assert install([{"Debian": ["socat=1.7"]}], check_mode=False) == []
+
+
+@pytest.mark.parametrize(
+    ("system", "answer"), [("debian", "installed other, haproxy (= 3)"), ("rhel", "other\nhaproxy")]
+)
+def test_a_package_that_provides_the_name_is_accepted(
+    host: Host, monkeypatch: pytest.MonkeyPatch, system: str, answer: str
+) -> None:
+    monkeypatch.setattr(installing_io, "text_of", lambda path: f"ID={system}\n")
+    monkeypatch.setattr(installing_io.commands, "output", lambda *arguments: answer)
+    assert install([{"Debian": ["haproxy", "kmod"], "RedHat": ["haproxy", "kmod"]}], check_mode=True) == ["kmod"]
 
 
 def test_an_interrupted_installation_is_finished_first(host: Host, tmp_path: Path) -> None:
