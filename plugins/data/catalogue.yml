@@ -17,6 +17,7 @@
 #            replace: versions of dependencies whose required versions are not available; stubs: modules that are not published
 # version_of component in the matrix whose version this artifact has, by default its own name
 # on_demand  true: only fetched if requested (--only) or with --all, and not for each version of Kubernetes
+# for_tests  true: of no use to a cluster, so not even fetched with --all
 
 architectures: [amd64, arm64]
 
@@ -193,6 +194,7 @@ artifacts:
   - names: [versitygw]
     versions: ["1.8.0"]
     on_demand: true
+    for_tests: true
     kind: file
     file: linux/{arch}/versitygw
     build:
@@ -204,6 +206,7 @@ artifacts:
   - names: [rest-server]
     versions: ["0.14.0"]
     on_demand: true
+    for_tests: true
     kind: file
     file: linux/{arch}/rest-server
     build:

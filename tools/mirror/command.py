@@ -9,12 +9,17 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import CATALOGUE, Artifact, load
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
+    CATALOGUE,
+    Artifact,
+    entries,
+    load,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
-from mirror.fill import CACHE, HOST_ARCH, Mirror, alone, fill
+from mirror.fill import CACHE, HOST_ARCH, Mirror, alone, fill, out_of_reach
 from mirror.pins import as_yaml, checksums
 from mirror.planning import select, with_asked
 from mirror.progress import size
@@ -45,10 +50,15 @@ def main(arguments: Sequence[str]) -> int:
         everything = options.all or (options.command != "fill" and not options.kubernetes and not options.only)
         versions = options.kubernetes or kubernetes_versions(catalogue)[:1]
         artifacts = select(catalogue, versions, options.only, options.arch or [HOST_ARCH], everything)
+        if options.command == "fill" and not options.only:
+            artifacts = [artifact for artifact in artifacts if not entries(catalogue)[artifact.name].get("for_tests")]
         return int(options.run(Mirror(options.mirror), artifacts, options))
     except PlainkubeError as error:
         print(f"tools/artifacts: {error}", file=sys.stderr)
         return 2
+    except OSError as error:
+        print(f"tools/artifacts: {error}. Fix that, and run it again to continue", file=sys.stderr)
+        return 1
     except KeyboardInterrupt:
         print("tools/artifacts: interrupted. Run it again to continue", file=sys.stderr)
         return 130
@@ -107,6 +117,12 @@ def _parser() -> argparse.ArgumentParser:
 
 def _fill(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Namespace) -> int:
     faults: list[str] = []
+    left_out: list[str] = []
+    if options.all and not options.only:
+        # An optional component that cannot be had must not keep all the others out of the mirror.
+        reasons = ["" if mirror.checksum(artifact) else out_of_reach(artifact, options.how) for artifact in artifacts]
+        left_out = [f"Left out for {artifact.arch}: {reason}" for artifact, reason in zip(artifacts, reasons) if reason]
+        artifacts = [artifact for artifact, reason in zip(artifacts, reasons) if not reason]
     if options.dry_run:
         faults = fill(mirror, artifacts, options.how, dry_run=True)
     # If nothing is missing, do not wait for another fill.
@@ -118,7 +134,10 @@ def _fill(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Names
     if faults:
         return 1
     if not options.dry_run:
-        print(f"All {len(artifacts)} artifacts are in the mirror {mirror.folder}.")
+        count = f"{len(artifacts)} of {len(artifacts) + len(left_out)}" if left_out else f"All {len(artifacts)}"
+        print(f"{count} artifacts are in the mirror {mirror.folder}.")
+    for line in left_out:
+        print(line)
     return 0
 
 
@@ -131,7 +150,8 @@ def _list(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Names
             state = f"{size(mirror.path(artifact).stat().st_size)}, " + (
                 f"built from {built}" if built else "downloaded"
             )
-        proof = "pinned" if artifact.sha256 else ("published" if artifact.published else "registry")
+        proofs = {"pinned": artifact.sha256, "published": artifact.published, "registry": artifact.reference}
+        proof = next((name for name, known in proofs.items() if known), "source")
         print(f"{artifact.name:24} {artifact.version:8} {artifact.arch:6} {artifact.kind:8} {proof:10} {state}")
     return 0
 

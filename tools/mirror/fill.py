@@ -16,7 +16,6 @@ import subprocess
 import tempfile
 import threading
 import time
-import urllib.parse
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
@@ -37,12 +36,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io i
 from mirror import oci, recipes
 from mirror.forecast import forecast
 from mirror.progress import Progress, size
+from mirror.publishers import image_source, source_host, unreachable_hosts
 from mirror.recipes import Build
 
 HOST_ARCH = ARCHITECTURES.get(platform.machine(), platform.machine())
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube"
 DOWNLOADS = 4  # in parallel; more do not make a connection faster
-PROBE_SECONDS = 5
 HEARTBEAT_SECONDS = 30
 GO_WANTED = (1, 26)
 
@@ -72,12 +71,12 @@ class Mirror:
             return _beside(self.path(artifact), ".built").read_text().strip()
         return ""
 
-    def publish(self, artifact: Artifact, write: Callable[[BinaryIO], None], built: str = "", mode: int = 0o644) -> int:
+    def publish(self, artifact: Artifact, write: Callable[[BinaryIO], None], built: str = "") -> int:
         """Create the artifact's file by calling `write`, then publish it with its checksum. Returns its size."""
         path = self.path(artifact)
         path.parent.mkdir(parents=True, exist_ok=True)
         _beside(path, ".sha256").unlink(missing_ok=True)
-        with _replacing(path, mode) as stream:
+        with _replacing(path, 0o755 if artifact.kind == "file" else 0o644) as stream:
             write(stream)
         note = _beside(path, ".built")
         if built:
@@ -109,33 +108,6 @@ def _replacing(path: Path, mode: int) -> Iterator[BinaryIO]:
 
 
 # Downloads
-
-
-def unreachable_hosts(artifacts: Sequence[Artifact]) -> dict[str, str]:
-    """Request a small file from each publisher's host. Returns those that do not serve it, with the reason."""
-    samples: dict[str, str] = {}
-    for artifact in artifacts:
-        url = artifact.published or f"https://{artifact.reference.split('/')[0]}/v2/"
-        samples.setdefault(_host(url), url)
-
-    def probe(url: str) -> str:
-        try:
-            fetch_text(url, PROBE_SECONDS)
-        except DownloadError as error:
-            return "" if error.status == 401 else str(error)  # the registry answers, but requires a token
-        return ""
-
-    with ThreadPoolExecutor(max(1, len(samples))) as pool:
-        return {host: reason for host, reason in zip(samples, pool.map(probe, samples.values())) if reason}
-
-
-def _host(url: str) -> str:
-    return urllib.parse.urlsplit(url).netloc
-
-
-def source_host(artifact: Artifact) -> str:
-    """Return the host from which the artifact is downloaded."""
-    return _host(artifact.published) or artifact.reference.split("/")[0]
 
 
 def download(artifact: Artifact, mirror: Mirror) -> str:
@@ -174,12 +146,11 @@ def _download_image(artifact: Artifact, mirror: Mirror) -> str:
     temporary = _beside(path, ".pulled")
     temporary.unlink(missing_ok=True)
     command = ["skopeo", "copy", "--quiet", "--override-os", "linux", "--override-arch", artifact.arch]
-    # skopeo accepts either a tag or a digest, not both.
-    digest = artifact.image.get("digests", {}).get(artifact.version)
-    source = f"{artifact.reference.rpartition(':')[0]}@{digest}" if digest else artifact.reference
-    command += [f"docker://{source}", f"oci-archive:{temporary}:{artifact.reference}"]
+    source = image_source(artifact)
+    # Without the folder, because skopeo would end the path at a colon.
+    command += [f"docker://{source}", f"oci-archive:{temporary.name}:{artifact.reference}"]
     try:
-        result = subprocess.run(command, capture_output=True, text=True, check=False)
+        result = subprocess.run(command, cwd=path.parent, capture_output=True, text=True, check=False)
         if result.returncode:
             raise FillError(f"{artifact.title}: skopeo cannot copy {source}: {result.stderr.strip()[-400:]}")
 
@@ -198,7 +169,7 @@ def _download_image(artifact: Artifact, mirror: Mirror) -> str:
 def missing_tools(builds: Sequence[Build], images: Sequence[Artifact] = ()) -> list[str]:
     """Return a message for each missing program or library, for these builds and for pulling these images."""
     faults = []
-    if builds:
+    if any(build.modules for build in builds):
         faults += _go_faults()
     packages = set()
     for build in builds:
@@ -429,7 +400,7 @@ class Builder:
             else:
                 oci.write_tar_gz(stream, self._archive_entries(build, artifact, out))
 
-        return self.mirror.publish(artifact, write, built, 0o755 if artifact.kind == "file" else 0o644)
+        return self.mirror.publish(artifact, write, built)
 
     def _archive_entries(self, build: Build, artifact: Artifact, out: Path) -> Iterator[oci.Entry]:
         for name in artifact.build["packages"]:
@@ -450,6 +421,25 @@ def _default_name(package: str) -> str:
 # Filling the mirror
 
 
+def wrong_way(artifact: Artifact, how: str) -> str:
+    """Return why the catalogue does not offer an artifact in this way, empty if it does."""
+    if not source_host(artifact) and not artifact.build:
+        return f"{artifact.title} has no url, image or build in the catalogue"
+    if how == "download" and not source_host(artifact):
+        return f"{artifact.title} can only be built from source: use --how auto"
+    if how == "go" and not artifact.build:
+        return f"{artifact.title} can only be downloaded: use --how auto"
+    return ""
+
+
+def out_of_reach(artifact: Artifact, how: str) -> str:
+    """Return why this machine cannot get an artifact even if every publisher answers, empty if it can."""
+    if fault := wrong_way(artifact, how):
+        return fault
+    lacking = [] if source_host(artifact) else missing_tools(recipes.group_builds([artifact]))
+    return f"{artifact.title} can only be built from source: {'; '.join(lacking)}" if lacking else ""
+
+
 def fill(mirror: Mirror, artifacts: Sequence[Artifact], how: str, dry_run: bool = False) -> list[str]:
     """Add missing artifacts to the mirror. `how` is download, go or auto. Returns all errors.
 
@@ -459,6 +449,8 @@ def fill(mirror: Mirror, artifacts: Sequence[Artifact], how: str, dry_run: bool 
     missing = [artifact for artifact in artifacts if not mirror.checksum(artifact)]
     if len(missing) < len(artifacts):
         progress.say(f"{len(artifacts) - len(missing)} already in {mirror.folder}", len(artifacts) - len(missing))
+    if faults := [fault for artifact in missing if (fault := wrong_way(artifact, how))]:
+        return list(dict.fromkeys(faults))
     to_download, to_build = _divide(missing, how, progress)
     builds = recipes.group_builds(to_build)
     for line in forecast(to_download, builds):
@@ -501,8 +493,17 @@ def _divide(missing: Sequence[Artifact], how: str, progress: Progress) -> tuple[
         return list(missing), []
     if how == "go":
         return [], list(missing)
-    silent = unreachable_hosts(missing)
+    to_build = [artifact for artifact in missing if not source_host(artifact)]
+    either = [artifact for artifact in missing if source_host(artifact) and artifact.build]
+    images = [artifact for artifact in either if artifact.kind == "image"]
+    if images and not shutil.which("skopeo"):
+        either = [artifact for artifact in either if artifact not in images]
+        # If they cannot be built either, the user is asked for skopeo, which is easier to get than Go.
+        if not missing_tools(recipes.group_builds(images)):
+            progress.say("skopeo is not installed, so images are built from source instead of pulled")
+            to_build += images
+    silent = unreachable_hosts(either)
     for host, reason in silent.items():
         progress.say(f"{host} does not answer, so what it serves is built from Go modules instead ({reason})")
-    to_build = [a for a in missing if source_host(a) in silent or (a.kind == "image" and not shutil.which("skopeo"))]
-    return [artifact for artifact in missing if artifact not in to_build], to_build
+    to_build += [artifact for artifact in either if source_host(artifact) in silent]
+    return [a for a in missing if a not in to_build], [a for a in missing if a in to_build]

@@ -387,7 +387,7 @@ def test_a_new_patch_release_is_pinned_and_filled_by_what_its_publisher_says(
     entries(catalogue)["kubelet"].update(
         url=web.url + "/{version}/{name}", published=web.url + "/{version}/{name}.sha256"
     )
-    (tmp_path / "catalogue.json").write_text(json.dumps(catalogue))
+    (tmp_path / "catalogue.json").write_text(json.dumps(catalogue).replace("https://", f"{web.url}/"))
     asked = ["--catalogue", str(tmp_path / "catalogue.json"), "--mirror", str(tmp_path / "m"), "--arch", "amd64"]
     only = ["--only", "kubelet=1.37.99"]
     assert command.main(["pin", *asked, *only]) == 0
