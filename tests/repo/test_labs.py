@@ -6,10 +6,14 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+import yaml
+from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab import kernel
 from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab.cli import read_inventory
 
 CHECKOUT = Path(__file__).resolve().parents[2]
@@ -22,6 +26,26 @@ def test_labs_have_names_and_networks_of_their_own() -> None:
     assert [lab.name for lab in labs] == [*(path.parent.name for path in scenarios), *(path.name for path in others)]
     networks = [lab.subnet for lab in labs]
     assert len(networks) == len(set(networks))
+
+
+@pytest.mark.parametrize(("swap", "cgroup_v1"), [(True, False), (False, True)])
+def test_the_overrides_follow_the_machine(swap: bool, cgroup_v1: bool, tmp_path: Path) -> None:
+    (tmp_path / "swaps").write_text("Filename Type Size Used Priority\n" + "/dev/sda3 partition 8 0 -2\n" * swap)
+    if not cgroup_v1:
+        (tmp_path / "cgroup.controllers").touch()
+    text = (CHECKOUT / "inventories/lab/group_vars/all/overrides.yml").read_text()
+    (tmp_path / "overrides.yml").write_text(re.sub("/proc/|/sys/fs/cgroup/", f"{tmp_path}/", text))
+    that = f"preflight_allow_swap is sameas {swap} and preflight_allow_cgroup_v1 is sameas {cgroup_v1}"
+    command = [Path(sys.executable).with_name("ansible"), "localhost", "-i,", f"-e@{tmp_path}/overrides.yml"]
+    done = subprocess.run(
+        [*command, "-m", "assert", "-a", f"that='{that}'"], capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_the_lab_loads_the_modules_that_a_host_would() -> None:
+    default = yaml.safe_load((CHECKOUT / "roles/host/defaults/main.yml").read_text())["host_kernel_modules"]
+    assert set(kernel.inspect().modules) == set(re.findall(r"'(\w+)'", default))
 
 
 def artifacts_of(inventory: str, *options: str) -> set[str]:

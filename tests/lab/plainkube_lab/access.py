@@ -141,7 +141,8 @@ def ssh_command(node: Node, *command: str) -> list[str]:
 
 def installing(package: str) -> str:
     """Return the command that installs a package which a test needs on a node, and the cluster does not."""
-    return f"dpkg --status {package} || (apt-get update && apt-get install --yes --no-install-recommends {package})"
+    install = f"apt-get install --yes --no-install-recommends --no-remove {package}"
+    return f"dpkg --status {package} || (apt-get update && {install})"
 
 
 def answers_ssh(node: Node) -> bool:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The command line: create, status, restart, destroy."""
+"""The command line: check, create, status, restart, destroy."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from . import machines, podman
+from . import forwarding, kernel, machines, podman
 from .access import answers_ssh, lab_folder, prepare_identities, ssh_command, system_state, wait_until_ready
 from .images import ensure_container_image, ensure_machine_image, remove_images
 from .model import Lab, LabError, Node, parse_inventory
-from .system import locked, run, say, warn
+from .system import find_program, locked, run, say, warn
 
 # Boot timeouts in seconds. Software emulation is slow on a busy machine.
 DEADLINES = {"container": 120, "vm": 600}
@@ -26,7 +26,7 @@ NEEDS = {
     "container": {
         "iptables": "iptables",
         "mmdebstrap": "mmdebstrap",
-        "netavark": "/usr/lib/podman/netavark",
+        "netavark": forwarding.NETAVARK,
         "openssh-client": "ssh-keygen",
         "podman": "podman",
         "runc": "runc",
@@ -46,10 +46,11 @@ def main(arguments: list[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
     for name, text in (
+        ("check", "say what this machine lacks for a cluster in the lab, and what create will change on it"),
         ("create", "create and start missing nodes, and wait until all nodes are up"),
         ("status", "show the nodes; exits with 1 if a node is not up"),
         ("restart", "restart nodes"),
-        ("destroy", "remove the lab's containers, machines, volumes and network"),
+        ("destroy", "remove the lab's containers, machines, volumes, network and firewall rules"),
     ):
         command = commands.add_parser(name, help=text, description=text)
         command.add_argument(
@@ -63,7 +64,9 @@ def main(arguments: list[str] | None = None) -> int:
     try:
         lab = read_inventory(options.inventory)
         check_needs(lab)
-        if options.command == "create":
+        if options.command == "check":
+            check(lab)
+        elif options.command == "create":
             create(lab)
         elif options.command == "status":
             return status(lab)
@@ -98,9 +101,8 @@ def check_needs(lab: Lab) -> None:
     """Raises LabError with one line for each missing package."""
     faults = []
     packages = {package: file for node in lab.nodes for package, file in NEEDS[node.kind].items()}
-    path = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
     for package, file in sorted(packages.items()):
-        if not shutil.which(file, path=path):
+        if not find_program(file):
             faults.append(f"{file} is missing: apt-get install {package}")
     if os.geteuid() != 0:
         faults.append(
@@ -110,9 +112,19 @@ def check_needs(lab: Lab) -> None:
         raise LabError("\n".join(faults))
 
 
+def check(lab: Lab) -> None:
+    """Describe this machine without changing it. Raises LabError with one line for each obstacle."""
+    found = kernel.inspect()
+    for note in (*kernel.notes(found), *forwarding.notes(lab)):
+        say(note)
+    if faults := [*kernel.obstacles(found, lab), *forwarding.obstacles()]:
+        raise LabError("\n".join(faults))
+
+
 def create(lab: Lab) -> None:
     begin = time.monotonic()
     with locked(lab_folder(lab.name) / "lock"):
+        kernel.load_modules(kernel.inspect())
         prepare_identities(lab)
         present = podman.containers(lab.name) if lab.of_kind("container") else {}
         to_make = [node for node in lab.of_kind("container") if node.name not in present]
@@ -137,6 +149,7 @@ def create(lab: Lab) -> None:
             say(f"{node.name}: starting a {node.suite} virtual machine at {node.address}")
             machines.start(node)
         connect_machines(lab)
+        forwarding.allow(lab)
         wait(list(lab.nodes))
     started = len(to_make) + len(to_start) + len(machines_to_start)
     what = f"{started} of {len(lab.nodes)} nodes started" if started else f"all {len(lab.nodes)} nodes were up already"
@@ -213,6 +226,7 @@ def destroy(lab: Lab, images: bool) -> None:
         removed = machines.remove(lab.name)
         if shutil.which("podman"):
             removed += podman.remove(lab.name)
+        forwarding.remove(lab)
         shutil.rmtree(lab_folder(lab.name))
     if images:
         remove_images()

@@ -40,6 +40,7 @@ class Node:
     cpus: int = 2
     address_ipv6: str = ""
     sudo_asks: bool = False
+    allows_swap: bool = False
 
     @property
     def container(self) -> str:
@@ -140,6 +141,8 @@ def _parse_host(lab: str, host: str, variables: dict[str, Any]) -> tuple[Node | 
         cpus=number("lab_cpus", 2, 1, 64),
         address_ipv6=address_ipv6,
         sudo_asks=bool(variables.get("lab_sudo_asks")),
+        # A template counts as true: ansible-inventory does not evaluate it.
+        allows_swap=bool(variables.get("preflight_allow_swap")),
     )
     return (None if faults else node), faults
 

@@ -1,7 +1,7 @@
 ---
 # Settings for containers that share a kernel. Your own hosts need none of these.
 
-# The kernel has all modules built in, and there is no module folder.
+# Containers have no module folder: tests/lab/lab.py loads the modules on the machine.
 host_kernel_modules: []
 # These keys apply to the whole machine, so the lab does not change them.
 host_sysctls:
@@ -12,8 +12,9 @@ host_sysctls:
   vm.overcommit_memory: ""
   vm.panic_on_oom: ""
 
-# The machine has cgroup v1.
-preflight_allow_cgroup_v1: true
+# Containers have the swap and the cgroup version of the machine, which is also the controller.
+preflight_allow_swap: "{{ lookup('ansible.builtin.file', '/proc/swaps').splitlines() | length > 1 }}"
+preflight_allow_cgroup_v1: "{{ '/sys/fs/cgroup/cgroup.controllers' is not ansible.builtin.exists }}"
 # The clock belongs to the machine, so containers cannot run a time service.
 preflight_expect_time_service: false
 node_fail_cgroup_v1: false
