@@ -286,9 +286,9 @@ elsewhere:
     - tools/artifacts pin --only containerd=2.3.9
     - tools/artifacts fill --kubernetes 1.37.9
     - tools/artifacts fill --mirror <directory>
-  tests/unit/tools/test_artifacts_tool.py::test_several_releases_share_and_everything_is_more:
+  tests/integration/test_downloads.py::test_the_guide_fills_and_pins_a_mirror_that_hosts_accept:
     - tools/artifacts fill --all --mirror /media/mirror
-  tests/unit/tools/test_artifacts_tool.py::test_what_is_on_demand_comes_only_when_it_is_named:
+  tests/unit/tools/test_ways_to_fill.py::test_every_entry_is_planned_or_refused_with_a_reason:
     - tools/artifacts fill --only flannel
     - tools/artifacts fill --only nginx-ingress
   tests/molecule/test_network.py::test_pods_of_every_other_node_have_a_way:

@@ -70,9 +70,19 @@ def test_downloads_and_builds_are_announced_before_anything_is_created(monkeypat
     monkeypatch.setattr(tool, "prepare", lambda *arguments, **options: None)
     monkeypatch.setattr(tool, "describe", lambda inventory: {"artifacts": ["runc=1.4.3", "traefik=3.7.10"]})
     monkeypatch.setattr(tool, "Job", lambda command: pytest.fail("the fill started first"))
-    monkeypatch.setattr(tool.Phases, "run", lambda self, title, command: sys.exit(" ".join(map(str, command))))
+    monkeypatch.setattr(
+        tool.Phases, "run", lambda self, title, command: "check" in command or sys.exit(" ".join(map(str, command)))
+    )
     with pytest.raises(SystemExit, match=r"--how auto --only runc=1\.4\.3 --only traefik=3\.7\.10 --dry-run$"):
         tool.up(CHECKOUT / "inventories/lab", "auto")
+
+
+def test_a_lab_without_root_is_refused_before_anything_is_installed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    monkeypatch.setattr(sys, "argv", ["cluster", "up"])
+    monkeypatch.setattr(tool, "up", lambda *arguments: pytest.fail("it has started"))
+    with pytest.raises(SystemExit, match="A lab needs root"):
+        tool.main()
 
 
 def test_a_job_shows_its_output_when_it_is_waited_for(capfdbinary: pytest.CaptureFixture[bytes]) -> None:
