@@ -7,7 +7,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from etcd_servers import V3_7, EtcdServers, Pki, cluster
+from etcd_servers import V3_3, V3_4, V3_5, V3_5_OLD, V3_7, EtcdServers, Pki, cluster
+
+
+def pytest_itemcollected(item: pytest.Function) -> None:
+    """Leave the repetitions of a test with versions before 3.6 to make faults."""
+    parameters = item.callspec.params.values() if hasattr(item, "callspec") else ()
+    if any(value in (V3_3, V3_4, V3_5_OLD, V3_5) for value in parameters):
+        item.add_marker("old_etcd")
 
 
 @pytest.fixture(scope="session")

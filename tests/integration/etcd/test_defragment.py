@@ -143,6 +143,7 @@ def test_learners_are_left_alone(tmp_path: Path) -> None:
     assert reasons == {"m0": "", "learner": "it is a learner"}
 
 
+@pytest.mark.old_etcd
 def test_a_version_that_does_not_tell_its_use_is_left_alone(tmp_path: Path) -> None:
     with cluster(V3_3, members=1, folder=tmp_path) as servers:
         answer = run(servers, min_size=0)

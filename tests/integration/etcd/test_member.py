@@ -157,6 +157,7 @@ def test_a_learner_that_does_not_start_is_not_promoted(tmp_path: Path) -> None:
         assert do(servers, state="absent", peer_urls=["http://127.0.0.1:9"])["changed"] is True
 
 
+@pytest.mark.old_etcd
 def test_without_learners_a_member_is_added_with_its_vote(tmp_path: Path) -> None:
     with cluster(V3_3, folder=tmp_path) as servers:
         new = servers.add("m3")

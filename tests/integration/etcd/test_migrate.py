@@ -94,9 +94,17 @@ def lease_left(cluster: OldCluster, key: str) -> int:
 
 
 class TestUnderAWriter:
-    @pytest.mark.parametrize(("version", "target"), [(V3_3, V3_5), (V3_4, V3_6), (V3_5_OLD, V3_7)])
-    def test_no_key_is_lost_or_changed(self, version: str, target: str) -> None:
-        with old_cluster(version, target) as cluster:
+    @pytest.mark.parametrize(
+        "versions",
+        [
+            pytest.param((V3_3, V3_5), marks=pytest.mark.old_etcd),
+            (V3_4, V3_6),
+            pytest.param((V3_5_OLD, V3_7), marks=pytest.mark.old_etcd),
+        ],
+        ids="-".join,
+    )
+    def test_no_key_is_lost_or_changed(self, versions: tuple[str, str]) -> None:
+        with old_cluster(*versions) as cluster:
             fill(cluster)
             cluster.fill(2000)
             before = cluster.old_keys()

@@ -236,6 +236,7 @@ def test_the_manifest_says_of_which_cluster_a_file_is(three: EtcdServers, taken:
     untouched(three)
 
 
+@pytest.mark.old_etcd
 def test_two_minor_releases_at_once_are_refused(three: EtcdServers, tmp_path: Path) -> None:
     with cluster(V3_5, members=1, folder=tmp_path) as old:
         old.put("/a", "1")

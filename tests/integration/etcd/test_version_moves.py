@@ -93,9 +93,9 @@ def agreed(servers: EtcdServers) -> dict[str, Any] | None:
     return found if found["data_agree"] and found["quorum"]["healthy"] == len(servers.members) else None
 
 
-@pytest.fixture
-def old(tmp_path: Path) -> Iterator[EtcdServers]:
-    with cluster(V3_4, folder=tmp_path) as servers:
+@pytest.fixture(params=[V3_4, V3_6])
+def old(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[EtcdServers]:
+    with cluster(request.param, folder=tmp_path) as servers:
         yield servers
 
 
@@ -110,9 +110,10 @@ def forget_the_old_store(servers: EtcdServers) -> None:
         servers.put("/again", str(number))
 
 
-def test_from_3_4_to_3_7_and_back_to_3_6_with_a_writer(old: EtcdServers) -> None:
+def test_up_to_3_7_and_back_to_3_6_with_a_writer(old: EtcdServers) -> None:
     old.fill(300)
-    for version, kind in [(V3_5, "up"), (V3_6, "up"), (V3_7, "up"), (V3_6, "down")]:
+    to_3_6 = [(V3_5, "up"), (V3_6, "up")] if old.version == V3_4 else []
+    for version, kind in [*to_3_6, (V3_7, "up"), (V3_6, "down")]:
         if version == V3_6 and kind == "up":
             forget_the_old_store(old)
         more = {"allow_downgrade": kind == "down", "data_dir": str(old.member(0).data_dir)}
@@ -130,6 +131,7 @@ def test_from_3_4_to_3_7_and_back_to_3_6_with_a_writer(old: EtcdServers) -> None
     assert {member["version"] for member in info(old)["members"]} == {V3_6}
 
 
+@pytest.mark.old_etcd
 def test_what_is_refused_and_left_as_it_is(tmp_path: Path) -> None:
     with cluster(V3_5_OLD, folder=tmp_path, enable_v2="true") as servers:
         servers.put_v2("/old", "content")
