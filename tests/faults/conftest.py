@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Lab fixtures for fault tests. Each module's lab is created before its first test and destroyed after its last.
 
-Set LAB_INVENTORY to use another lab for the cluster and keep it afterwards. FAULTS=all runs every case.
+Set LAB_INVENTORY to use another lab for the cluster and keep it afterwards. KEEP keeps a lab whose setup has failed.
+FAULTS=all runs every case, as make faults does.
 """
 
 from __future__ import annotations
@@ -11,11 +12,12 @@ import os
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 import watched
-from faults_lab import ALL, CHECKOUT, FOLDER, Lab, api_at, wait_for
+from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, Lab, api_at, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing
 
@@ -35,6 +37,17 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = [item for item in items if item not in long]
 
 
+@pytest.fixture(scope="module", autouse=True)
+def no_lab_is_left() -> Iterator[None]:
+    """Destroy the labs that remain at the end of a file: pytest does not clean up after a fixture whose setup fails."""
+    yield
+    if os.environ.get("LAB_INVENTORY") or os.environ.get("KEEP"):
+        return
+    with ExitStack() as even_after_errors:
+        for left in CREATED.values():
+            even_after_errors.callback(left.lab, "destroy")
+
+
 @pytest.fixture(scope="module")
 def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     """A running, verified cluster: three hosts with all roles plus a worker, or the module's INVENTORY."""
@@ -47,7 +60,11 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
             cwd=CHECKOUT,
             check=True,
         )
-    found.lab("create")
+    if given:
+        found.lab("create")
+    else:
+        # A killed run leaves its lab in the middle of a fault.
+        found.renew()
     if "monitoring" in found.groups:
         watched.prepare(found)
     found.converge()

@@ -55,6 +55,8 @@ ENCODED_KEYS = [
 ]
 LOST_LEASE = re.compile(r"failed to renew lease.*deadline exceeded", re.IGNORECASE)
 RECAP = re.compile(r"^(\S+)\s+: ok=\d+\s+changed=(\d+)", re.MULTILINE)
+# The labs that this process has created and not destroyed yet, by name.
+CREATED: dict[str, Lab] = {}
 
 
 @dataclass(frozen=True)
@@ -127,9 +129,14 @@ class Lab:
 
     def lab(self, verb: str, *words: str) -> None:
         """Run tests/lab/lab.py."""
+        if verb == "create":
+            # A creation that fails may have started some hosts.
+            CREATED[self.description.name] = self
         command = [sys.executable, str(CHECKOUT / "tests/lab/lab.py"), verb, "--inventory", str(self.inventory), *words]
         done = subprocess.run(command, capture_output=True, text=True, timeout=RUN_AT_MOST, check=False)
         assert done.returncode == 0, done.stdout + done.stderr
+        if verb == "destroy":
+            CREATED.pop(self.description.name, None)
 
     def renew(self) -> None:
         """Recreate all hosts from scratch."""

@@ -33,8 +33,9 @@ from faults_lab import (
 from plainkube_lab.system import cache_folder
 
 # The released commits, and the Kubernetes that each installs.
-RELEASES = {"503e27b5": "1.37.1", "c5ab7aa2": "1.37.3"}
+RELEASES = {"503e27b5": "1.37.1", "c5ab7aa2": "1.37.3", "7a97ed52": "1.37.3"}
 # The labs of these releases had the packages in their image, with both services disabled.
+PREPARED = ("503e27b5", "c5ab7aa2")
 PREPARE = """
 set -e
 export DEBIAN_FRONTEND=noninteractive
@@ -77,7 +78,7 @@ def lab(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]
     assert found.description.name == "faults-update"
     found.renew()
     try:
-        for host in found.nodes:
+        for host in found.nodes if release in PREPARED else ():
             found.ssh(host, PREPARE, timeout=RUN_AT_MOST)
         with backup_store(found, tmp_path_factory.mktemp("store")) as repository:
             add_to_inventory(

@@ -1,0 +1,103 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""make faults: run the fault tests file by file with all their cases, and record each file that passes.
+
+Files that have passed on this code are left out. The others run in the order of their last pass, oldest first. So the
+command goes on where it stopped, even after a commit with a fix.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from xml.etree import ElementTree
+
+import fault_passes
+from fault_passes import FOLDER, PAGE, RECORD, git
+
+CHECKOUT = Path(__file__).resolve().parent.parent
+# With these variables, a file may run on another lab than its own, or only in part.
+OVERRIDES = ("KEEP", "LAB_INVENTORY", "PYTEST_ADDOPTS")
+PASSED, FAILED = "passed", "FAILED"
+
+
+def changes_since(commit: str) -> list[str]:
+    """Return the files in which the checkout differs from a commit, except those that record passes."""
+    changed = git(CHECKOUT, "diff", "--name-only", commit, "--", f":!{RECORD}", f":!{PAGE}")
+    code = ("playbooks", "plugins", "roles", "tests", "tools")
+    return changed + git(CHECKOUT, "ls-files", "--others", "--exclude-standard", "--", *code)
+
+
+def due(passes: dict[str, str]) -> list[str]:
+    """Return the files that have not passed on this code. Those without a pass come first, then the oldest."""
+    ages = {commit: age for age, commit in enumerate(git(CHECKOUT, "rev-list", "--topo-order", "HEAD"))}
+    current = {commit for commit in ages.keys() & passes.values() if not changes_since(commit)}
+    names = [name for name in fault_passes.files(CHECKOUT) if passes.get(name) not in current]
+    return sorted(names, key=lambda name: -ages.get(passes.get(name, ""), len(ages)))
+
+
+def doubt(commit: str) -> str:
+    """Return why a pass would not count for a commit, or an empty text if it would."""
+    reasons = [f"{name} is set" for name in OVERRIDES if os.environ.get(name)]
+    reasons += [f"{name} differs from commit {commit[:8]}" for name in changes_since(commit)]
+    return reasons[0] if reasons else ""
+
+
+def run_pytest(name: str, report: Path) -> int:
+    """Run all cases of a file, and return the exit status."""
+    command = [sys.executable, "-m", "pytest", f"--junitxml={report}", f"{FOLDER}/{name}"]
+    with subprocess.Popen(command, cwd=CHECKOUT, env={**os.environ, "FAULTS": "all"}) as process:
+        try:
+            return process.wait()
+        except KeyboardInterrupt:
+            # pytest has got the signal too, and is destroying its lab.
+            process.wait()
+            sys.exit(f"\nInterrupted in {name}. To go on, run the same command again.")
+
+
+def run_file(name: str) -> str:
+    """Run a file, record it if it passes whole, and return its result."""
+    (commit,) = git(CHECKOUT, "rev-parse", "HEAD")
+    if reason := doubt(commit):
+        print(f"A pass will not be recorded: {reason}.", flush=True)
+    with tempfile.TemporaryDirectory() as folder:
+        report = Path(folder, "report.xml")
+        if run_pytest(name, report) != 0:
+            return FAILED
+        if ElementTree.parse(report).find(".//skipped") is not None:
+            reason = "a test was skipped or is expected to fail"
+    if reason := reason or doubt(commit):
+        return f"no failure, but not recorded: {reason}"
+    fault_passes.record(CHECKOUT, name, commit)
+    return PASSED
+
+
+def main() -> int:
+    """Run the files, and return the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("files", nargs="*", metavar="FILE", help="run these files, even if they have passed")
+    chosen = parser.parse_args().files
+    if unknown := sorted(set(chosen) - set(fault_passes.files(CHECKOUT))):
+        parser.error(f"{FOLDER} has no file {', '.join(unknown)}")
+    passes = fault_passes.read(CHECKOUT)
+    names = chosen or due(passes)
+    results, lines = [], []
+    for number, name in enumerate(names, 1):
+        print(f"\n--- {name} ({number} of {len(names)})", flush=True)
+        begin = time.monotonic()
+        results.append(run_file(name))
+        lines.append(f"{name:<32}{(time.monotonic() - begin) / 60:4.0f} min  {results[-1]}")
+    print("", *lines, sep="\n")
+    if PASSED in results:
+        print(f"Commit {RECORD} and {PAGE} to keep these passes.")
+    print(f"Files without a pass on this code: {len(due(fault_passes.read(CHECKOUT)))}")
+    return 1 if FAILED in results else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
