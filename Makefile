@@ -45,13 +45,17 @@ execution-environment: ## Build the image in which AWX runs playbooks, on Debian
 .PHONY: dev
 dev: .venv/requirements-dev.txt ## Create the virtual environment for tests and linters
 
+.PHONY: check
+check: dev ## Run the quick tests, without root or Go: ruff, mypy, checks of the tree, unit tests and simulations
+	@$(VENV)/python tests/run.py --only quick --only unit
+
 .PHONY: test
-test: dev ## Run everything that CI runs
+test: dev ## Run everything that CI runs, beginning with make check. Needs root, and installs packages on this machine
 	@$(VENV)/python tests/run.py
 
 .PHONY: unit
 unit: dev ## Run the unit tests
-	@$(VENV)/pytest tests/unit
+	@$(VENV)/python tests/run.py --only unit
 
 .PHONY: fuzz
 fuzz: dev ## Try new generated cases in the unit tests. SEED=... repeats a run, TIMES=10 tries ten times as many, TESTS=... selects others
@@ -82,8 +86,8 @@ molecule: dev ## Run a molecule scenario on its own hosts: SCENARIO=default, ha,
 	@$(VENV)/python tests/run.py --only molecule:$(or $(SCENARIO),default)
 
 .PHONY: faults
-faults: dev ## Test what a cluster must survive: killed runs, lost hosts, changed flags, wrong hosts. FAULTS=all includes the long tests
-	@$(VENV)/python tests/run.py --only faults
+faults: dev ## Run the fault tests file by file, going on where the last run stopped. FILE=test_update.py for one file
+	@$(VENV)/python tests/run.py --only faults $(addprefix --file ,$(notdir $(FILE)))
 
 .PHONY: mutants
 mutants: dev ## Run mutation tests on the code that protects quorum, data and keys. FILE=units.py for one file

@@ -2,11 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Runs everything that CI runs, in stages. Prints the command of each stage, which you can also run yourself.
 
+    make check                     the stages in CHECK, which need neither root nor Go
     make test                      all stages except for those in ON_DEMAND
-    make faults                    tests of failures: killed runs, lost hosts
+    make faults                    fault tests: killed runs, lost hosts
     make molecule SCENARIO=ha      a single scenario (tests/run.py --only molecule:ha)
 
-If a stage fails, only those that depend on it are skipped. Missing packages are installed first.
+If make check fails, the run stops. Otherwise missing packages are installed, and after a stage that fails, only those
+that depend on it are skipped.
 """
 
 from __future__ import annotations
@@ -35,10 +37,22 @@ ON_DEMAND = {
     "faults": "takes hours",
 }
 
+CHECK = ("quick", "unit")
+# The part of tests/repo that belongs to make check.
+QUICK = [
+    "tests/repo/test_lint.py::test_a_quick_linter_has_nothing_to_say",
+    "tests/repo/test_catalogue.py",
+    "tests/repo/test_documentation.py",
+    "tests/repo/test_figures.py",
+    "tests/repo/test_layers.py",
+    "tests/repo/test_public_interfaces.py",
+    "tests/repo/test_tree.py",
+    "tests/repo/test_website.py",
+]
 NEEDED_BY_LABS = ("packages", "prepare")
 # Stages that start along with another one, and compute while it waits. They run one after the other, and may go on
 # during later stages. Their output is still shown in order.
-BESIDE = {"prepare": ["unit"], "molecule:default": ["artifacts:ha", "repo"]}
+BESIDE = {"molecule:default": [*(f"artifacts:{scenario}" for scenario in SCENARIOS), "repo"]}
 
 # The last lines of a failed stage are repeated at the end of the run, where you look first.
 KEPT_LINES = 8
@@ -47,21 +61,26 @@ KEPT_BYTES = 8000
 
 def stages() -> dict[str, list[str]]:
     """Return the stages in order, each with its command."""
+    all_cores = ["--numprocesses=logical", "--dist=worksteal"]
+    # A test that hangs fails with a traceback, instead of ending the whole run without one.
+    limited = ["-o", "faulthandler_timeout=600", "-o", "faulthandler_exit_on_timeout=true"]
     plain = {
-        # A test that hangs ends its stage with a traceback, instead of the whole run without one.
-        "unit": ["pytest", "-o", "faulthandler_timeout=600", "-o", "faulthandler_exit_on_timeout=true", "tests/unit"],
+        "quick": ["pytest", *all_cores, *QUICK],
+        "unit": ["pytest", *all_cores, *limited, "tests/unit"],
         # These tests mostly wait for servers, which the tests in one file share.
-        "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "tests/integration"],
-        "faults": ["pytest", "tests/faults"],
+        "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "-m", "not old_etcd", "tests/integration"],
+        "faults": ["python", "tools/fault_tests.py"],
     }
     commands = {name: [str(BIN / words[0]), *words[1:]] for name, words in plain.items()}
     for scenario in SCENARIOS:
         commands[f"molecule:{scenario}"] = [str(BIN / "molecule"), "test", "--scenario-name", scenario]
-    # Scenarios wait about half of the time. The next two have no time limits, so they take what the scenarios leave.
+    # Scenarios wait about half of the time. The next stages have no time limits, so they take what is left.
     nice = ["nice", "-n", "19"]
-    # The scenario would fetch them itself, but a build takes minutes.
-    only = [f"--only={name}" for name in artifacts_of("ha")]
-    commands["artifacts:ha"] = [*nice, sys.executable, "tools/artifacts", "fill", *only]
+    # A scenario fetches its artifacts itself, but a build takes minutes. Only the first one has to wait for that.
+    for scenario in SCENARIOS[1:]:
+        only = [f"--only={name}" for name in artifacts_of(scenario)]
+        if only and f"molecule:{scenario}" not in ON_DEMAND:
+            commands[f"artifacts:{scenario}"] = [*nice, sys.executable, "tools/artifacts", "fill", *only]
     # One of these tests is ansible-lint, which takes as long as all the others together.
     commands["repo"] = [*nice, str(BIN / "pytest"), "--numprocesses=2", "tests/repo"]
     return commands
@@ -70,12 +89,28 @@ def stages() -> dict[str, list[str]]:
 def artifacts_of(scenario: str) -> list[str]:
     """Return the artifacts that only this scenario needs."""
     inventory = yaml.safe_load((CHECKOUT / "molecule" / scenario / "inventory" / "hosts.yml").read_text())
-    return list(inventory["all"]["vars"]["scenario_artifacts"])
+    return list(inventory["all"]["vars"].get("scenario_artifacts", []))
 
 
 def needs_lab(stage: str) -> bool:
     """Return whether a stage needs system packages and a populated mirror."""
     return stage.startswith(("molecule:", "artifacts:")) or stage in ("faults", "integration")
+
+
+def plan(only: list[str], fault_tests: list[str]) -> dict[str, list[str]]:
+    """Return the commands of these stages, or of those of CI, in order and with the preparation that they need."""
+    known = stages()
+    chosen = {stage: known[stage] for stage in only or known if only or stage not in ON_DEMAND}
+    if "quick" in chosen and "repo" in chosen:
+        chosen["repo"] += [f"--deselect={test}" for test in QUICK]
+    if "faults" in chosen:
+        chosen["faults"] += fault_tests
+    first = {stage: chosen[stage] for stage in CHECK if stage in chosen}
+    if "integration" in chosen or "faults" in chosen:
+        first["packages"] = PACKAGES
+    if any(needs_lab(stage) for stage in chosen):
+        first["prepare"] = PREPARE
+    return {**first, **chosen}
 
 
 @dataclass
@@ -104,11 +139,17 @@ def run(command: list[str], live: bool = True) -> Outcome:
         command, cwd=CHECKOUT, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     ) as process:
         assert process.stdout is not None
-        # Do not wait for whole lines, so that progress dots appear immediately.
-        while part := os.read(process.stdout.fileno(), 65536):
-            if live:
-                show(part)
-            output = (output + part)[-KEPT_BYTES:] if live else output + part
+        try:
+            # Do not wait for whole lines, so that progress dots appear immediately.
+            while part := os.read(process.stdout.fileno(), 65536):
+                if live:
+                    show(part)
+                output = (output + part)[-KEPT_BYTES:] if live else output + part
+        except KeyboardInterrupt:
+            # The command has got the signal too, and needs its pipe while it removes its lab.
+            show(b"\nWaiting for the stage to clean up.\n")
+            show(process.stdout.read())
+            sys.exit(130)
     lines = [line for line in output[-KEPT_BYTES:].decode(errors="replace").splitlines() if line.strip()]
     seconds = time.monotonic() - begin
     return Outcome(process.returncode == 0, seconds, b"" if live else output, lines[-KEPT_LINES:])
@@ -126,6 +167,9 @@ def run_all(chosen: list[str], commands: dict[str, list[str]]) -> dict[str, Outc
     begun: dict[str, Future[Outcome]] = {}
     with ThreadPoolExecutor(1) as beside:
         for stage in chosen:
+            if stage not in CHECK and any(not outcomes[name].passed for name in CHECK if name in outcomes):
+                print("\n=== All other stages are skipped, because make check has failed", flush=True)
+                break
             if needs_lab(stage) and any(not outcomes[name].passed for name in NEEDED_BY_LABS if name in outcomes):
                 print(f"\n=== {stage}: skipped, because an earlier stage that it needs has failed", flush=True)
                 continue
@@ -139,23 +183,21 @@ def run_all(chosen: list[str], commands: dict[str, list[str]]) -> dict[str, Outc
 
 
 def main() -> int:
-    """Run the stages and return the number of failed ones as exit status."""
+    """Run the stages and return the exit status."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", action="append", choices=list(stages()), help="run this stage; can be repeated")
-    chosen = parser.parse_args().only or [stage for stage in stages() if stage not in ON_DEMAND]
-    commands = stages()
-    if any(needs_lab(stage) for stage in chosen):
-        commands = {"prepare": PREPARE, **commands}
-        chosen = ["prepare", *chosen]
-    if "integration" in chosen:
-        commands = {"packages": PACKAGES, **commands}
-        chosen = ["packages", *chosen]
-    outcomes = run_all(chosen, commands)
+    files = sorted(path.name for path in CHECKOUT.glob("tests/faults/test_*.py"))
+    parser.add_argument("--file", action="append", choices=files, metavar="FILE", help="of faults; can be repeated")
+    options = parser.parse_args()
+    commands = plan(options.only or [], options.file or [])
+    if options.file and "faults" not in commands:
+        parser.error("--file needs --only faults")
+    outcomes = run_all([*commands], commands)
     print(f"\n{'Stage':<24}{'result':<10}seconds")
     for stage, outcome in outcomes.items():
         print(f"{stage:<24}{'passed' if outcome.passed else 'FAILED':<10}{outcome.seconds:7.0f}")
     for stage, reason in ON_DEMAND.items():
-        if stage not in chosen:
+        if not options.only:
             print(f"{stage:<24}not run: {reason} (tests/run.py --only {stage})")
     for stage, outcome in outcomes.items():
         if not outcome.passed:

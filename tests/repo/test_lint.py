@@ -24,12 +24,27 @@ SCRIPTS = sorted(
 )
 
 
+def lint(command: tuple[str, ...]) -> None:
+    # ansible-lint looks for its helpers in PATH.
+    environment = {**os.environ, "PATH": f"{BIN}{os.pathsep}{os.environ['PATH']}", "NO_COLOR": "1"}
+    answer = subprocess.run(
+        [str(BIN / command[0]), *command[1:]], cwd=ROOT, env=environment, capture_output=True, text=True, check=False
+    )
+    assert answer.returncode == 0, answer.stdout + answer.stderr
+
+
+@pytest.mark.parametrize(
+    "command",
+    [("ruff", "check", ".", *SCRIPTS), ("ruff", "format", "--check", ".", *SCRIPTS), ("mypy",)],
+    ids=lambda command: " ".join(command[:2]),
+)
+def test_a_quick_linter_has_nothing_to_say(command: tuple[str, ...]) -> None:
+    lint(command)
+
+
 @pytest.mark.parametrize(
     "command",
     [
-        ("ruff", "check", ".", *SCRIPTS),
-        ("ruff", "format", "--check", ".", *SCRIPTS),
-        ("mypy", "plugins"),
         ("vermin", "--target=3.9-", "--violations", "--no-tips", "plugins/module_utils", "plugins/modules", "roles"),
         ("yamllint", "--strict", "."),
         ("ansible-lint", "--offline", "--strict"),
@@ -38,12 +53,7 @@ SCRIPTS = sorted(
     ids=lambda command: " ".join(command[:2]),
 )
 def test_a_linter_has_nothing_to_say(command: tuple[str, ...]) -> None:
-    # ansible-lint looks for its helpers in PATH.
-    environment = {**os.environ, "PATH": f"{BIN}{os.pathsep}{os.environ['PATH']}", "NO_COLOR": "1"}
-    answer = subprocess.run(
-        [str(BIN / command[0]), *command[1:]], cwd=ROOT, env=environment, capture_output=True, text=True, check=False
-    )
-    assert answer.returncode == 0, answer.stdout + answer.stderr
+    lint(command)
 
 
 def test_no_lint_rule_is_skipped_as_a_whole() -> None:

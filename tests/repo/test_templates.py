@@ -120,7 +120,7 @@ def test_a_template_renders_for_every_host(template: Path, inventory: str) -> No
         assert "{{" not in rendered.replace("{{ $labels.", ""), (name, rendered)
         assert "{%" not in rendered, (name, rendered)
         if template.with_suffix("").suffix in (".yml", ".yaml", ".conflist", ".json"):
-            assert list(yaml.safe_load_all(rendered)), (name, rendered)
+            assert list(yaml.load_all(rendered, yaml.CSafeLoader)), (name, rendered)
 
 
 def watched_certificates(variables: dict[str, Any]) -> set[str]:
@@ -370,7 +370,7 @@ def turned(value: Any) -> Any:
 
 def meaning(template: Path, rendered: str) -> Any:
     """Return what to compare: the parsed YAML for API objects, the exact text for other files."""
-    return list(yaml.safe_load_all(rendered)) if "objects" in template.parts else rendered
+    return list(yaml.load_all(rendered, yaml.CSafeLoader)) if "objects" in template.parts else rendered
 
 
 @pytest.mark.parametrize("template", TEMPLATES, ids=lambda path: str(path.relative_to(ROOT / "roles")))
@@ -380,7 +380,7 @@ def test_the_order_of_keys_changes_no_file(template: Path) -> None:
     variables = next(iter(variables_of(role, "lab").values()))
     inputs: dict[str, Any] = {}
     for owner in sorted({"cluster", role}):
-        specification = yaml.safe_load((ROOT / "roles" / owner / "meta" / "argument_specs.yml").read_text())
+        specification = yaml.load((ROOT / "roles" / owner / "meta/argument_specs.yml").read_text(), yaml.CSafeLoader)
         for name in specification["argument_specs"]["main"].get("options", {}):
             # Inputs without a default are only set by tasks.
             value = MAPPINGS.get(name, variables.get(name))

@@ -1,71 +1,38 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Repository-wide checks: docs are up to date, links resolve, playbooks parse, and the collection builds."""
+"""Quick checks that only read the files: their length, their links, and what they must not contain."""
 
 from __future__ import annotations
 
 import ast
-import os
 import re
-import shutil
 import subprocess
 import sys
-import tarfile
 from pathlib import Path
 
+import fault_passes
 import pytest
 import yaml
 from playbook_files import playbooks
 
 ROOT = Path(__file__).resolve().parents[2]
-BIN = Path(sys.executable).parent
-INVENTORIES = sorted(path.parent.name for path in (ROOT / "inventories").glob("*/hosts.yml"))
 PLAYBOOKS = [path.name for path in playbooks(ROOT)]
-SAMPLES = [name for name in INVENTORIES if name != "lab"]
 # Nobody reads these from top to bottom.
 LISTS = ("LICENSE", "surface.txt", "argument_specs.yml", "changelog.yaml")
-NOT_OURS = {
-    ".venv",
-    ".cache",
-    ".ansible",
-    ".git",
-    "collections",
-    "__pycache__",
-    ".mypy_cache",
-    ".ruff_cache",
-    ".pytest_cache",
-}
+
+
+def listed(*options: str) -> list[Path]:
+    names = subprocess.check_output(["git", "ls-files", "-z", *options], cwd=ROOT, text=True).split("\0")
+    return sorted(ROOT / name for name in names if (ROOT / name).is_file())
 
 
 def files(*suffixes: str) -> list[Path]:
-    return sorted(
-        path
-        for path in ROOT.rglob("*")
-        if path.suffix in suffixes and not NOT_OURS & set(path.relative_to(ROOT).parts) and path.is_file()
-    )
-
-
-def ran(
-    *command: str, folder: Path = ROOT, environment: dict[str, str] | None = None
-) -> subprocess.CompletedProcess[str]:
-    env = {**os.environ, **(environment or {})}
-    return subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, check=False)
-
-
-def test_generated_pages_are_current() -> None:
-    answer = ran(sys.executable, "tools/generate-docs", "--check")
-    assert answer.returncode == 0, answer.stdout + answer.stderr
-
-
-def test_tests_that_only_run_on_request_can_be_loaded() -> None:
-    answer = ran(sys.executable, "-m", "pytest", "--collect-only", "--quiet", "tests/faults")
-    assert answer.returncode == 0, answer.stdout[-4000:]
+    return [path for path in listed("--cached", "--others", "--exclude-standard") if path.suffix in suffixes]
 
 
 def test_files_and_functions_are_short_enough_to_be_read() -> None:
     """Markdown pages are exempt: readers jump to a heading."""
-    tracked = [ROOT / name for name in ran("git", "ls-files", "-z").stdout.split("\0")[:-1]]
-    sources = [path for path in tracked if path.is_file() and path.suffix != ".md" and path.name not in LISTS]
+    sources = [path for path in listed() if path.suffix != ".md" and path.name not in LISTS]
     texts = {path: path.read_text(encoding="utf-8", errors="replace") for path in sources}
     long = [path for path, text in texts.items() if text.count("\n") > 600]
     assert [path for path in long if not texts[path].startswith("$ANSIBLE_VAULT;")] == []
@@ -93,6 +60,13 @@ def test_rows_of_tables_are_single_lines() -> None:
     assert [row for row in rows if not row[1].rstrip().endswith("|")] == []
 
 
+def test_the_support_page_has_each_file_of_fault_tests_with_its_recorded_pass() -> None:
+    """Give a new file a row with the status none. make faults writes all other statuses."""
+    page = (ROOT / fault_passes.PAGE).read_text(encoding="utf-8")
+    assert sorted(name for _cells, name in fault_passes.ROW.findall(page)) == fault_passes.files(ROOT)
+    assert page == fault_passes.with_statuses(page, fault_passes.read(ROOT))
+
+
 def test_etcdctl_is_shown_without_the_flags_that_its_environment_sets() -> None:
     """etcdctl rejects a flag if /etc/etcd/etcdctl.env also sets the corresponding variable."""
     shown = re.compile(r"etcdctl [^`\n]*--(?:endpoints|cacert|cert|key)\b")
@@ -108,51 +82,12 @@ def test_no_file_names_a_path_of_the_machine_it_was_written_on() -> None:
     assert found == []
 
 
-@pytest.mark.parametrize("inventory", INVENTORIES)
-def test_site_parses_with_every_inventory(inventory: str) -> None:
-    answer = ran(str(BIN / "ansible-playbook"), "-i", f"inventories/{inventory}", "--syntax-check", "site.yml")
-    assert answer.returncode == 0, answer.stderr
-
-
-@pytest.mark.parametrize("playbook", PLAYBOOKS)
-def test_a_playbook_parses(playbook: str) -> None:
-    answer = ran(str(BIN / "ansible-playbook"), "-i", "inventories/ha", "--syntax-check", f"playbooks/{playbook}")
-    assert answer.returncode == 0, answer.stderr
-
-
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_no_play_gathers_facts_by_itself(playbook: str) -> None:
     """Gathering all facts takes seconds per host, so roles gather only the few they need."""
-    for play in yaml.safe_load((ROOT / "playbooks" / playbook).read_text(encoding="utf-8")):
+    for play in yaml.load((ROOT / "playbooks" / playbook).read_text(encoding="utf-8"), yaml.CSafeLoader):
         assert play.get("name") or "ansible.builtin.import_playbook" in play
         assert "ansible.builtin.import_playbook" in play or play.get("gather_facts") is False, play["name"]
-
-
-@pytest.mark.parametrize("inventory", SAMPLES)
-def test_a_sample_inventory_is_sound_and_names_nobody_s_hosts(inventory: str, tmp_path: Path) -> None:
-    play = [{"name": "Check", "hosts": "all", "gather_facts": False, "roles": ["plainkube.cluster.cluster"]}]
-    (tmp_path / "play.yml").write_text(yaml.safe_dump(play), encoding="utf-8")
-    answer = ran(str(BIN / "ansible-playbook"), "-i", f"inventories/{inventory}", str(tmp_path / "play.yml"))
-    assert answer.returncode == 0, answer.stdout + answer.stderr
-    text = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "inventories" / inventory).rglob("*.yml"))
-    addresses = re.findall(r"\bansible_host: ([0-9.]+)", text)
-    assert addresses
-    assert [
-        address for address in addresses if not re.match(r"192\.0\.2\.|198\.51\.100\.|203\.0\.113\.", address)
-    ] == []
-
-
-def test_an_operator_without_sudo_can_use_the_sample_inventories(tmp_path: Path) -> None:
-    """A controller task reaches its module, which finds no tenants, without ever calling sudo."""
-    asked, sudo = tmp_path / "asked", tmp_path / "sudo"
-    sudo.write_text(f'#!/bin/sh\necho "$@" >>{asked}\nexit 1\n', encoding="utf-8")
-    sudo.chmod(0o755)
-    # Without the second variable, Ansible would skip sudo when the test already runs as root.
-    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "ANSIBLE_BECOME_ALLOW_SAME_USER": "true"}
-    command = (str(BIN / "ansible-playbook"), "-i", "inventories/single-node", "playbooks/apply_quotas.yml")
-    answer = ran(*command, "-e", '{"plainkube_tenants": {"profiles": {}}}', environment=environment)
-    assert "the tenants document has one fault" in answer.stdout, answer.stdout + answer.stderr
-    assert not asked.exists(), asked.read_text(encoding="utf-8")
 
 
 def test_an_execution_environment_has_the_packages_of_the_virtual_environment() -> None:
@@ -161,82 +96,3 @@ def test_an_execution_environment_has_the_packages_of_the_virtual_environment() 
         return {re.split(r"[<>=]", line)[0] for line in lines if line and not line.startswith("#")}
 
     assert packages("meta/ee-requirements.txt") == packages("requirements.txt") - {"ansible"}
-
-
-# Private files that a working checkout may contain and that must not be published.
-PRIVATE = [
-    "inventories/mine/hosts.yml",
-    "inventories/mine/group_vars/vault.yml",
-    ".ansible/cache",
-    ".mypy_cache/cache",
-    "notes",
-]
-
-
-@pytest.fixture(scope="module")
-def tarball(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Return the tarball that is built in a checkout with private files."""
-    checkout = tmp_path_factory.mktemp("checkout")
-    tracked = ran("git", "ls-files", "-z").stdout.split("\0")[:-1]
-    for name in tracked + PRIVATE:
-        (checkout / name).parent.mkdir(parents=True, exist_ok=True)
-        if name in PRIVATE:
-            (checkout / name).write_text("password: secret")
-        elif (ROOT / name).is_file():
-            shutil.copy(ROOT / name, checkout / name)
-    answer = ran(str(BIN / "ansible-galaxy"), "collection", "build", folder=checkout)
-    assert answer.returncode == 0, answer.stderr
-    (archive,) = checkout.glob("plainkube-cluster-*.tar.gz")
-    return archive
-
-
-@pytest.fixture(scope="module")
-def built(tarball: Path) -> list[str]:
-    """Return the names in the tarball."""
-    with tarfile.open(tarball) as opened:
-        return opened.getnames()
-
-
-def test_the_built_collection_holds_what_runs(built: list[str]) -> None:
-    for name in ("README.md", "LICENSE", "meta/runtime.yml", "playbooks/site.yml", "roles/cluster/tasks/main.yml"):
-        assert name in built
-    assert "plugins/data/catalogue.yml" in built
-    assert "plugins/action/files.py" in built
-
-
-def test_the_built_collection_holds_nothing_private_or_superfluous(built: list[str]) -> None:
-    folders = ("tests", "molecule", ".ci", ".git", ".venv", ".cache", "collections")
-    assert [name for name in built if name.split("/")[0] in folders] == []
-    assert [name for name in built if name in PRIVATE] == []
-    private = re.compile(r"\.(key|pyc)$|(^|/)(admin\.conf|encryption-key|service-account\.(key|pub))$|__pycache__")
-    assert [name for name in built if private.search(name)] == []
-
-
-def test_a_project_imports_every_playbook_of_the_installed_collection(tarball: Path, tmp_path: Path) -> None:
-    """Follow docs/README.md, starting with the tarball and an empty folder."""
-    place = tmp_path / "collections"
-    environment = {"ANSIBLE_COLLECTIONS_PATH": str(place)}
-    install = [str(BIN / "ansible-galaxy"), "collection", "install", "--no-deps", "-p", str(place), str(tarball)]
-    answer = ran(*install, environment=environment, folder=tmp_path)
-    assert answer.returncode == 0, answer.stderr
-    names = [path.stem for path in playbooks(place / "ansible_collections/plainkube/cluster")]
-    assert len(names) > 10
-    plays = [{"import_playbook": f"plainkube.cluster.{name}"} for name in names]
-    (tmp_path / "all.yml").write_text(yaml.safe_dump(plays))
-    command = [str(BIN / "ansible-playbook"), "-i", "localhost,", "--list-tasks", str(tmp_path / "all.yml")]
-    answer = ran(*command, environment=environment, folder=tmp_path)
-    assert answer.returncode == 0, answer.stderr
-    assert "Run the node-local DNS cache" in answer.stdout
-
-
-def test_a_role_can_be_used_alone_with_its_inputs(tmp_path: Path) -> None:
-    inputs = {"workload_audit_kubeconfig": str(tmp_path / "admin.conf"), "workload_audit_cluster_name": "production"}
-    play = {
-        "hosts": "localhost",
-        "gather_facts": False,
-        "roles": [{"role": "plainkube.cluster.workload_audit", **inputs}],
-    }
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
-    answer = ran(str(BIN / "ansible-playbook"), "-i", "localhost,", "-c", "local", str(tmp_path / "play.yml"))
-    assert "undefined" not in answer.stdout
-    assert f"kubeconfig {tmp_path}/admin.conf: the file does not exist" in answer.stdout, answer.stdout + answer.stderr

@@ -21,9 +21,7 @@ def python(text: str) -> list[str]:
     return [sys.executable, "-c", f"import pathlib, sys, time; {text}"]
 
 
-@pytest.mark.parametrize(
-    ("first", "second"), [("prepare", "unit"), ("molecule:default", "artifacts:ha"), ("molecule:default", "repo")]
-)
+@pytest.mark.parametrize(("first", "second"), [("molecule:default", "artifacts:ha"), ("molecule:default", "repo")])
 def test_parallel_stages_print_in_order(
     first: str, second: str, tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]
 ) -> None:
@@ -46,3 +44,30 @@ def test_without_what_it_needs_a_stage_is_not_run_and_the_others_are(capfdbinary
     assert {stage: outcome.passed for stage, outcome in outcomes.items()} == {"prepare": False, "unit": True}
     assert outcomes["prepare"].end == ["no Go"]
     assert b"=== integration: skipped" in capfdbinary.readouterr().out
+
+
+@pytest.mark.parametrize("failing", ["quick", "unit"])
+def test_nothing_is_installed_or_started_after_a_failed_check(failing):
+    commands = {stage: python(f"sys.exit({stage == failing})") for stage in stages.plan([], [])}
+    assert [*commands][2:5] == ["packages", "prepare", "integration"]
+    assert [*stages.run_all([*commands], commands)] == ["quick", "unit"]
+
+
+def test_the_check_prepares_nothing():
+    assert [*stages.plan(["quick", "unit"], [])] == ["quick", "unit"]
+
+
+def test_repo_leaves_out_exactly_what_the_check_has_run():
+    def left_out(commands):
+        return [word.partition("=")[2] for word in commands["repo"] if word.startswith("--deselect=")]
+
+    whole = stages.plan([], [])
+    assert left_out(whole) == [word for word in whole["quick"] if word.startswith("tests/")]
+    assert left_out(stages.plan(["repo"], [])) == []
+
+
+def test_artifacts_are_built_ahead_for_each_later_scenario_of_ci_that_names_some(monkeypatch):
+    monkeypatch.setattr(stages, "artifacts_of", lambda scenario: [] if scenario == "ha" else ["busybox"])
+    ahead = {stage: command[-1] for stage, command in stages.plan([], []).items() if stage.startswith("artifacts:")}
+    assert ahead == {"artifacts:external-etcd": "--only=busybox"}
+    assert set(ahead) < set(stages.BESIDE["molecule:default"])
