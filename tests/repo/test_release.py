@@ -12,6 +12,7 @@ import sys
 import tarfile
 from pathlib import Path
 
+import fault_passes
 import pytest
 import yaml
 
@@ -85,6 +86,15 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     (checkout / "tools/stored-samples").write_text(copy, encoding="utf-8")
     git(checkout, "add", "--all")
     git(checkout, "commit", "--quiet", "--message=List the release")
+    first, *others = fault_passes.files(checkout)
+    tested = git(checkout, "rev-parse", "HEAD")
+    for name in others:
+        fault_passes.record(checkout, name, tested)
+    git(checkout, "commit", "--quiet", "--all", "--message=Record passes")
+    untested = make(checkout, "release", f"VERSION={version}")
+    assert f"Run make faults, and commit what it records:\n  {first}\nmake" in untested.stderr
+    fault_passes.record(checkout, first, tested)
+    git(checkout, "commit", "--quiet", "--all", "--message=Record the last pass")
     before = git(checkout, "rev-parse", "HEAD")
     (checkout / "notes").touch()
     dirty = make(checkout, "release", f"VERSION={version}")
@@ -118,10 +128,12 @@ def test_a_tarball_with_the_wrong_files_is_refused(checkout: Path) -> None:
     manifest = checkout / "galaxy.yml"
     text = manifest.read_text(encoding="utf-8")
     manifest.write_text(text.partition("build_ignore:")[0] + "build_ignore: [roles, collections]\n", encoding="utf-8")
-    git(checkout, "commit", "--quiet", "--all", "--message=Wrong manifest")
+    (checkout / "playbooks/ca.key").touch()
+    git(checkout, "add", "--all")
+    git(checkout, "commit", "--quiet", "--message=Wrong manifest")
     answer = make(checkout, "collection")
     assert "roles/dns/tasks/main.yml is missing\n" in answer.stderr
-    assert "tests/docs/commands.yml must not be in it\n" in answer.stderr
+    assert "playbooks/ca.key must not be in it\n" in answer.stderr
     assert list(checkout.glob("*.tar.gz")) == []
 
 
@@ -132,22 +144,47 @@ def packed_files(checkout: Path) -> set[str]:
     return {"MANIFEST.json", "FILES.json", *git(checkout, "ls-files", *folders, *files).splitlines()}
 
 
-def test_a_plain_build_in_a_used_checkout_packs_nothing_private(checkout: Path) -> None:
-    private = """
-        .cache/lab/id .vault-password awx.yml hosts inventory inventory.ini doc docs.old/notes.md README.md.orig
-        venv/bin/python metallb/values.yml play/site.yml production/ca requirements.yml state/pki/cluster.key
-        collections/ansible_collections/my/own/README.md changelogs/notes inventories/mine/hosts.yml
-        inventories/h/hosts.yml inventories/ha2/hosts.yml inventories/ha-external/hosts.yml inventories/hosts.yml
-        inventories/ha/group_vars/all/passwords.yml inventories/ha/group_vars/etcd.yml inventories/ha/host_vars/a.yml
-        inventories/ha/vault.yml playbooks/state/identity playbooks/prod/pki/ca playbooks/admin.conf roles/dns/.env
-    """
-    for name in private.split():
+USUAL_PRIVATE_FILES = """
+    .cache/lab/id .vault-password awx.yml hosts inventory inventory.ini venv/bin/python state/pki/cluster.key
+    collections/ansible_collections/my/own/README.md inventories/mine/hosts.yml inventories/production/hosts.yml
+    inventories/ha/group_vars/all/passwords.yml inventories/ha/group_vars/etcd.yml inventories/ha/host_vars/a.yml
+    inventories/ha/vault.yml playbooks/state/identity playbooks/prod/pki/ca playbooks/admin.conf roles/dns/.env
+"""
+OTHER_PRIVATE_FILES = """
+    doc docs.old/notes.md README.md.orig metallb/values.yml play/site.yml production/ca requirements.yml notes d*
+    changelogs/notes inventories/h/hosts.yml inventories/ha2/hosts.yml inventories/ha-external/hosts.yml
+    inventories/hosts.yml
+"""
+
+
+def add_files(checkout: Path, names: str) -> None:
+    for name in names.split():
         (checkout / name).parent.mkdir(parents=True, exist_ok=True)
         (checkout / name).write_text("private\n")
+
+
+def in_tarball(checkout: Path) -> set[str]:
+    with tarfile.open(next(checkout.glob("*.tar.gz"))) as tarball:
+        return {member.name for member in tarball if not member.isdir()}
+
+
+def test_make_collection_packs_nothing_private_even_if_it_is_committed(checkout: Path) -> None:
+    wanted = packed_files(checkout)
+    add_files(checkout, OTHER_PRIVATE_FILES)
+    git(checkout, "add", "--all")
+    git(checkout, "commit", "--quiet", "--message=My files")
+    add_files(checkout, USUAL_PRIVATE_FILES)
+    answer = make(checkout, "collection")
+    assert answer.returncode == 0, answer.stderr
+    assert in_tarball(checkout) == wanted
+    assert git(checkout, "diff", "--name-only", "HEAD") == ""
+
+
+def test_a_plain_build_leaves_out_the_usual_private_files(checkout: Path) -> None:
+    add_files(checkout, USUAL_PRIVATE_FILES)
     answer = ran(GALAXY, "collection", "build", folder=checkout)
     assert answer.returncode == 0, answer.stderr
-    with tarfile.open(next(checkout.glob("*.tar.gz"))) as tarball:
-        assert {member.name for member in tarball if not member.isdir()} == packed_files(checkout)
+    assert in_tarball(checkout) == packed_files(checkout)
 
 
 def test_the_patterns_in_galaxy_yml_are_those_of_the_tool(checkout: Path) -> None:
