@@ -3,6 +3,7 @@
 """A cluster for the procedures: their real plans decide, and each stage is carried out as its role does.
 
 A host changes in one step or not at all: the simulation of the transaction shows that.
+The tests in task_order fail if the steps that are noted here differ from those of the real task files.
 """
 
 from __future__ import annotations
@@ -51,6 +52,15 @@ class Cluster(World):
         # Whether an API server may have stored what the old release cannot read.
         self.new_forms = False
         self.dead = set()
+        self.noted = []
+        self.fails_once = ""
+
+    def note(self, *words):
+        """Note that a step begins. It fails if it starts with the words in fails_once."""
+        self.noted.append(" ".join(filter(None, words)))
+        if self.fails_once and self.noted[-1].startswith(self.fails_once):
+            self.fails_once = ""
+            raise Failure(self.noted[-1])
 
     def members(self):
         return [name for name, machine in self.machines.items() if machine.member]
@@ -110,9 +120,11 @@ class Cluster(World):
             raise Failure(f"{name} fails its check")
 
     def drain(self, name):
+        self.note("drain", name)
         self.machines[name].cordon = self.machines[name].cordon or "ours"
 
     def release(self, name):
+        self.note("uncordon", name)
         self.machines[name].cordon = self.machines[name].cordon.replace("ours", "")
 
     def run(self, command):
@@ -130,6 +142,7 @@ class Upgrade(Cluster):
 
     def run_control_plane(self, claim, stage, hosts):
         for name in hosts:
+            self.note("role:control_plane", name, stage.release.control_plane, stage.release.emulated)
             self.change(claim, name, release=stage.release._replace(node=self.machines[name].release.node))
             self.new_forms |= self.machines[name].release.serves == minor(NEW)
             yield Step(f"{stage.title}: {name}")
@@ -169,20 +182,33 @@ class Upgrade(Cluster):
             yield from self.run_control_plane(claim, upgrade.back_to(plan.former, []), "cba")
             assert claim != self.claim or {self.machines[name].release.control_plane for name in "abc"} == {OLD}
             raise
-        for name in ("back", "finalize"):
-            if name in stages:
-                yield from self.run_control_plane(claim, stages[name], stages[name].hosts)
+        if "back" in stages:
+            yield from self.run_control_plane(claim, stages["back"], stages["back"].hosts[::-1])
+        if "finalize" in stages:
+            yield from self.run_control_plane(claim, stages["finalize"], stages["finalize"].hosts)
         for name in plan.nodes:
             self.reach(claim, name)
             self.drain(name)
             yield Step(f"{name} is drained")
             try:
-                self.change(claim, name, release=self.machines[name].release._replace(node=plan.target))
-                yield Step(f"{name} is upgraded")
+                yield from self.upgrade_node(claim, name, plan.target)
             except Failure:
                 self.release(name)
                 raise
             self.release(name)
+
+    def run_node(self, claim, name, version):
+        self.note("role:node", name, version)
+        self.change(claim, name, release=self.machines[name].release._replace(node=version))
+
+    def upgrade_node(self, claim, name, version):
+        former = self.machines[name].release.node
+        try:
+            self.run_node(claim, name, version)
+        except Failure:
+            self.run_node(claim, name, former)
+            raise
+        yield Step(f"{name} is upgraded")
 
     def untrue(self, message, target):
         parts = {part for release in self.releases().values() for part in release if part}
@@ -233,20 +259,26 @@ class Removal(Cluster):
         if refusals := removal.refusals(host, members):
             raise Failure(refusals[0])
         claim = self.take_claim()
-        try:
-            for stage in removal.stages(host):
+        stages = removal.stages(host)
+        for stage in stages:
+            try:
                 self.carry_out(claim, stage)
-                yield Step(stage)
-        except Failure:
-            self.release(name)
-            raise
+            except Failure:
+                if "drain" in stages and stage not in ("reset", "others"):
+                    self.release(name)
+                raise
+            if "drain" in stages and stage == "node":
+                self.release(name)
+            yield Step(stage)
         return End(True, removal.outcome(host, []), ["it is still there"] if machine.node or machine.member else [])
 
     def carry_out(self, claim, stage):
         name, machine = self.leaving, self.machines[self.leaving]
         if stage == "drain":
             self.drain(name)
-        elif stage == "member":
+            return
+        self.note(stage)
+        if stage == "member":
             self.reach(claim, next(one for one in self.members() if one != name))
             machine.member = False
         elif stage == "kubelet":

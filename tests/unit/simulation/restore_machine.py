@@ -78,12 +78,14 @@ class Machine:
 
     def look(self, **given: Any) -> dict[str, Any]:
         """Return the result of etcd_restore_info."""
+        self.world.noted.append((self.name, "look"))
         answer = etcd_restore_info.gather(self.options(etcd_restore_info, given))
         del answer["identity"]
         return answer
 
     def take(self, **given: Any) -> dict[str, Any]:
         """Return the result of etcd_restore."""
+        self.world.noted.append((self.name, given["state"], *given.get("units", ())))
         module: Any = SimpleNamespace(params=self.options(etcd_restore, given), check_mode=False, warn=len)
         try:
             return etcd_restore.Restore(module).run()

@@ -70,6 +70,8 @@ class Cluster(World):
         # The cluster that has acknowledged each write.
         self.acknowledged = {("before", 5): "old"}
         self.numbers = 0
+        # The calls of modules. The tests in task_order compare them with those of the real role.
+        self.noted: list[tuple[str, ...]] = []
         self.again, self.command = "", ""
         self.reached = set(self.hosts)
 

@@ -26,9 +26,9 @@ from simulation.lifecycle_world import Cluster, Failure
 
 # What each role writes, and on which hosts.
 ROLES = (
-    (["etcd"], "abc"),
-    ([kind for kind in KEYS if kind != "etcd"], "abc"),
-    (["cluster", "signer"], "w"),
+    ("etcd", ["etcd"], "abc"),
+    ("control_plane", [kind for kind in KEYS if kind != "etcd"], "abc"),
+    ("node", ["cluster", "signer"], "w"),
 )
 
 
@@ -45,7 +45,7 @@ class KeyRotation(Cluster):
         self.secrets = {"key1"}
         for machine in self.machines.values():
             machine.keys = {}
-        for kinds, hosts in ROLES:
+        for _role, kinds, hosts in ROLES:
             for name in hosts:
                 self.machines[name].keys |= self.wanted(kinds)
 
@@ -82,7 +82,8 @@ class KeyRotation(Cluster):
         return [name for name, machine in self.machines.items() if machine.keys != self.wanted(machine.keys)]
 
     def run_roles(self, claim):
-        for kinds, hosts in ROLES:
+        for role, kinds, hosts in ROLES:
+            self.note(f"role:{role}")
             for name in hosts:
                 self.change(claim, name, keys=self.machines[name].keys | self.wanted(kinds))
                 yield Step(f"{kinds[0]} on {name}")
@@ -90,18 +91,22 @@ class KeyRotation(Cluster):
     def run_stage(self, claim, stage):
         rotation = self.generations.rotation
         if rotation and stage not in (*BOTH, rotation.stage):
+            self.note("rotation_step:rewrite")
             self.reach(claim, "a")
             self.secrets = {self.machines["a"].keys[ENCRYPTION][0]}
             yield Step("write all Secrets again")
+        self.note("rotation_step:enter", stage)
         self.generations = self.generations.entered(stage)
         number = self.generations.number
         yield Step(f"enter {stage}")
         yield from self.run_roles(claim)
+        self.note("key_facts:proof")
         for name in self.hosts:
             self.reach(claim, name)
         if self.behind():
             raise Failure("not proven")
         yield Step(f"prove {stage}")
+        self.note("rotation_step:proven")
         self.generations = self.generations.proven(number, "now")
 
     def procedure(self, command):
@@ -117,12 +122,14 @@ class KeyRotation(Cluster):
         claim = self.take_claim()
         try:
             if rotation is None:
+                self.note("role:authorities/_rotate")
                 new = key(self.generations.number + 2)
                 self.generations = self.generations.begun(dict.fromkeys(KEYS, self.in_files), dict.fromkeys(KEYS, new))
                 yield Step("begin")
             for stage in stages:
                 yield from self.run_stage(claim, stage)
             if ends := command in (END, "back"):
+                self.note("rotation_step:end")
                 stays = self.generations.rotation.issuing(ENCRYPTION)
                 self.generations, self.in_files = self.generations.ended([], "now"), stays
         except RotationError as error:

@@ -1,0 +1,63 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""maintain_hosts.yml."""
+
+from __future__ import annotations
+
+import pytest
+from task_order.controller import FAILED, SILENT
+
+WORK = ("drain", "updates:installed", "health", "reboot", "uncordon")
+
+
+def maintain(play, order, faults=None):
+    """Maintain these hosts. All but x need a reboot."""
+    answers = {
+        "maintenance_plan": {"lines": [], "hosts": list(order), "drained": list(order)},
+        "updates:installed": lambda call: {"reboot": "" if call.host == "x" else "a new kernel"},
+    }
+    return play("maintain_hosts", order, answers, faults, fails=bool(faults))
+
+
+@pytest.fixture(scope="module")
+def calls(play):
+    return maintain(play, "xwa").calls
+
+
+def test_one_host_at_a_time_in_the_order_of_the_plan(calls):
+    calls.only(*WORK).require_order("* x", "* w", "* a")
+
+
+def test_a_host_is_drained_for_its_updates_and_its_reboot(calls):
+    for host in "wa":
+        calls.only(f"* {host}").require_order("role:preflight", "drain", "updates:installed", "reboot", "uncordon")
+
+
+def test_a_host_only_reboots_if_that_is_due(calls):
+    assert calls.hosts("reboot") == "wa"
+
+
+def test_quorum_and_claim_are_checked_between_the_updates_and_the_reboot(calls):
+    gate = calls.after("updates:installed a").before("reboot a")
+    gate.require_order("health a", "claim a")
+    assert {"etcd-others", "kube-apiserver-others"} <= set(*gate.values("health a", "checks"))
+
+
+def test_a_node_reports_again_before_it_gets_pods(calls):
+    assert "node-reports" in calls.after("reboot w").before("uncordon w").values("health w", "checks")[-1]
+
+
+def test_earlier_runs_are_stopped_on_all_hosts_before_the_first_drain(calls):
+    assert set(calls.before("drain").hosts("claim")) == set("xwa")
+
+
+@pytest.mark.parametrize("step", ["drain a", "health a"], ids=["drain", "gate"])
+def test_after_a_failure_the_node_is_uncordoned_and_no_host_reboots(play, step):
+    run = maintain(play, "aw", {step: FAILED})
+    assert run.afterwards.steps(*WORK) == ["uncordon a"]
+    assert not run.calls.only("reboot")
+
+
+@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the run goes on with the next host")
+def test_no_host_follows_one_that_falls_silent(play):
+    assert not maintain(play, "wa", {"updates:installed w": SILENT}).afterwards.only("drain")

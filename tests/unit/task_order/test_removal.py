@@ -1,0 +1,68 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""remove_node.yml, with the stages of the real plan."""
+
+from __future__ import annotations
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import removal
+from simulation.frame import Simulation
+from simulation.lifecycle_world import Removal
+from task_order.controller import FAILED, SILENT
+from task_order.inventories import validation
+
+PEER_URLS = ["https://a.example.org:2380"]
+# The calls that carry out the stages for a. It is the first host, so the tasks for "any etcd host" must avoid it.
+STAGES = {
+    "drain a": "drain a",
+    "uncordon a": "uncordon a",
+    "etcd_member:absent b": "member",
+    "units a": "kubelet",
+    "delete_nodes": "node",
+    "role:reset a": "reset",
+    "site b": "others",
+}
+
+
+def remove(play, faults=None, lost=False):
+    host = removal.Leaving("a", not lost, lost, True, not lost, {"name": "a"})
+    plan = {"lines": [], "stages": removal.stages(host), "peer_urls": PEER_URLS, "outcome": removal.outcome(host, [])}
+    answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_facts": SILENT if lost else {}}
+    answers["validate_contract"] = validation("abc", leaving="a")
+    return play("remove_node", "abc", answers, faults, fails=bool(faults), host="a", confirm="lab")
+
+
+def stages(calls):
+    return [stage for call in calls for pattern, stage in STAGES.items() if call.matches(pattern)]
+
+
+def simulated(lost=False, failure=""):
+    world = Removal("a", lost)
+    world.fails_once = failure
+    Simulation(world).whole("remove")
+    return world.noted
+
+
+def test_a_host_leaves_etcd_and_the_api_before_its_data_is_deleted(play):
+    run = remove(play)
+    calls = run.calls
+    calls.require_order("removal_plan", "claim", "drain", "etcd_member:absent", "role:reset", "site")
+    # A kubelet that runs would register again.
+    calls.require_order("drain", "units", "delete_nodes", "role:reset")
+    assert calls.values("units", "items") == [[{"name": "kubelet.service", "state": "stopped"}]]
+    assert calls.values("etcd_member:absent", "peer_urls") == [PEER_URLS]
+    assert calls.values("etcd_member:absent", "claim") == ["this run"]
+    assert calls.values("delete_nodes", "names") == [["a"]]
+    assert calls.values("role:reset", "reset_remove_state") == [False]
+    assert (calls.hosts("role:reset"), calls.hosts("site")) == ("a", "bc")
+    assert "no longer part of the cluster" in run.last_message
+    assert stages(calls) == simulated()
+
+
+def test_a_lost_host_is_removed_without_its_help(play):
+    assert stages(remove(play, lost=True).calls) == simulated(lost=True) == ["member", "node", "others"]
+
+
+def test_a_host_that_stays_in_etcd_keeps_its_data_and_is_uncordoned(play):
+    run = remove(play, {"etcd_member:absent": FAILED})
+    assert stages(run.afterwards) == ["uncordon a"]
+    assert stages(run.calls) == simulated(failure="member")
