@@ -17,6 +17,7 @@ VARIABLES = {
     "plainkube_cluster_name": "lab",
     # What the procedures read of the results of preflight, which is a stand-in.
     "__preflight_facts": {"facts": {"kubernetes_version": OLD}, "inspected": {"etcd_inspected_folder": ""}},
+    "cluster_preflight": {"_roles": []},
 }
 
 
