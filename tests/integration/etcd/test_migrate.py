@@ -376,6 +376,7 @@ class TestKilled:
         )
         assert done.returncode == -9, done.stdout + done.stderr
 
+    @pytest.mark.old_etcd
     @pytest.mark.parametrize(
         ("journal", "state"),
         [
