@@ -110,7 +110,6 @@ def forget_the_old_store(servers: EtcdServers) -> None:
         servers.put("/again", str(number))
 
 
-@pytest.mark.old_etcd
 def test_up_to_3_7_and_back_to_3_6_with_a_writer(old: EtcdServers) -> None:
     old.fill(300)
     to_3_6 = [(V3_5, "up"), (V3_6, "up")] if old.version == V3_4 else []
