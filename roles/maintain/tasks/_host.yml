@@ -2,6 +2,10 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Stop if a host was lost on the way
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _none_lost, rolespec_validate: false, public: true}
+  vars: {__cluster_queued: "{{ ansible_play_hosts_all }}"}
+
 - name: Show the progress
   ansible.builtin.debug:
     msg: "{{ inventory_hostname }} (host {{ __maintain_plan.hosts.index(inventory_hostname) + 1 }} of {{ __maintain_plan.hosts | length }})"

@@ -3,6 +3,10 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Stop if a host was lost on the way
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _none_lost, rolespec_validate: false, public: true}
+  vars: {__cluster_queued: "{{ ansible_play_hosts_all }}"}
+
 - name: Show the progress
   ansible.builtin.debug:
     msg: "Stage {{ (__upgrade_plan.stages.values() | selectattr('hosts', 'contains', inventory_hostname) | last).title }}: {{ __upgrade_progress }}"

@@ -58,6 +58,5 @@ def test_after_a_failure_the_node_is_uncordoned_and_no_host_reboots(play, step):
     assert not run.calls.only("reboot")
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the run goes on with the next host")
 def test_no_host_follows_one_that_falls_silent(play):
     assert not maintain(play, "wa", {"updates:installed w": SILENT}).afterwards.only("drain")

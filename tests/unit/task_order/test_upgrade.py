@@ -137,8 +137,8 @@ def test_a_batch_that_cannot_be_drained_is_only_uncordoned(play):
     assert changes(run.afterwards) == ["uncordon w", "uncordon x"]
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the run goes on with the next node, and reports success")
-def test_no_node_follows_one_that_falls_silent(play):
-    run = run_upgrade(play, {name: FINALIZED[name] for name in "awx"}, {"role:node w": SILENT})
+@pytest.mark.parametrize("hosts", ["awx", "aw"], ids=["in the middle", "at the end"])
+def test_no_node_follows_one_that_falls_silent(play, hosts):
+    run = run_upgrade(play, {name: FINALIZED[name] for name in hosts}, {"role:node w": SILENT})
     assert not run.afterwards.only("drain")
     assert "on all hosts" not in run.last_message
