@@ -31,6 +31,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
     sysctls,
     undo,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import missing_packages
 
 COMPONENT = "hardening"
 OTHER_TIME_SERVICES = ("chrony", "ntp", "ntpsec", "openntpd")
@@ -56,8 +57,8 @@ class Survey:
         }
         self.controls = {name: control for name, control in order["controls"].items() if name not in self.left_out}
         self.needs = needs = needs_of(self.controls, release, order["inputs"])
-        installed = packages_io.installed("debian", [*needs.of("packages"), *needs.of("removes"), *needs.of("reports")])
-        self.to_install = [name for name in needs.of("packages") if name not in installed]
+        installed = packages_io.installed("debian", [*needs.of("removes"), *needs.of("reports")])
+        self.to_install = missing_packages("debian", [*needs.of("packages")])
         self.to_remove = [name for name in needs.of("removes") if name in installed]
         self.unwanted = [name for name in needs.of("reports") if name in installed]
         self.items = list(_items(needs, order["files"]))
