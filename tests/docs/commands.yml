@@ -262,6 +262,7 @@ last:
 # Run by another test, which names the playbook, the target or the subcommand.
 elsewhere:
   tests/run.py:
+    - make check
     - make test
     - make unit
     - make repo
