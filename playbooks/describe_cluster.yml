@@ -15,9 +15,11 @@
       ansible.builtin.include_role: {name: plainkube.cluster.cluster, tasks_from: running_versions, rolespec_validate: false}
       when: not plainkube_kubernetes_version and cluster_admin_kubeconfig is ansible.builtin.exists
 
-    - name: List what each host installs
+    - name: List what each host installs and opens
       ansible.builtin.set_fact:
         __describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
+        # With its own variables: only edge hosts have those of the edge.
+        __describe_firewall: "{{ cluster_traffic | plainkube.cluster._compute('firewall_of_host', inventory_hostname) }}"
 
     - name: Show what the inventory describes
       ansible.builtin.debug:
@@ -27,7 +29,7 @@
           hosts: "{{ cluster_facts.topology }}"
           endpoints: "{{ cluster_facts.api_servers }}"
           kubeconfig: "{{ cluster_admin_kubeconfig }}"
-          firewall: "{{ cluster_traffic | plainkube.cluster.firewall }}"
+          firewall: "{{ cluster_traffic | plainkube.cluster.firewall | combine(ansible_play_hosts | map('extract', hostvars, '__describe_firewall')) }}"
           artifacts: "{{ installed | map(attribute='name') | zip(installed | map(attribute='version')) | map('join', '=') | sort }}"
       vars:
         installed: "{{ ansible_play_hosts | map('extract', hostvars, '__describe_artifacts') | flatten | unique }}"

@@ -22,3 +22,4 @@ bugfixes:
   - Metrics - ``explain_host.yml`` no longer reports a missing node exporter that you have turned off.
   - Preflight - A service of the cluster that is just restarting no longer counts as an unknown process on its port.
   - Output - Runs without edge hosts no longer warn about a host pattern that does not match.
+  - Firewall - ``describe_cluster.yml`` lists the ports of each host according to its own variables. It left out those of the edge.

@@ -45,6 +45,7 @@ FUNCTIONS = {
     "address_pool": "module_utils._contract.load_balancer.pool",
     "etcd_newcomers": "module_utils._etcd.members.newcomers",
     "finding_lines": "module_utils._audit.finding_lines.finding_lines",
+    "firewall_of_host": "module_utils._components.host_ports.firewall_of_host",
     "firewall_rules": "module_utils._components.firewall_rules.ruleset",
     "hardening_report": "plugin_utils._inputs.hardening_report.report",
     "locked_out": "plugin_utils._pki.kubelet_certificate.locked_out",

@@ -261,7 +261,14 @@ def firewall(cluster: Cluster) -> dict[str, list[str]]:
     """Return the traffic that each host's firewall must allow, as lines of text by host name."""
     cluster = complete(cluster)
     hosts = {item["name"] for group in GROUPS for item in cluster["topology"].get(group, ())}
-    return {host: [words(row) for row in ports_of(cluster, host) if not row["local"]] for host in sorted(hosts)}
+    return {host: firewall_of_host(cluster, host)[host] for host in sorted(hosts)}
+
+
+def firewall_of_host(cluster: Cluster, host: str) -> dict[str, list[str]]:
+    """Return the entry of one host in the result of firewall(), or nothing if it is not a host of the cluster."""
+    if not kinds_of(cluster["topology"], host):
+        return {}
+    return {host: [words(row) for row in ports_of(cluster, host) if not row["local"]]}
 
 
 # --- The firewall page ------------------------------------------------------------------------------------------------
