@@ -39,11 +39,11 @@ CONFIRMED = "--check -e confirm={cluster}"
 PLAYBOOKS = {
     "apply_guard_rails": Use("--check", "would change"),
     "apply_quotas": Use("--check -e quota_file={tmp}/tenants.yml", "would change"),
-    "audit_ingress": Use("", "demo"),
+    "audit_ingress": Use("", "by_controller: traefik:"),
     "audit_workloads": Use("", "finding"),
     "backup_etcd": Use("", "snapshot"),
     "collect_evidence": Use("-e evidence_folder={tmp}", ".tar.gz"),
-    "compare_clusters": Use("-e compare_clusters_other_kubeconfig={state}/admin.conf", "same"),
+    "compare_clusters": Use("-e compare_clusters_other_kubeconfig={state}/admin.conf", "0 differences"),
     "defragment_etcd": Use("--check", "store"),
     "describe_cluster": Use("", "VRRP announcements"),
     "explain_host": Use("", "sends alerts to their receivers"),
@@ -57,14 +57,14 @@ PLAYBOOKS = {
     "maintain_hosts": Use("--check", "watch"),
     "remove_node": Use("--check -e host=watch", "Nothing stands in the way"),
     "reset": Use(CONFIRMED, "would change"),
-    "restore_etcd": Use(f"{CONFIRMED} -e etcd_restore_from=repository", "snapshot"),
+    "restore_etcd": Use(f"{CONFIRMED} -e etcd_restore_from=repository", "This restores the backup"),
     "rotate_keys": Use("--check", "Stage drop"),
-    "run_drill": Use("--check -e drill_name=dns-down", "dns-down"),
-    # This cluster is no twin, has one etcd member, and never had a v2 store.
-    "activate_twin": Use(CONFIRMED, "twin", refuses=True),
-    "refresh_twin": Use("--check", "twin", refuses=True),
-    "replace_etcd_member": Use(f"{CONFIRMED} -e member=store", "member", refuses=True),
-    "migrate_etcd": Use("--check -e etcd_migrate_name={cluster}", "v2", refuses=True),
+    "run_drill": Use("--check -e drill_name=dns-down", "cut alpha, beta off from cluster DNS"),
+    # This cluster is no twin, has one etcd member, and has no v2 API without TLS.
+    "activate_twin": Use(CONFIRMED, "has 1 obstacle", refuses=True),
+    "refresh_twin": Use("--check", "is no twin", refuses=True),
+    "replace_etcd_member": Use(f"{CONFIRMED} -e member=store", "no other member", refuses=True),
+    "migrate_etcd": Use("--check -e etcd_migrate_name={cluster}", "if it speaks TLS", refuses=True),
 }
 # The file that runs each of the others. Only the last is no step of the scenario: it needs AWX, and no cluster.
 ELSEWHERE = {
