@@ -23,3 +23,6 @@ bugfixes:
   - Preflight - A service of the cluster that is just restarting no longer counts as an unknown process on its port.
   - Output - Runs without edge hosts no longer warn about a host pattern that does not match.
   - Firewall - ``describe_cluster.yml`` lists the ports of each host according to its own variables. It left out those of the edge.
+  - >-
+    NetworkPolicies - Turning them off also removes their rules for IPv6. In an IPv4 cluster without policies, the next run restarts the unit
+    of the pod network once.

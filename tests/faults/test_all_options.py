@@ -27,7 +27,7 @@ OBJECTS = (
 HOST = """exec 2>/dev/null
 find /etc/plainkube /etc/kubernetes /etc/systemd/system /usr/local/bin /usr/local/lib/plainkube \
     -name __pycache__ -prune -o -print
-ls -d /opt/plainkube/* /var/lib/plainkube-* /var/lib/plainkube/* /var/lib/private/*
+ls -d /opt/plainkube/* /var/lib/plainkube-* /var/lib/plainkube/* /var/lib/private/* | grep -v /undo$
 systemctl list-units --all --plain --no-legend 'plainkube-*' 'kube*' 'node-*' 'edge-*' | cut -d ' ' -f 1
 nft list tables | grep plainkube
 iptables-save | grep -o 'KUBE-ROUTER[A-Z-]*'

@@ -136,6 +136,13 @@ def test_pods_reach_others_by_addresses_that_policies_know(dual_stack: bool, oth
 
 
 @pytest.mark.usefixtures("network")
+def test_no_rule_of_policies_stays_after_they_were_turned_off() -> None:
+    for policies in (True, False):
+        inside(HOST, "nft", "-f", "-", stdin=rules(dual_stack=False, policies=policies))
+    assert from_pod_to_pod() == ["link-local", "all by IPv6", "all", "IPv6", "IPv4"]
+
+
+@pytest.mark.usefixtures("network")
 def test_without_policies_nothing_is_kept_from_pods() -> None:
     inside(HOST, "nft", "-f", "-", stdin=rules(dual_stack=True, policies=False))
     assert from_pod_to_pod() == ["link-local", "all by IPv6", "all", "IPv6", "IPv4"]
