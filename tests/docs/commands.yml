@@ -145,8 +145,6 @@ last:
   - {command: ip route add <part> via <address>, values: {<part>: 198.51.100.0/24, <address>: 10.89.84.12}}
   - {shell: ip route delete 198.51.100.0/24, where: alpha}
   - systemctl restart node-dns-address
-  - systemctl disable --now node-dns node-dns-address
-  - {shell: systemctl enable --now node-dns node-dns-address, where: alpha}
   - systemctl restart kube-proxy
   - systemctl start kube-proxy
   - command: apt-get install --reinstall -o Dpkg::Options::=--force-confmiss haproxy
@@ -380,7 +378,6 @@ never:
     - make sanity
   The lab's hosts do not have the program:
     - setsebool -P haproxy_connect_any 1
-    - systemctl disable --now plainkube-edge-address
     - systemctl stop plainkube-edge-address
     - tcpdump -ni nflog:100
     - wg show flannel-wg
