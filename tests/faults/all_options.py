@@ -15,6 +15,7 @@ OFF = {
     "plainkube_ingress": "none",
     # They forward to the ingress.
     "plainkube_edge_services": [{"name": "api", "kind": "api"}],
+    "plainkube_api_names": ["k8s.example.org"],
     "plainkube_load_balancer_addresses": [],
     "plainkube_log_server": EMPTY,
     "plainkube_monitoring": False,
@@ -35,7 +36,7 @@ class Use(NamedTuple):
 
 
 CONFIRMED = "--check -e confirm={cluster}"
-# For the scenario external-etcd, in order. Those that only read run for real.
+# For the scenario external-etcd. Those that only read run for real.
 PLAYBOOKS = {
     "apply_guard_rails": Use("--check", "would change"),
     "apply_quotas": Use("--check -e quota_file={tmp}/tenants.yml", "would change"),
@@ -68,7 +69,7 @@ PLAYBOOKS = {
 }
 # The file that runs each of the others. Only the last is no step of the scenario: it needs AWX, and no cluster.
 ELSEWHERE = {
-    "site": "molecule/shared/converge.yml",
+    "site": "tests/promises/test_killed_run.py",
     "upgrade_cluster": "tests/molecule/test_procedures.py",
     "verify_cluster": "molecule/shared/verify.yml",
     "configure_awx": "tests/integration/test_awx.py",

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 from all_options import PLAYBOOKS, REMOVED, shows_demo
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
@@ -17,12 +19,26 @@ def test_a_page_answers_through_the_edge():
     wait_for("the page at the shared address", lambda: shows_demo("10.89.80.100"), 60)
 
 
+@pytest.fixture(scope="module")
+def runs(lab, tmp_path_factory):
+    """Return the run of each playbook. Two run at a time, after the backup that the restore looks for."""
+    cluster = lab.description.name
+    folders = {name: tmp_path_factory.mktemp(name) for name in PLAYBOOKS}
+    (folders["apply_quotas"] / "tenants.yml").write_text(TENANTS)
+
+    def run(name):
+        values = {"tmp": folders[name], "cluster": cluster, "state": lab_folder(cluster) / "state"}
+        words = [word.format_map(values) for word in PLAYBOOKS[name].arguments.split()]
+        return name, lab.site(*words, playbook=f"playbooks/{name}.yml")
+
+    first = dict([run("backup_etcd")])
+    with ThreadPoolExecutor(2) as pool:
+        return first | dict(pool.map(run, [name for name in PLAYBOOKS if name not in first]))
+
+
 @pytest.mark.parametrize("name", PLAYBOOKS)
-def test_the_playbook_runs(lab, name, tmp_path):
-    use, cluster = PLAYBOOKS[name], lab.description.name
-    (tmp_path / "tenants.yml").write_text(TENANTS)
-    values = {"tmp": tmp_path, "cluster": cluster, "state": lab_folder(cluster) / "state"}
-    run = lab.site(*(word.format_map(values) for word in use.arguments.split()), playbook=f"playbooks/{name}.yml")
+def test_the_playbook_runs(runs, name):
+    use, run = PLAYBOOKS[name], runs[name]
     print(run.output[-6000:])
     assert bool(run.code) == use.refuses
     assert use.says in " ".join(run.output.split())

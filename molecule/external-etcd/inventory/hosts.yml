@@ -11,7 +11,6 @@ all:
     # The machine that runs the lab masquerades packets from a node to another node's pods, which no switch does.
     host_firewall_pod_clients: [10.89.80.1]
     plainkube_monitoring: true
-    plainkube_api_names: [10.89.80.100]
     plainkube_hardening: true
     plainkube_storage: true
     plainkube_nfs_clients: true
