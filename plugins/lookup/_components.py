@@ -24,10 +24,12 @@ options:
   removed:
     description: For V(with_ports), those of them that this run has removed.
     type: list
+    elements: str
     default: []
   active:
     description: For V(rotated_roles), the roles of the optional components that the cluster has.
     type: list
+    elements: str
     default: []
 """
 
