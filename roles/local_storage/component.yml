@@ -22,3 +22,5 @@ nfs-clients:
   option: "`plainkube_nfs_clients`"
   when_off: remove
   packages: {Debian: [nfs-common], RedHat: [nfs-utils]}
+  explained:
+    listeners: {rpcbind: port mapper that comes with the NFS client, rpc.statd: locks of NFSv3 volumes}

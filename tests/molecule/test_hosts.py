@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import expected_on
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_views import has_port
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from lab_cluster import Host, connect, description, members
@@ -115,7 +116,7 @@ def records_of(listener: str, expected: dict[str, Any]) -> list[str]:
         for row in expected["ports"]
         # containerd picks a random port, and ss truncates process names to 15 characters.
         if (row["protocol"], row["program"][:15]) in {(protocol, program) for program in programs}
-        and row["port"] in (port, "")
+        and (not row["port"] or has_port(row, int(port)))
         and (address == row["listens_at"] or (address in EVERY_ADDRESS and not row["local"]))
     ]
     return found or [expected["listeners"][program][1] for program in programs if program in expected["listeners"]]

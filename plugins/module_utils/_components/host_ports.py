@@ -122,7 +122,8 @@ def expected_on(cluster: Cluster, host: str) -> dict[str, Any]:
         known["units"].update({unit["name"]: record["purpose"] + kept for unit in units})
         known["idle"] += [unit["name"] for unit in units if unit.get("state") == "stopped"]
         for kind, things in purposes(record).items():
-            known.setdefault(kind, {}).update({thing: [name, purpose] for thing, purpose in things.items()})
+            if kind != "listeners" or _counts(cluster, name):
+                known.setdefault(kind, {}).update({thing: [name, purpose] for thing, purpose in things.items()})
     return known
 
 

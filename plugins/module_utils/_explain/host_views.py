@@ -138,18 +138,20 @@ def ports(facts: Facts, expected: Mapping[str, Any]) -> list[dict[str, Any]]:
     for listener in facts.listeners:
         own = is_own(listener["address"])
         number = _row_of(listener, rows, own)
-        if number is not None:
-            used.add(number)
         row: Mapping[str, Any] = rows[number] if number is not None else {}
-        _process, _owner, by_chance = known_as(expected, "listeners", listener["process"])
+        is_range = "-" in row.get("port", "")
+        if is_range and number in used:
+            continue
+        used.add(number)
+        _process, owner, by_chance = known_as(expected, "listeners", listener["process"])
         found.append(
             {
                 **listener,
-                "port": str(listener["port"]),
+                "port": row["port"] if is_range else str(listener["port"]),
                 "state": "listens",
                 "known": bool(row or by_chance),
                 "what_for": row.get("what_for") or by_chance or SOMEBODY_ELSE,
-                "from": row.get("from") or (["load balancers"] if by_chance and not own else []),
+                "from": row.get("from") or (["load balancers"] if owner == "kube-proxy" and not own else []),
                 "addresses": row.get("addresses", []),
                 # Pods reach the link-local address of the DNS cache through the firewall.
                 "local": own and "pods" not in row.get("from", ()),
@@ -178,6 +180,12 @@ def ports(facts: Facts, expected: Mapping[str, Any]) -> list[dict[str, Any]]:
     return found
 
 
+def has_port(row: Mapping[str, Any], port: int) -> bool:
+    """Return whether a row has this port. Nothing listens on a range without a program, such as the node ports."""
+    first, _dash, last = row["port"].partition("-")
+    return int(first) <= port <= int(last) if last and row["program"] else row["port"] == str(port)
+
+
 def _row_of(listener: Mapping[str, Any], rows: Sequence[Mapping[str, Any]], own: bool) -> int | None:
     """Return the index of a listener's port. For a listener that only the host can reach, local ports come
     first."""
@@ -187,7 +195,7 @@ def _row_of(listener: Mapping[str, Any], rows: Sequence[Mapping[str, Any]], own:
         if row["protocol"] == listener["protocol"]
         # ansible_port may be the port of another host that forwards connections to this one.
         and (
-            row["port"] == str(listener["port"])
+            has_port(row, listener["port"])
             or (row["program"] in ("sshd", AT_RANDOM) and row["program"] == listener["process"])
         )
         # The kernel listens without a process, and systemd listens for socket-activated services.

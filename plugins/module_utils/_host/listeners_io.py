@@ -55,7 +55,8 @@ def _find_owners(sockets: dict[str, dict[str, Any]]) -> None:
     for process in Path("/proc").glob("[0-9]*"):
         for target in _descriptors_of(process):
             inode = target[len("socket:[") : -1] if target.startswith("socket:[") else ""
-            if inode in sockets and not sockets[inode]["process"]:
+            # systemd keeps the socket of a service that it has activated.
+            if inode in sockets and (not sockets[inode]["process"] or sockets[inode]["pid"] == 1):
                 sockets[inode].update(process=_program_of(process), pid=int(process.name))
 
 

@@ -40,7 +40,11 @@ def of_optional(task: Renderer, found: Found) -> dict[str, str]:
 
 def with_ports(task: Renderer, found: Found) -> dict[str, str]:
     """Return the state of each component with a condition whose ports count: it is on, or this host still has it."""
-    names = [name for name, record in records().items() if "when" in record and "ports" in record]
+    names = [
+        name
+        for name, record in records().items()
+        if "when" in record and ("ports" in record or "listeners" in record.get("explained", {}))
+    ]
     states = {name: WANTED if is_on(task, name) else when_off(task, name, found) for name in names}
     return {name: state for name, state in states.items() if state != ABSENT}
 

@@ -17,6 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_vi
     Facts,
     FilterTable,
     explain,
+    ports,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import host_text
 
@@ -232,3 +233,13 @@ def test_a_learned_default_route_is_no_route_to_pods() -> None:
         Facts(routes=[{"dst": "default", "gateway": "192.0.2.12", "protocol": "dhcp"}]), CLUSTER
     )
     assert "pods" not in route["what_for"]
+
+
+def test_the_listeners_of_a_range_are_one_known_line() -> None:
+    edge = {"topology": {"edge": [{"name": "front", "address": "192.0.2.9"}]}, "api_port": 6443, "load_balancer": True}
+    listener = {"protocol": "tcp", "address": "0.0.0.0", "process": "haproxy", "pid": 9}
+    found = ports(
+        Facts(listeners=[{**listener, "port": port} for port in range(21000, 21129)]), expected_on(edge, "front")
+    )
+    lines = [(row["port"], row["state"], row["known"]) for row in found if row["process"] == "haproxy"]
+    assert lines == [("21000-21127", "listens", True), ("21128", "listens", False)]
