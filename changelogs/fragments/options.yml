@@ -20,6 +20,7 @@ bugfixes:
   - Certificates - ``list_certificates.yml`` no longer fails with a log server that has no CA or client certificate of its own.
   - Firewall - The ports of the DNS cache and of keepalived stay open for as long as they run, also after their option was turned off.
   - Explain - ``explain_host.yml`` knows the ports of a LoadBalancer pool and of the NFS client. It reported them as a problem, or as unknown.
+  - Audit - With ``plainkube_storage``, ``audit_workloads.yml`` no longer fails because of the provisioner's readiness probe.
   - Metrics - ``explain_host.yml`` no longer reports a missing node exporter that you have turned off.
   - Preflight - A service of the cluster that is just restarting no longer counts as an unknown process on its port.
   - Output - Runs without edge hosts no longer warn about a host pattern that does not match.
