@@ -1,0 +1,48 @@
+---
+# Every option is on, and every kind of host is separate: etcd, control plane, worker with the ingress, edge and monitoring.
+# tests/repo/test_all_options.py fails if an optional component is missing here.
+all:
+  vars:
+    lab_name: faults-playbooks
+    # Routes by BGP.
+    plainkube_network: kube_router
+    plainkube_firewall: true
+    # The machine that runs the lab masquerades packets from a node to another node's pods, which no switch does.
+    host_firewall_pod_clients: [10.89.98.1]
+    plainkube_monitoring: true
+    plainkube_hardening: true
+    plainkube_storage: true
+    plainkube_nfs_clients: true
+    plainkube_load_balancer_addresses: [10.89.98.101-10.89.98.102]
+    # Nothing listens there, which must not fail a run.
+    plainkube_log_server: syslog+tcp://10.89.98.30:6514
+    plainkube_state_passphrase: only-for-this-lab-3f9c1b7e5a2d48c6b0e4
+    plainkube_backup_repository: /var/backups/etcd
+    plainkube_backup_password: only-for-this-lab
+    plainkube_applications:
+      - {name: demo, manifests: [docs/examples/demo.yml]}
+  children:
+    etcd:
+      hosts:
+        store: {ansible_host: 10.89.98.11}
+    monitoring:
+      children:
+        etcd:
+      hosts:
+        watch: {ansible_host: 10.89.98.30}
+    control_plane:
+      hosts:
+        alpha: {ansible_host: 10.89.98.12}
+    workers:
+      hosts:
+        beta: {ansible_host: 10.89.98.13}
+    ingress:
+      hosts:
+        beta:
+    edge:
+      hosts:
+        front:
+          ansible_host: 10.89.98.20
+          plainkube_edge_address: 10.89.98.100
+          plainkube_edge_interface: eth0
+          plainkube_edge_services: [{name: web, kind: http, port: 80}]
