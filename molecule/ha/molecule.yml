@@ -13,4 +13,5 @@ scenario:
     - verify
     # Restarts etcd and the API servers with new settings, then restores a snapshot.
     - side_effect ../shared/promises.yml
+    - side_effect procedures.yml
     - destroy

@@ -36,7 +36,7 @@ class Use(NamedTuple):
 
 
 CONFIRMED = "--check -e confirm={cluster}"
-# For the lab faults-playbooks. Those that only read run for real.
+# For the scenario external-etcd. Those that only read run for real.
 PLAYBOOKS = {
     "apply_guard_rails": Use("--check", "would change"),
     "apply_quotas": Use("--check -e quota_file={tmp}/tenants.yml", "would change"),
@@ -61,17 +61,19 @@ PLAYBOOKS = {
     "restore_etcd": Use(f"{CONFIRMED} -e etcd_restore_from=repository", "This restores the backup"),
     "rotate_keys": Use("--check", "Stage drop"),
     "run_drill": Use("--check -e drill_name=dns-down", "cut alpha, beta off from cluster DNS"),
-    "site": Use("--check", "Nothing would change"),
-    "upgrade_cluster": Use("--check", "Nothing stands in the way"),
-    "verify_cluster": Use("-e verify_workload=false", "Nothing changed"),
     # This cluster is no twin, has one etcd member, and has no v2 API without TLS.
     "activate_twin": Use(CONFIRMED, "has 1 obstacle", refuses=True),
     "refresh_twin": Use("--check", "is no twin", refuses=True),
     "replace_etcd_member": Use(f"{CONFIRMED} -e member=store", "no other member", refuses=True),
     "migrate_etcd": Use("--check -e etcd_migrate_name={cluster}", "if it speaks TLS", refuses=True),
 }
-# It needs AWX, and no cluster.
-ELSEWHERE = {"configure_awx": "tests/integration/test_awx.py"}
+# The file that runs each of the others. Only the last is no step of the scenario: it needs AWX, and no cluster.
+ELSEWHERE = {
+    "site": "tests/promises/test_killed_run.py",
+    "upgrade_cluster": "tests/molecule/test_procedures.py",
+    "verify_cluster": "molecule/shared/verify.yml",
+    "configure_awx": "tests/integration/test_awx.py",
+}
 
 
 def shows_demo(address: str) -> bool:

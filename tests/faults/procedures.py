@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import threading
 from contextlib import contextmanager, suppress
 
@@ -12,6 +13,22 @@ from kubernetes import client
 from urllib3.exceptions import HTTPError
 
 NAMESPACE = "shop"
+# Settings that restart etcd and the API servers.
+RESTARTING = {"etcd_heartbeat_milliseconds": 150, "control_plane_apiserver_extra_arguments": {"event-ttl": "2h"}}
+# An installed package, and a newer one that asks for a reboot, from the only source that the host has.
+OFFER = """set -e
+mkdir -p /srv/drill/package/DEBIAN && cd /srv/drill
+for version in 1 2; do
+  printf 'Package: drill\\nVersion: %s\\nArchitecture: all\\nMaintainer: none\\nDescription: drill\\n' \\
+    $version >package/DEBIAN/control
+  dpkg-deb --build package $version.deb
+  printf '#!/bin/sh\\ntouch /run/reboot-required\\n' >package/DEBIAN/postinst && chmod 755 package/DEBIAN/postinst
+done
+dpkg --install 1.deb
+{ cat package/DEBIAN/control; echo "Filename: ./2.deb"; stat -c 'Size: %s' 2.deb; } >Packages
+echo "SHA256: $(sha256sum <2.deb | cut -c-64)" >>Packages
+"""
+SOURCES = "rm -f /etc/apt/sources.list.d/*; echo '{}' >/etc/apt/sources.list"
 ANNOTATION = "plainkube.io/drained-for"
 
 
@@ -97,6 +114,11 @@ def no_write_lost(lab, host, name):
     print(f"{name}: {len(acknowledged)} acknowledged writes")
     assert len(acknowledged) > 10
     assert acknowledged <= {item.metadata.name for item in listed}
+
+
+def members(lab, host):
+    listed = lab.ssh(host, "set -a; . /etc/etcd/etcdctl.env; etcdctl member list -w json")
+    return {member["name"]: not member.get("isLearner") for member in json.loads(listed)["members"]}
 
 
 def cordoned(lab):

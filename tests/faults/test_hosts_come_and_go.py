@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 
 import pytest
 import yaml
 from faults_lab import KilledRun, Lab, is_ready, wait_for
-from procedures import any_api, clients_served, cordoned, no_write_lost, said
+from procedures import any_api, clients_served, cordoned, members, no_write_lost, said
 
 REMOVE = "playbooks/remove_node.yml"
 
@@ -34,11 +33,6 @@ def only(lab, tmp_path):
 
 def remove(lab, host, *words, **more):
     return lab.site(*words, extra={"host": host, "confirm": lab.description.name, **more}, playbook=REMOVE)
-
-
-def members(lab, host):
-    listed = lab.ssh(host, "set -a; . /etc/etcd/etcdctl.env; etcdctl member list -w json")
-    return {member["name"]: not member.get("isLearner") for member in json.loads(listed)["members"]}
 
 
 def nodes(lab):

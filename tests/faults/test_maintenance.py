@@ -8,23 +8,9 @@ import os
 
 import pytest
 from faults_lab import CHECKOUT, Lab
-from procedures import cordoned, said
+from procedures import OFFER, SOURCES, cordoned, said
 
 PLAYBOOK = "playbooks/maintain_hosts.yml"
-# An installed package, and a newer one that asks for a reboot, from the only source that the host has.
-OFFER = """set -e
-mkdir -p /srv/drill/package/DEBIAN && cd /srv/drill
-for version in 1 2; do
-  printf 'Package: drill\\nVersion: %s\\nArchitecture: all\\nMaintainer: none\\nDescription: drill\\n' \\
-    $version >package/DEBIAN/control
-  dpkg-deb --build package $version.deb
-  printf '#!/bin/sh\\ntouch /run/reboot-required\\n' >package/DEBIAN/postinst && chmod 755 package/DEBIAN/postinst
-done
-dpkg --install 1.deb
-{ cat package/DEBIAN/control; echo "Filename: ./2.deb"; stat -c 'Size: %s' 2.deb; } >Packages
-echo "SHA256: $(sha256sum <2.deb | cut -c-64)" >>Packages
-"""
-SOURCES = "rm -f /etc/apt/sources.list.d/*; echo '{}' >/etc/apt/sources.list"
 BOOT = "cat /proc/sys/kernel/random/boot_id"
 
 

@@ -11,7 +11,16 @@ import pytest
 from lab_cluster import connect, description, install, members
 
 JOBS = {"alertmanager", "apiserver", "etcd", "kube-controller-manager", "kube-dns", "kube-proxy", "kube-router"}
-JOBS |= {"kube-scheduler", "kubelet", "node-dns", "node-exporter", "prometheus"}
+JOBS |= {
+    "kube-scheduler",
+    "kubelet",
+    "node-dns",
+    "node-exporter",
+    "prometheus",
+    "edge",
+    "kube-state-metrics",
+    "traefik",
+}
 
 
 @pytest.mark.on("monitoring")

@@ -33,7 +33,7 @@ def answering(lab: Lab, host: str) -> list[int]:
 
 def test_a_stranger_reaches_only_the_promised_ports(lab: Lab) -> None:
     found = {host: answering(lab, host) for host in CLUSTER}
-    assert found == {"store": [22], "alpha": [22, 6443, 10256, 30000], "beta": [22, 10256, 30000]}
+    assert found == {"store": [22], "alpha": [22, 6443, 10256, 30000], "beta": [22, 80, 10256, 30000]}
     told = " ".join(lab.converge("-e", "host=store", playbook="playbooks/explain_host.yml").output.split())
     assert "The host firewall allows" in told
     assert "tcp 22 from anywhere: SSH" in told
@@ -41,13 +41,14 @@ def test_a_stranger_reaches_only_the_promised_ports(lab: Lab) -> None:
 
 
 def test_a_rule_that_cuts_the_controller_off_is_rolled_back_and_reaches_no_second_host(lab: Lab) -> None:
-    rules, written = lab.each(CLUSTER, RULES), lab.each(CLUSTER, LOADED)
+    hosts = [*CLUSTER, "front", "watch"]
+    rules, written = lab.each(hosts, RULES), lab.each(hosts, LOADED)
     wrong = {"host_firewall_admin_networks": ["192.0.2.1"], "plainkube_confirm_seconds": 10}
     run = lab.site(extra=wrong)
     assert run.code != 0
     assert "This host has rolled the change back, and answers again" in " ".join(run.output.split()), run.output[-3000:]
-    assert lab.each(CLUSTER, RULES) == rules
-    assert sum(time != written[host] for host, time in lab.each(CLUSTER, LOADED).items()) == 1
+    assert lab.each(hosts, RULES) == rules
+    assert sum(time != written[host] for host, time in lab.each(hosts, LOADED).items()) == 1
 
 
 def test_a_new_host_joins(lab: Lab) -> None:

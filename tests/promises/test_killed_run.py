@@ -16,3 +16,4 @@ def test_the_next_run_completes_a_killed_installation(lab: Lab) -> None:
     hosts = [host for group in ("etcd", "control_plane", "workers") for host in lab.members(group)]
     unfinished = "find /etc /opt /usr/local -name '*plainkube-new*'; find /var/lib/plainkube/undo -mindepth 1"
     assert lab.each(hosts, unfinished) == dict.fromkeys(hosts, "")
+    assert lab.converge().changed == set()

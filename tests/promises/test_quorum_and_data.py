@@ -8,13 +8,13 @@ from pathlib import Path
 
 from etcd_faults import destroy, hashes, names, put, restore, save_snapshot
 from faults_lab import Lab, at_once, restarted
+from procedures import RESTARTING
 
 
 def test_etcd_members_and_api_servers_restart_one_at_a_time(lab: Lab) -> None:
     groups = {"etcd.service": "etcd", "kube-apiserver.service": "control_plane"}
-    settings = {"etcd_heartbeat_milliseconds": 150, "control_plane_apiserver_extra_arguments": {"event-ttl": "2h"}}
     before = lab.processes()
-    lab.converge(extra={**settings, "verify_workload": False})
+    lab.converge(extra={**RESTARTING, "verify_workload": False})
     after = lab.processes()
     for unit, group in groups.items():
         members = {(host, unit): after[host, unit] for host in lab.members(group)}

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The labs with every option have every optional component, and one of them runs every playbook."""
+"""The labs with every option have every optional component, and the scenario runs every playbook."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from all_options import ELSEWHERE, OFF, PLAYBOOKS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
 from faults_lab import CHECKOUT, environment, program
 
-SMALL, LARGE = "tests/faults/inventories/faults-playbooks", "tests/faults/inventories/faults-options"
+SCENARIO, FAULTS = "molecule/external-etcd/inventory", "tests/faults/inventories/faults-options"
 # A cluster has one ingress controller.
 ALTERNATIVES = {"nginx"}
 LOOKUP = """
@@ -48,16 +48,16 @@ def wanted(inventory: str, folder: Path, variables: dict) -> set[str]:
     return {name for result in results.values() for name in result["msg"]}
 
 
-@pytest.mark.parametrize("inventory", [SMALL, LARGE])
+@pytest.mark.parametrize("inventory", [SCENARIO, FAULTS])
 def test_every_optional_component_is_on(inventory, tmp_path):
     assert wanted(inventory, tmp_path, {}) == set(optional()) - ALTERNATIVES
 
 
 def test_the_tests_turn_every_optional_component_off(tmp_path):
-    assert wanted(LARGE, tmp_path, OFF) == set()
+    assert wanted(FAULTS, tmp_path, OFF) == set()
 
 
-def test_every_playbook_runs_with_all_options():
+def test_every_playbook_runs_in_the_scenario():
     """An old name only imports its successor."""
     names = {path.stem for path in CHECKOUT.glob("playbooks/*.yml") if "included/renamed.yml" not in path.read_text()}
     assert names == {*PLAYBOOKS, *ELSEWHERE}

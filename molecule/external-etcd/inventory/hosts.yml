@@ -1,5 +1,6 @@
 ---
-# etcd on its own host, one control-plane host, one worker, all with the host firewall. Prometheus runs next to etcd.
+# Every option is on, and every kind of host is separate: etcd, control plane, worker with the ingress, edge and monitoring.
+# tests/repo/test_all_options.py fails if an optional component is missing here.
 all:
   vars:
     lab_name: external-etcd
@@ -10,9 +11,18 @@ all:
     # The machine that runs the lab masquerades packets from a node to another node's pods, which no switch does.
     host_firewall_pod_clients: [10.89.80.1]
     plainkube_monitoring: true
-    # Their images would have to be built. tests/faults/test_monitoring.py runs them.
-    kube_metrics_server: false
-    kube_metrics_state: false
+    plainkube_hardening: true
+    plainkube_storage: true
+    plainkube_nfs_clients: true
+    plainkube_load_balancer_addresses: [10.89.80.101-10.89.80.102]
+    # Nothing listens there, which must not fail a run.
+    plainkube_log_server: syslog+tcp://10.89.80.30:6514
+    plainkube_state_passphrase: only-for-this-lab-3f9c1b7e5a2d48c6b0e4
+    plainkube_backup_repository: /var/backups/etcd
+    plainkube_backup_password: only-for-this-lab
+    plainkube_applications:
+      - {name: demo, manifests: [../../../docs/examples/demo.yml]}
+    scenario_artifacts: [busybox, kube-state-metrics, local-path-provisioner, metrics-server]
     # The first run has verified the cluster, and other scenarios test everything that depends neither on etcd's host nor on the network.
     scenario_workload: false
     scenario_tests: [test_api.py, test_hosts.py, test_metrics.py, test_network.py, test_procedures.py]
@@ -23,12 +33,24 @@ all:
     monitoring:
       children:
         etcd:
+      hosts:
+        watch: {ansible_host: 10.89.80.30}
     control_plane:
       hosts:
         alpha: {ansible_host: 10.89.80.12}
     workers:
       hosts:
         beta: {ansible_host: 10.89.80.13}
+    ingress:
+      hosts:
+        beta:
+    edge:
+      hosts:
+        front:
+          ansible_host: 10.89.80.20
+          plainkube_edge_address: 10.89.80.100
+          plainkube_edge_interface: eth0
+          plainkube_edge_services: [{name: web, kind: http, port: 80}]
     # A stranger to the firewall, until tests/promises/test_firewall.py makes it a worker.
     more_workers:
       children:

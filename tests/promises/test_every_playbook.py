@@ -12,13 +12,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.stat
 from faults_lab import wait_for
 from plainkube_lab.access import lab_folder
 
-INVENTORY = "faults-playbooks"
-NEEDED_IMAGES = ("local-path-provisioner", "busybox")
 TENANTS = "{tenants: {demo: {profile: a, namespaces: [demo]}}, profiles: {a: {quotas: {pods: {hard: {pods: 20}}}}}}"
 
 
 def test_a_page_answers_through_the_edge():
-    wait_for("the page at the shared address", lambda: shows_demo("10.89.98.100"), 60)
+    wait_for("the page at the shared address", lambda: shows_demo("10.89.80.100"), 60)
 
 
 @pytest.fixture(scope="module")
