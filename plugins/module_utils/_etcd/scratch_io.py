@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     Connection,
     last_words,
@@ -21,7 +22,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     run_command,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, as_int
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore import Request, Tool, restore_command
 
+RESTORE_SECONDS = 1800.0
 START_SECONDS = 120.0
 COMMAND_SECONDS = 30.0
 PAUSE_SECONDS = 0.1
@@ -74,6 +77,18 @@ class ScratchServer:
 
     def __exit__(self, *_reason: object) -> None:
         self.stop()
+
+    def restore(self, snapshot: str, advice: str) -> Tool:
+        """Make a snapshot the server's data, and return the tool used. advice: if there is none. Raises EtcdError."""
+        layout = restore_io.find_layout(self.data_dir, "rehearsal")
+        host = restore_io.inspect_host(layout, self._etcd, self.connection.etcdutl, self.connection.etcdctl)
+        if not host.tool:
+            raise EtcdError(f"cannot restore snapshots here ({host.tools_seen}): {advice}")
+        request = Request("rehearsal", self.name, (self.peer_url,), {self.name: (self.peer_url,)}, bump_revision=0)
+        finished = run_command(restore_command(request, host.tool, snapshot, self.data_dir), RESTORE_SECONDS)
+        if finished.rc:
+            raise EtcdError(f"{host.tool.program} failed to restore the snapshot: {last_words(finished)}")
+        return host.tool
 
     def stop(self) -> None:
         """Stop the server before the context ends."""

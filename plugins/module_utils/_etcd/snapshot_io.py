@@ -50,7 +50,6 @@ WORK_PREFIX = ".plainkube-etcd-"
 # The history may be compacted between the snapshot and reading the member's hash, which happens every few minutes.
 ATTEMPTS = 3
 HASH_SECONDS = 120.0
-RESTORE_SECONDS = 1800.0
 # Times of files go on in steps of up to 10 ms, so that a change within the same step as the last one would not show.
 FILE_TIME_SECONDS = 0.02
 
@@ -337,7 +336,6 @@ def rehearse(
     wanted: HashKV of the member that the snapshot is from, at the same compact revision, if known. serve: read the copy
     through a server in any case. Raises SnapshotError if the copy is wrong, EtcdError if it could not be made.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as etcd_restore
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as etcd_restore_io
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import MemberApi
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.scratch_io import ScratchServer
@@ -346,21 +344,13 @@ def rehearse(
     shutil.rmtree(folder, ignore_errors=True)
     Path(folder).mkdir(0o700)
     server = ScratchServer(folder, connection, etcd)
-    layout = etcd_restore_io.find_layout(server.data_dir, "rehearsal")
-    host = etcd_restore_io.inspect_host(layout, etcd, connection.etcdutl, connection.etcdctl)
-    if not host.tool:
-        raise SnapshotError(f"cannot restore snapshots here ({host.tools_seen}): install etcdutl, or set its path")
-    members = {server.name: (server.peer_url,)}
-    request = etcd_restore.Request("rehearsal", server.name, members[server.name], members, bump_revision=0)
     try:
-        finished = run_command(etcd_restore.restore_command(request, host.tool, path, server.data_dir), RESTORE_SECONDS)
-        if finished.rc:
-            raise SnapshotError(f"{host.tool.program} failed to restore the snapshot: {last_words(finished)}")
+        tool = server.restore(path, "install etcdutl, or set its path")
         database = f"{server.data_dir}/{etcd_restore_io.DATABASE}"
         with open_database(database) as copy:
             revision, key_count = copy.revision, copy.key_count
         # etcdutl 3.6 crashes on keys with a lease, which every cluster of Kubernetes has.
-        if host.tool.version >= (3, 7) and not serve:
+        if tool.version >= (3, 7) and not serve:
             # Of a copy of the file, since etcdutl writes to the file that it hashes.
             words = [connection.etcdutl, "hashkv", database, f"--rev={proof.revision}", "--write-out=json"]
             finished = run_command(words, HASH_SECONDS)

@@ -23,8 +23,7 @@ from pathlib import Path
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore, restore_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, last_words, run_command
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.scratch_io import (
     ScratchServer,
     free_ports,
@@ -32,7 +31,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.scratch_io
     self_signed,
     started,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import RESTORE_SECONDS
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import (
     Get,
     Object,
@@ -59,7 +57,7 @@ def contents(snapshot: str, folder: str, encryption: str, service_cidrs: str) ->
     def work() -> Object:
         _leave_network()
         etcd = ScratchServer(folder, Connection(endpoints=()), "etcd")
-        _restore(snapshot, etcd)
+        etcd.restore(snapshot, "run site.yml")
         with etcd, _api_server(etcd, encryption, service_cidrs) as get:
             kubelets = {node["status"]["nodeInfo"]["kubeletVersion"] for node in pages(get, "/api/v1/nodes")}
             return {**everything(get)._asdict(), "kubelets": sorted(filter(None, kubelets))}
@@ -75,16 +73,6 @@ def _leave_network() -> None:
         raise PlainkubeError(f"cannot create a network namespace to read the backup in: {reason}. This needs root")
     with socket.socket() as any_socket:
         fcntl.ioctl(any_socket, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", 1))
-
-
-def _restore(snapshot: str, etcd: ScratchServer) -> None:
-    host = restore_io.inspect_host(restore_io.find_layout(etcd.data_dir, "twin"), "etcd", "etcdutl", "etcdctl")
-    if not host.tool:
-        raise PlainkubeError(f"cannot restore snapshots here ({host.tools_seen}): run site.yml")
-    request = restore.Request("twin", etcd.name, (etcd.peer_url,), {etcd.name: (etcd.peer_url,)}, bump_revision=0)
-    finished = run_command(restore.restore_command(request, host.tool, snapshot, etcd.data_dir), RESTORE_SECONDS)
-    if finished.rc:
-        raise PlainkubeError(f"{host.tool.program} failed to restore the backup: {last_words(finished)}")
 
 
 @contextmanager
