@@ -25,7 +25,7 @@
       timeout: 30
   tasks:
     - name: Read which run has claimed the host
-      plainkube.cluster._claim: {step: read}
+      plainkube.cluster._step: {do: claim.read}
 
     - name: Read the status of etcd
       plainkube.cluster.etcd_info:
@@ -63,7 +63,7 @@
 
     # A scheduled run with nothing to do must not stop another run.
     - name: Claim the host, so that earlier runs stop
-      plainkube.cluster._claim: {step: take}
+      plainkube.cluster._step: {do: claim.take}
       register: __defragment_claim
       when: __defragment_plan.members | selectattr('defragmented') | list | length > 0
 

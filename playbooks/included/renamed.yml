@@ -6,7 +6,8 @@
   gather_facts: false
   tasks:
     - name: Warn about the old name of this playbook
-      plainkube.cluster._old_names:
+      plainkube.cluster._step:
+        do: old_names
         old: "playbooks/{{ __cluster_new_playbook | replace('_', '-') }}"
         new: "playbooks/{{ __cluster_new_playbook }}"
       run_once: true

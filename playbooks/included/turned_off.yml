@@ -37,7 +37,7 @@
     - name: Load the cluster's variables
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
     - name: Remove everything but its data from a former monitoring host
-      plainkube.cluster._release_host:
+      plainkube.cluster._step: {do: release_host}
       when: inventory_hostname in __former_hosts
       any_errors_fatal: false
     - name: Remove the remaining components that were turned off

@@ -50,7 +50,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summar
 if TYPE_CHECKING:
     from ansible.executor.task_result import CallbackTaskResult
 
-WITH_REASONS = ("plainkube.cluster.component", "plainkube.cluster._harden")
+WITH_REASONS = ("plainkube.cluster.component", "harden")
 # These also run with any --tags.
 VALIDATION = (
     "plainkube.cluster.validate_contract",
@@ -86,7 +86,9 @@ class CallbackModule(CallbackBase):
         self._keep_warnings(result)
         self.tasks_ran |= not {result.task.action, result.task.resolved_action}.intersection(VALIDATION)
         if result.result.get("changed"):
-            details = result.result if result.task.resolved_action in WITH_REASONS else {}
+            action = result.task.resolved_action
+            step = result.task.args.get("do") if action == "plainkube.cluster._step" else action
+            details = result.result if step in WITH_REASONS else {}
             self.changes.append(change_of(result.host.get_name(), result.task.get_name(), details))
 
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:

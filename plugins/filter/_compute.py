@@ -44,10 +44,12 @@ PACKAGE = "ansible_collections.plainkube.cluster.plugins"
 FUNCTIONS = {
     "address_pool": "module_utils._contract.load_balancer.pool",
     "etcd_newcomers": "module_utils._etcd.members.newcomers",
+    "etcd_replacement_refusal": "module_utils._etcd.members.replacement_refusal",
     "finding_lines": "module_utils._audit.finding_lines.finding_lines",
     "firewall_of_host": "module_utils._components.host_ports.firewall_of_host",
     "firewall_rules": "module_utils._components.firewall_rules.ruleset",
     "hardening_report": "plugin_utils._inputs.hardening_report.report",
+    "has_all_secrets": "plugin_utils._pki.state_folder.has_all_secrets",
     "locked_out": "plugin_utils._pki.kubelet_certificate.locked_out",
     "oidc_authenticators": "module_utils._contract.oidc.authenticators",
     "oidc_groups_by_role": "module_utils._contract.oidc.groups_by_role",

@@ -270,3 +270,17 @@ def defragment_refusal(view: View) -> str:
     if data_agree(view) is False:
         return "the members hold different data"
     return ""
+
+
+def replacement_refusal(
+    member: str, members: Sequence[str], playing: Sequence[str], cluster: str, confirmed: bool
+) -> str:
+    """Return why a run with the hosts `playing` must not replace a member. Empty if it may."""
+    if member not in members:
+        return f"Name one of {', '.join(members)}: -e member=HOST"
+    left_out, others = sorted(set(members) - set(playing)), set(members) & set(playing) - {member}
+    if member in left_out or (left_out and not others):
+        return f"This run leaves out {', '.join(left_out)}: run it without --limit."
+    if not others:
+        return "There is no other member to rebuild it from: use restore_etcd.yml."
+    return "" if confirmed else f"Give the name of the cluster to go on: -e confirm={cluster}"

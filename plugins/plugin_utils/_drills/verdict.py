@@ -63,7 +63,7 @@ class Course:
 
 
 def course_of(plan: Plan, results: Mapping[str, Mapping[str, Any]], now: float) -> Course:
-    """Return the course of a drill from the results of _drill_step, by step and host."""
+    """Return the course of a drill from the results of _steps/drill_step.py, by step and host."""
 
     def problems(step: str) -> dict[str, str]:
         return {host: result["problem"] for host, result in results[step].items() if result["problem"]}

@@ -18,7 +18,7 @@ COLLECTION = "plainkube.cluster."
 PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
 VALIDATION = "validate_contract"
 # These run with any --tags, and only prepare other tasks.
-PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "_old_names", "meta"})
+PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "old_names", "meta"})
 
 
 class Step(NamedTuple):
@@ -54,7 +54,8 @@ def steps_of_run(loader: Any, tags: Collection[str], skipped: Collection[str]) -
             known, shipped = {**play.vars, **manager.get_vars()}, PLAYBOOKS in Path(play.get_path()).resolve().parents
             for task in tasks_of(play.compile()):
                 selected = task.evaluate_tags(tags, skipped, known)
-                steps.append(Step(task.action.rpartition(".")[2], shipped or is_ours(task), selected))
+                action = task.args.get("do", "") if task.action == f"{COLLECTION}_step" else task.action
+                steps.append(Step(action.rpartition(".")[2], shipped or is_ours(task), selected))
     return steps
 
 

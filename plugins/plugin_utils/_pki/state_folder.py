@@ -69,6 +69,17 @@ def files_of(kind: str) -> dict[str, str]:
     return {"public": authority_certificate(kind), "secret": authority_key(kind), "parents": f"pki/{kind}-chain.pem"}
 
 
+def has_all_secrets(path: str, signer_in_use: str) -> bool:
+    """Return whether a folder has the shared secrets, and the signer that a host uses, if it uses one.
+
+    A folder with another signer may be an old copy, which lacks the key of the host's.
+    """
+    folder, signer = Path(path).expanduser(), authority_certificate("signer")
+    if not all(os.access(folder / name, os.R_OK) for name in (SERVICE_ACCOUNT_KEY, ENCRYPTION_KEY, signer)):
+        return False
+    return signer_in_use.strip().encode() in (b"", (folder / signer).read_bytes().rstrip())
+
+
 def authority_of(name: str, key: Key) -> Authority:
     """Return a generation of a CA."""
     certificate, parents = load_certificates(key.public.encode())[0], load_certificates(key.parents.encode())

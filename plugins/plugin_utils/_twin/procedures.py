@@ -80,9 +80,9 @@ def waiting(api: Api) -> list[Object]:
     )
 
 
-def activate(api: Api, known: Record, deadline: int) -> tuple[Writer, list[str]]:
-    """Create what was held, and let pods start. Returns what was done, and the workloads that are not ready in time."""
-    writer, things = Writer(api), waiting(api)
+def activate(api: Api, known: Record, things: list[Object], deadline: int) -> tuple[Writer, list[str]]:
+    """Create the things of waiting(), and let pods start. Returns what was done, and what is not ready in time."""
+    writer = Writer(api)
     if known.state != record.ACTIVE:
         # First, because no refresh may follow.
         record.write(api, replace(known, state=record.ACTIVE))

@@ -1,7 +1,9 @@
 ---
 - name: Create the next generation of keys on the controller
-  plainkube.cluster._rotation_step:
-    step: begin
+  plainkube.cluster._step:
+    do: rotation_step.begin
     kinds: "{{ __cluster_rotated_keys }}"
     authorities: "{{ __authorities_wanted + [__authorities_wanted_signer | combine({'name': 'signer'})] }}"
+    preflight: __preflight_facts
+    secrets: __rotate_keys_secrets
   run_once: true

@@ -39,7 +39,8 @@
   run_once: true
 
 - name: Make the list and its reports
-  plainkube.cluster._certificate_report:
+  plainkube.cluster._step:
+    do: certificate_report
     certificates: "{{ __certificate_list_central.certificates }}"
     registered: [__certificate_list_own, __certificate_list_others]
     cluster_name: "{{ plainkube_cluster_name }}"

@@ -3,7 +3,8 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Read both clusters
-  plainkube.cluster._comparison:
+  plainkube.cluster._step:
+    do: comparison
     kubeconfigs: ["{{ compare_clusters_kubeconfig }}", "{{ compare_clusters_other_kubeconfig }}"]
     ignore: "{{ compare_clusters_ignore }}"
     strict: "{{ compare_clusters_strict }}"

@@ -1,6 +1,7 @@
 ---
 - name: Write the experiments for Chaos Toolkit
-  plainkube.cluster._drill_export:
+  plainkube.cluster._step:
+    do: drill_export
     name: "{{ drill_name }}"
     folder: "{{ drill_export_dir }}"
   register: __drill_exported

@@ -1,50 +1,58 @@
 ---
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
   register: __drill_claim
 
 - name: Inject the fault and roll it back
   module_defaults:
-    plainkube.cluster._drill_step:
+    plainkube.cluster._step:
       plan: "{{ __drill_planned.plan }}"
       claim: "{{ __drill_claim.claim }}"
   any_errors_fatal: true
   block:
     - name: Start the probes, and wait for the steady state
-      plainkube.cluster._drill_step: {step: probe}
+      plainkube.cluster._step: {do: drill_step.probe}
       when: inventory_hostname == __drill_planned.plan.observer
 
     - name: Start the timer, then inject the fault
-      plainkube.cluster._drill_step: {step: inject}
+      plainkube.cluster._step: {do: drill_step.inject}
       when: inventory_hostname in __drill_planned.plan.faults
       register: __drill_injected
 
     - name: Watch the probes
-      plainkube.cluster._drill_step: {step: watch}
+      plainkube.cluster._step: {do: drill_step.watch, injections: __drill_injected}
       when: inventory_hostname == __drill_planned.plan.observer
       register: __drill_watched
 
     - name: Roll the fault back
-      plainkube.cluster._drill_step: {step: undo}
+      plainkube.cluster._step: {do: drill_step.undo}
       when: inventory_hostname in __drill_planned.plan.faults
       register: __drill_undone
 
     - name: Wait until every component of the host is healthy
-      plainkube.cluster._drill_step:
-        step: check
+      plainkube.cluster._step:
+        do: drill_step.check
         checks: "{{ query('plainkube.cluster.components', 'verify') }}"
+        rollbacks: __drill_undone
       register: __drill_checked
 
     - name: Wait for the steady state, and stop the probes
-      plainkube.cluster._drill_step: {step: finish}
+      plainkube.cluster._step: {do: drill_step.finish, rollbacks: __drill_undone}
       when: inventory_hostname == __drill_planned.plan.observer
       register: __drill_finished
 
 - name: Write the reports
-  plainkube.cluster._drill_report:
+  plainkube.cluster._step:
+    do: drill_report
     plan: "{{ __drill_planned.plan }}"
     cluster_name: "{{ plainkube_cluster_name }}"
     folder: "{{ drill_report_dir }}"
+    steps:
+      injected: __drill_injected
+      watched: __drill_watched
+      undone: __drill_undone
+      checked: __drill_checked
+      finished: __drill_finished
   run_once: true
   register: __drill_result
 

@@ -19,7 +19,8 @@
   failed_when: false
 
 - name: Plan the drill
-  plainkube.cluster._drill_plan:
+  plainkube.cluster._step:
+    do: drill_plan
     name: "{{ drill_name }}"
     confirm: "{{ drill_confirm }}"
     target: "{{ drill_target }}"
@@ -28,6 +29,7 @@
     registries: "{{ drill_registries }}"
     report_dir: "{{ drill_report_dir }}"
     etcd: "{{ __drill_etcd }}"
+    health: __drill_health
   run_once: true
   register: __drill_planned
 

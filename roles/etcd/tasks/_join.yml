@@ -14,7 +14,7 @@
       when: __etcd_number == 0
 
     - name: Check that no later run has started
-      plainkube.cluster._claim: {step: take}
+      plainkube.cluster._step: {do: claim.take}
       register: __etcd_claim
 
     - name: "Add as a learner: {{ __etcd_newcomer }}"

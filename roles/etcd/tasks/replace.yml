@@ -6,11 +6,8 @@
 - name: Check which member to replace
   ansible.builtin.assert:
     that:
-      - ansible_check_mode or etcd_replace_confirm == plainkube_cluster_name
-      - etcd_replace_member in __etcd_peer_urls
-      - etcd_replace_member in ansible_play_hosts
-      - __etcd_others | length > 0
-    fail_msg: "{{ __etcd_replace_refusal }}"
+      - not __etcd_replace_refusal
+    fail_msg: "{{ __etcd_replace_announcement }} Nothing has been changed yet. {{ __etcd_replace_refusal }}"
     success_msg: "{{ __etcd_replace_announcement }}"
   run_once: true
 
@@ -22,10 +19,10 @@
   when: inventory_hostname == etcd_replace_member
 
 - name: Read which run has claimed the host
-  plainkube.cluster._claim: {step: read}
+  plainkube.cluster._step: {do: claim.read}
 
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
   register: __etcd_claim
 
 - name: Replace the member in etcd's member list, unless it is healthy

@@ -25,7 +25,6 @@ __etcd_start_wanted: "{{ __etcd_first_start | default({}) }}"
 
 # The member to replace, and the others, which remove it and add it again
 __etcd_others: "{{ __etcd_peer_urls.keys() | difference([etcd_replace_member]) | intersect(ansible_play_hosts) }}"
-__etcd_left_out: "{{ __etcd_peer_urls.keys() | difference(ansible_play_hosts) | sort }}"
 __etcd_others_connection:
   endpoints: >-
     {{ cluster_facts.etcd_endpoints
@@ -36,10 +35,7 @@ __etcd_others_connection:
 __etcd_replace_announcement: >-
   This rebuilds the etcd member of {{ etcd_replace_member or '(none was named)' }} in the cluster {{ plainkube_cluster_name }} from the other members,
   unless it is healthy. What is left of its data is kept on the host.
+__etcd_replace_is_confirmed: "{{ ansible_check_mode or etcd_replace_confirm == plainkube_cluster_name }}"
 __etcd_replace_refusal: >-
-  {{ __etcd_replace_announcement ~ ' Nothing has been changed yet. '
-     ~ ('Name one of ' ~ (__etcd_peer_urls | join(', ')) ~ ': -e member=HOST' if etcd_replace_member not in __etcd_peer_urls
-        else 'This run leaves out ' ~ (__etcd_left_out | join(', ')) ~ ': run it without --limit.'
-          if __etcd_left_out and (not __etcd_others or etcd_replace_member in __etcd_left_out)
-        else 'There is no other member to rebuild it from: use restore_etcd.yml.' if not __etcd_others
-        else 'Give the name of the cluster to go on: -e confirm=' ~ plainkube_cluster_name) }}
+  {{ etcd_replace_member | plainkube.cluster._compute('etcd_replacement_refusal',
+       __etcd_peer_urls | list, ansible_play_hosts, plainkube_cluster_name, __etcd_replace_is_confirmed) }}

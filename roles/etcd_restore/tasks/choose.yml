@@ -1,6 +1,7 @@
 ---
 - name: Check which snapshot is restored
-  plainkube.cluster._etcd_restore_choice:
+  plainkube.cluster._step:
+    do: etcd_restore_choice
     source: "{{ __etcd_restore_source }}"
     snapshot: "{{ etcd_restore_snapshot }}"
     answers: "{{ '__etcd_backup_match' if __etcd_restore_source == 'repository' else '__etcd_restore_result' }}"

@@ -84,7 +84,8 @@
   when: cluster_is_control_plane
 
 - name: Delete the Node objects of lost hosts
-  plainkube.cluster._delete_nodes:
+  plainkube.cluster._step:
+    do: delete_nodes
     names: "{{ etcd_restore_lost_nodes }}"
   run_once: true
   when: etcd_restore_lost_nodes | length > 0

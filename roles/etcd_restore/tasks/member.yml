@@ -1,6 +1,7 @@
 ---
 - name: Warn about this old name
-  plainkube.cluster._old_names:
+  plainkube.cluster._step:
+    do: old_names
     old: The entry member of the role etcd_restore
     new: the entry replace of the role etcd
     inputs_of: etcd_replace

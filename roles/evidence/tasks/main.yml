@@ -3,14 +3,14 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Collect the evidence in the API
-  plainkube.cluster._evidence:
-    step: api
+  plainkube.cluster._step:
+    do: evidence.of_api
   run_once: true
 
 # A host that fails here or does not answer becomes a finding.
 - name: Collect the evidence on the host
-  plainkube.cluster._evidence:
-    step: host
+  plainkube.cluster._step:
+    do: evidence.of_host
   register: __evidence_host
   ignore_errors: true
   ignore_unreachable: true
@@ -18,8 +18,8 @@
   timeout: "{{ 10 * (evidence_command_seconds | int) + 60 }}"
 
 - name: Write the archive
-  plainkube.cluster._evidence:
-    step: archive
+  plainkube.cluster._step:
+    do: evidence.pack
     registered: __evidence_host
   register: __evidence_archive
   run_once: true

@@ -12,7 +12,8 @@
 
 # That a host fails here, hangs or does not answer is part of its explanation.
 - name: Inspect the node's host
-  plainkube.cluster._node_facts:
+  plainkube.cluster._step:
+    do: node_facts
     name: "{{ inventory_hostname }}"
     api_url: "{{ cluster_facts.api_endpoint }}"
     health_port: "{{ cluster_ports.kubelet.health }}"
@@ -24,7 +25,8 @@
   when: __explain_is_meant
 
 - name: Read the nodes from the API, and find the causes
-  plainkube.cluster._node_verdicts:
+  plainkube.cluster._step:
+    do: node_verdicts
     kubeconfig: "{{ explain_kubeconfig }}"
     registered: __explain_node
   register: __explain_verdicts

@@ -3,7 +3,8 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Issue, end and read grants
-  plainkube.cluster._grants:
+  plainkube.cluster._step:
+    do: grants
     kubeconfig: "{{ grant_access_kubeconfig }}"
     cluster_name: "{{ plainkube_cluster_name }}"
     person: "{{ grant_access_person }}"

@@ -4,8 +4,8 @@
 
 # All hosts first, so that one that cannot be hardened stops the run before any other changes.
 - name: Compare the host with the controls
-  plainkube.cluster._harden: {look: true}
-  module_defaults: {plainkube.cluster._harden: "{{ __host_hardening_arguments }}"}
+  plainkube.cluster._step: {do: harden, look: true}
+  module_defaults: {plainkube.cluster._step: "{{ __host_hardening_arguments }}"}
   register: __host_hardening_found
 
 - name: Install the lock-out guard
@@ -13,7 +13,7 @@
   when: __host_hardening_found.has_work and __cluster_prepared is undefined
 
 - name: Apply the controls, one host first
-  plainkube.cluster._harden:
-  module_defaults: {plainkube.cluster._harden: "{{ __host_hardening_arguments }}"}
+  plainkube.cluster._step: {do: harden}
+  module_defaults: {plainkube.cluster._step: "{{ __host_hardening_arguments }}"}
   register: __host_hardening_applied
   when: __host_hardening_found.has_work

@@ -1,4 +1,5 @@
 ---
 - name: Check the files of the applications
-  plainkube.cluster._applications:
+  plainkube.cluster._step:
+    do: applications
     applications: "{{ plainkube_applications }}"

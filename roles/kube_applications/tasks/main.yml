@@ -3,7 +3,8 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Apply the applications
-  plainkube.cluster._applications:
+  plainkube.cluster._step:
+    do: applications
     applications: "{{ plainkube_applications }}"
     kubernetes_version: "{{ cluster_versions.kubernetes }}"
     kubeconfig: "{{ cluster_admin_kubeconfig }}"

@@ -13,15 +13,16 @@
 - name: Maintain the host in one drain
   block:
     - name: Check that no later run has started
-      plainkube.cluster._claim: {step: take}
+      plainkube.cluster._step: {do: claim.take}
 
     - name: Drain the node
-      plainkube.cluster._drain:
+      plainkube.cluster._step:
+        do: drain
         nodes: "{{ [inventory_hostname] | intersect(__maintain_plan.drained) }}"
         state: drained
 
     - name: Install the updates
-      plainkube.cluster._updates: {state: installed}
+      plainkube.cluster._step: {do: updates, state: installed}
       register: __maintain_installed
 
     - name: Reboot the host
@@ -34,7 +35,7 @@
           when: __maintain_gates | length > 0
 
         - name: Check that no later run has started
-          plainkube.cluster._claim: {step: take}
+          plainkube.cluster._step: {do: claim.take}
 
         - name: Reboot, and wait for the host
           ansible.builtin.reboot:
@@ -49,6 +50,7 @@
         deadline: "{{ maintain_reboot_seconds }}"
   always:
     - name: Uncordon the node, unless somebody else has cordoned it
-      plainkube.cluster._drain:
+      plainkube.cluster._step:
+        do: drain
         nodes: "{{ [inventory_hostname] if 'nodes' in cluster_kinds else [] }}"
         state: released

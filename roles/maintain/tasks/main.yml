@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Look for updates
-  plainkube.cluster._updates: {state: listed}
+  plainkube.cluster._step: {do: updates, state: listed}
   register: __maintain_updates
 
 - name: Read the status of etcd
@@ -16,9 +16,11 @@
   failed_when: false
 
 - name: Plan the maintenance
-  plainkube.cluster._maintenance_plan:
+  plainkube.cluster._step:
+    do: maintenance_plan
     reboot: "{{ maintain_reboot }}"
     etcd: "{{ __maintain_etcd }}"
+    updates: __maintain_updates
   run_once: true
   register: __maintain_plan
 

@@ -1,6 +1,7 @@
 ---
 - name: Warn about this old name
-  plainkube.cluster._old_names:
+  plainkube.cluster._step:
+    do: old_names
     old: The entry labels of the role node
     new: the role dns, which also labels the nodes
   run_once: true

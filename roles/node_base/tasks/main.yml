@@ -1,6 +1,7 @@
 ---
 - name: Warn about this old name
-  plainkube.cluster._old_names:
+  plainkube.cluster._step:
+    do: old_names
     old: The role node_base
     new: each role of a node, which installs its own binaries and certificates
   run_once: true

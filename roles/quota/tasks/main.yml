@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Check variables that have an old name
-  plainkube.cluster._old_names: {inputs_of: quota}
+  plainkube.cluster._step: {do: old_names, inputs_of: quota}
   run_once: true
 
 - name: Check that there is a tenants document

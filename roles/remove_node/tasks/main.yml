@@ -29,10 +29,12 @@
   failed_when: false
 
 - name: Plan the removal
-  plainkube.cluster._removal_plan:
+  plainkube.cluster._step:
+    do: removal_plan
     confirm: "{{ remove_node_confirm }}"
     lost: "{{ remove_node_lost }}"
     etcd: "{{ __remove_node_etcd }}"
+    identity: __remove_node_facts
   run_once: true
   register: __remove_node_plan
 
@@ -42,14 +44,15 @@
   run_once: true
 
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
   when: inventory_hostname != remove_node_host
   register: __remove_node_claim
 
 - name: Take the host out of the cluster
   block:
     - name: Drain the node
-      plainkube.cluster._drain:
+      plainkube.cluster._step:
+        do: drain
         nodes: ["{{ remove_node_host }}"]
         state: drained
         reason: removal
@@ -71,13 +74,15 @@
       when: "'kubelet' in __remove_node_plan.stages and inventory_hostname == remove_node_host"
 
     - name: Delete the Node object
-      plainkube.cluster._delete_nodes:
+      plainkube.cluster._step:
+        do: delete_nodes
         names: ["{{ remove_node_host }}"]
       run_once: true
       when: "'node' in __remove_node_plan.stages"
   always:
     - name: Uncordon the node if it is still there
-      plainkube.cluster._drain:
+      plainkube.cluster._step:
+        do: drain
         nodes: ["{{ remove_node_host }}"]
         state: released
       run_once: true

@@ -26,10 +26,10 @@
   run_once: true
 
 - name: Read which run has claimed the host
-  plainkube.cluster._claim: {step: read}
+  plainkube.cluster._step: {do: claim.read}
 
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
   register: __reset_claim
 
 # They may be the only backups.

@@ -6,5 +6,5 @@
   ansible.builtin.import_tasks: _before_api.yml
 
 - name: Replace former CAs in the restored objects
-  plainkube.cluster._rotation_step: {step: tidy}
+  plainkube.cluster._step: {do: rotation_step.tidy}
   run_once: true

@@ -4,7 +4,7 @@
   ansible.builtin.import_tasks: _census.yml
 
 - name: Note which retired keys they need
-  plainkube.cluster._rotation_step: {step: needed, counts: "{{ __rotate_keys_census.counts }}"}
+  plainkube.cluster._step: {do: rotation_step.needed, counts: "{{ __rotate_keys_census.counts }}"}
   run_once: true
 
 - name: Store the encrypted state on the etcd hosts

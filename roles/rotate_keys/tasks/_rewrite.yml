@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: _census.yml
 
 - name: Write all Secrets again
-  plainkube.cluster._rotation_step: {step: rewrite, counts: "{{ __rotate_keys_census.counts }}"}
+  plainkube.cluster._step: {do: rotation_step.rewrite, counts: "{{ __rotate_keys_census.counts }}"}
   run_once: true
 
 - name: Count the Secrets afterwards

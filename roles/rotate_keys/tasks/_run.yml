@@ -1,7 +1,7 @@
 ---
 # plugins/module_utils/_lifecycle/rotation.py decides which stages are left, and which may follow which.
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
   when: __rotate_keys_plan.stages | length > 0
 
 - name: Create the new keys
@@ -17,7 +17,7 @@
     index_var: __rotate_keys_number
 
 - name: Delete the keys that are no longer trusted
-  plainkube.cluster._rotation_step: {step: end, number: "{{ __rotate_keys_entered.number }}"}
+  plainkube.cluster._step: {do: rotation_step.end, number: "{{ __rotate_keys_entered.number }}"}
   run_once: true
   when: __rotate_keys_plan.ends
 

@@ -1,11 +1,13 @@
 ---
 - name: Check what depends on the keys that go
-  plainkube.cluster._rotation_step:
-    step: gate
+  plainkube.cluster._step:
+    do: rotation_step.gate
     stage: "{{ __rotate_keys_stage }}"
     accept: "{{ rotate_keys_accept_dependents }}"
     settle: "{{ rotate_keys_settle_seconds }}"
     deadline: "{{ rotate_keys_deadline }}"
+    # Before its first stage, a run has no proofs.
+    proofs: "{{ '__rotate_keys_proof' if __rotate_keys_number > 0 else '' }}"
   run_once: true
 
 - name: Encrypt all Secrets with the key that stays
@@ -20,8 +22,8 @@
   when: __rotate_keys_number > 0
 
 - name: "Stage {{ __rotate_keys_stage }}"
-  plainkube.cluster._rotation_step:
-    step: enter
+  plainkube.cluster._step:
+    do: rotation_step.enter
     stage: "{{ __rotate_keys_stage }}"
     counts: "{{ __rotate_keys_census.counts | default({}) }}"
   run_once: true
@@ -41,11 +43,11 @@
     label: "{{ __rotate_keys_role.key }}"
 
 - name: Prove that the API hands out the keys of the stage
-  plainkube.cluster._rotation_step: {step: published, deadline: "{{ rotate_keys_deadline }}"}
+  plainkube.cluster._step: {do: rotation_step.published, deadline: "{{ rotate_keys_deadline }}"}
   run_once: true
 
 - name: Prove that the host and its pods have the keys of the stage
-  plainkube.cluster._key_facts: {read: proof, deadline: "{{ rotate_keys_deadline }}"}
+  plainkube.cluster._step: {do: key_facts.proof, deadline: "{{ rotate_keys_deadline }}"}
   register: __rotate_keys_proof
 
 - name: Verify the cluster
@@ -58,7 +60,7 @@
   when: __cluster_is_outside
 
 - name: Note that the stage is proven
-  plainkube.cluster._rotation_step: {step: proven, number: "{{ __rotate_keys_entered.number }}"}
+  plainkube.cluster._step: {do: rotation_step.proven, number: "{{ __rotate_keys_entered.number }}"}
   run_once: true
 
 # So that a job of AWX that stops at the next gate does not lose the time of the proof.

@@ -3,19 +3,22 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Read the keys that control-plane hosts still have
-  plainkube.cluster._key_facts: {read: secrets}
+  plainkube.cluster._step: {do: key_facts.secrets}
   register: __rotate_keys_secrets
   no_log: true
   when: rotate_keys_lost | bool and cluster_is_control_plane
 
 - name: Plan the rotation
-  plainkube.cluster._rotation_plan:
+  plainkube.cluster._step:
+    do: rotation_plan
     only: "{{ rotate_keys_only }}"
     confirm: "{{ rotate_keys_confirm }}"
     stop_after: "{{ rotate_keys_stop_after }}"
     roll_back: "{{ rotate_keys_roll_back }}"
     lost: "{{ rotate_keys_lost }}"
     minimum_age_hours: "{{ rotate_keys_minimum_age_hours }}"
+    preflight: __preflight_facts
+    secrets: __rotate_keys_secrets
   run_once: true
   register: __rotate_keys_plan
 

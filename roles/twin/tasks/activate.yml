@@ -3,7 +3,8 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Start the held workloads, and wait until they are ready
-  plainkube.cluster._twin_activation:
+  plainkube.cluster._step:
+    do: twin_activation
     confirm: "{{ twin_confirm }}"
     accept_incomplete: "{{ twin_accept_incomplete }}"
     deadline: "{{ twin_deadline }}"

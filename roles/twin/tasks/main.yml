@@ -14,7 +14,7 @@
 - name: Refresh the twin from one host
   when: inventory_hostname == __twin_host
   module_defaults:
-    plainkube.cluster._twin_refresh:
+    plainkube.cluster._step:
       of: "{{ plainkube_twin_of }}"
       repository: "{{ plainkube_twin_repository }}"
       snapshot: "{{ twin_snapshot }}"
@@ -26,7 +26,8 @@
       running_namespaces: "{{ twin_running_namespaces }}"
   block:
     - name: Check that nothing stands in the way of a refresh
-      plainkube.cluster._twin_refresh:
+      plainkube.cluster._step:
+        do: twin_refresh
         step: check
 
     - name: Install restic
@@ -35,7 +36,8 @@
       register: __twin_installed
 
     - name: Copy the objects of the backup
-      plainkube.cluster._twin_refresh:
+      plainkube.cluster._step:
+        do: twin_refresh
         step: copy
       register: __twin_refreshed
       when: not (ansible_check_mode and __twin_installed is changed)

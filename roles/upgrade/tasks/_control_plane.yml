@@ -1,7 +1,7 @@
 ---
 # The stages before the nodes. plugins/module_utils/_lifecycle/upgrade.py decides which of them are left.
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
 
 - name: Take a snapshot
   ansible.builtin.include_tasks: _snapshot.yml

@@ -11,7 +11,8 @@
   when: inventory_hostname == __upgrade_host
 
 - name: Check that the control plane stays healthy
-  plainkube.cluster._soak:
+  plainkube.cluster._step:
+    do: soak
     units: "{{ __upgrade_control_plane_units }}"
     checks: "{{ __upgrade_control_plane_checks }}"
     seconds: "{{ __upgrade_settle_seconds }}"

@@ -18,12 +18,13 @@
     __upgrade_batch: "{{ ansible_play_batch }}"
 
 - name: Check that no later run has started
-  plainkube.cluster._claim: {step: take}
+  plainkube.cluster._step: {do: claim.take}
 
 - name: Upgrade the nodes
   block:
     - name: Drain the nodes
-      plainkube.cluster._drain:
+      plainkube.cluster._step:
+        do: drain
         nodes: "{{ __upgrade_batch | intersect(__upgrade_plan.drained) }}"
         state: drained
         reason: upgrade to {{ __upgrade_plan.target }}
@@ -46,7 +47,8 @@
               before, and is healthy. The control plane stays on {{ __upgrade_plan.target }}, which supports that. Fix the cause, then run this again.
   always:
     - name: Uncordon the nodes, unless somebody else has cordoned them
-      plainkube.cluster._drain:
+      plainkube.cluster._step:
+        do: drain
         nodes: "{{ __upgrade_batch }}"
         state: released
       run_once: true

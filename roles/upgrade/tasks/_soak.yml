@@ -1,6 +1,7 @@
 ---
 - name: "Stage {{ __upgrade_plan.stages.soak.title ~ ', once it has run for ' ~ upgrade_soak_seconds ~ ' s' }}"
-  plainkube.cluster._soak:
+  plainkube.cluster._step:
+    do: soak
     units: "{{ __upgrade_control_plane_units }}"
     checks: "{{ __upgrade_control_plane_checks }}"
     seconds: "{{ upgrade_soak_seconds }}"

@@ -3,9 +3,12 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Check artifacts and disk space, and try the new programs
-  plainkube.cluster._upgrade_facts:
+  plainkube.cluster._step:
+    do: upgrade_facts
     version: "{{ __upgrade_version }}"
     snapshots: "{{ __upgrade_snapshots }}"
+    preflight: __preflight_facts
+    release_variable: __cluster_release
   register: __upgrade_facts
 
 - name: Read the status of etcd
@@ -18,13 +21,16 @@
   failed_when: false
 
 - name: Plan the upgrade
-  plainkube.cluster._upgrade_plan:
+  plainkube.cluster._step:
+    do: upgrade_plan
     version: "{{ plainkube_kubernetes_version }}"
     stop_after: "{{ upgrade_stop_after }}"
     roll_back: "{{ upgrade_roll_back }}"
     batch_size: "{{ upgrade_batch_size }}"
     ignore_removed_apis: "{{ upgrade_ignore_removed_apis }}"
     etcd: "{{ __upgrade_etcd }}"
+    preflight: __preflight_facts
+    upgrade_facts: __upgrade_facts
   run_once: true
   register: __upgrade_plan
 

@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Check variables that have an old name
-  plainkube.cluster._old_names: {inputs_of: workload_audit}
+  plainkube.cluster._step: {do: old_names, inputs_of: workload_audit}
   run_once: true
 
 - name: Audit every workload

@@ -142,8 +142,8 @@ def test_actions_lookups_and_modules_reach_the_api(
         {"plainkube.cluster.service_info": {**own, "service": f"{namespace}/none"}, **HERE},
         {"plainkube.cluster.quota_info": own, **HERE},
         {"plainkube.cluster.verify_workload": {**own, "state": "absent"}, **HERE},
-        {"plainkube.cluster._delete_nodes": {"names": ["lost", "unknown"]}},
-        {"plainkube.cluster._grants": {**own, "cluster_name": "tests"}},
+        {"plainkube.cluster._step": {"do": "delete_nodes", "names": ["lost", "unknown"]}},
+        {"plainkube.cluster._step": {"do": "grants", **own, "cluster_name": "tests"}},
         dropped,
     )
     assert made["created"] == [f"ConfigMap {namespace}/large"]

@@ -46,7 +46,12 @@ def results(server, folder: Path, *steps: dict) -> list[dict]:
     """Run the action once for each step, in one play."""
     tasks = [
         {
-            "plainkube.cluster._grants": {"kubeconfig": str(server.kubeconfig), "cluster_name": "tests", **step},
+            "plainkube.cluster._step": {
+                "do": "grants",
+                "kubeconfig": str(server.kubeconfig),
+                "cluster_name": "tests",
+                **step,
+            },
             "check_mode": check,
             "ignore_errors": True,
             "register": f"result_{number}",

@@ -122,7 +122,7 @@ def test_a_port_that_serves_an_old_certificate_and_an_api_that_does_not_answer(s
         report = {"certificates": "{{ found.certificates }}", "registered": [], "cluster_name": "x", "minimum_days": 14}
         tasks = [
             {"certificate_info": {"endpoints": endpoints, "kubeconfig": str(kubeconfig)}, "register": "found"},
-            {"_certificate_report": {**report, "json": str(tmp_path / "list.json")}},
+            {"_step": {"do": "certificate_report", **report, "json": str(tmp_path / "list.json")}},
         ]
         play = {"hosts": "a", "gather_facts": False, "collections": ["plainkube.cluster"], "tasks": tasks}
         (tmp_path / "play.yml").write_text(json.dumps([play]))

@@ -279,7 +279,7 @@ def test_the_activation_starts_what_was_held_and_ends_refreshes(world):
     assert world.twin.kubectl("get", "validatingadmissionpolicies", "-o", "name") == ""
     versions = world.versions()
     api = world.twin.api()
-    assert procedures.activate(api, record.read(api), 0)[0].changes == []
+    assert procedures.activate(api, record.read(api), procedures.waiting(api), 0)[0].changes == []
     assert "recovery was activated" in world.play("refresh_twin", code=2)
     assert world.versions() == versions
 

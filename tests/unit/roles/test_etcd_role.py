@@ -11,11 +11,14 @@ import pytest
 from ansible.module_utils.common.text.formatters import human_to_bytes
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
+from ansible_collections.plainkube.cluster.plugins.filter._compute import compute
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members import replacement_refusal
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import (
     SnapshotOptions,
     needed_bytes,
     space_fault,
 )
+from jinja2 import Environment, StrictUndefined
 
 ROLE = Path(__file__).resolve().parents[3] / "roles" / "etcd"
 ALL = ["alpha", "beta", "gamma"]
@@ -48,10 +51,22 @@ def test_a_run_that_leaves_hosts_out_ends_before_anything_changes(
         "ansible_check_mode": False,
     }
     (_variables, first, *_others) = loader.load_from_file(str(ROLE / "tasks/replace.yml"), trusted_as_template=True)
-    templar = Templar(loader, variables=variables)
+    # Ansible finds no filter of a collection in unit tests.
+    jinja = Environment(undefined=StrictUndefined)
+    jinja.filters["plainkube.cluster._compute"] = compute
+    confirmed = Templar(loader, variables=variables).template(variables["__etcd_replace_is_confirmed"])
+    refusal = jinja.from_string(variables["__etcd_replace_refusal"]).render(
+        variables, __etcd_replace_is_confirmed=confirmed
+    )
+    templar = Templar(loader, variables={**variables, "__etcd_replace_refusal": refusal})
     conditions = first["ansible.builtin.assert"]["that"]
     assert all(templar.evaluate_conditional(condition) for condition in conditions) == (not words)
-    assert words in templar.template(variables["__etcd_replace_refusal"])
+    assert words in templar.template(first["ansible.builtin.assert"]["fail_msg"])
+
+
+def test_a_replacement_needs_a_known_member_and_a_confirmation() -> None:
+    assert replacement_refusal("", ALL, ALL, "lab", True) == "Name one of alpha, beta, gamma: -e member=HOST"
+    assert replacement_refusal("beta", ALL, ALL, "lab", False).endswith("-e confirm=lab")
 
 
 def test_the_snapshot_before_an_upgrade_leaves_room_for_etcd() -> None:

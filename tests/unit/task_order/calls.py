@@ -29,8 +29,9 @@ class Call(NamedTuple):
 
 def calls_of(action: str, host: str, arguments: dict[str, Any]) -> list[Call]:
     """Return a task as calls. Only this knows how tasks name their steps. A drain is one call for each node."""
-    verbs = [arguments[key] for key in ("state", "step", "read") if key in arguments]
-    step = ":".join([action.removeprefix("builtin").lstrip("_"), *verbs])
+    verbs = [arguments[key] for key in ("state", "step") if key in arguments]
+    called = arguments["do"].replace(".", ":") if action == "_step" else action.removeprefix("builtin").lstrip("_")
+    step = ":".join([called, *verbs])
     hosts = sorted(arguments["nodes"]) if step.startswith("drain:") else [host]
     return [Call(PLAIN_NAMES.get(step, step), name, arguments) for name in hosts]
 

@@ -1,0 +1,3 @@
+---
+trivial:
+  - The internal actions are typed functions, which one internal action calls.

@@ -1,0 +1,22 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action _step: calls a typed function of plugin_utils/_steps by its name."""
+
+from __future__ import annotations
+
+from inspect import getmodule
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import ProcedureAction, Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result, function_named, specification
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+
+
+class ActionModule(ProcedureAction):
+    def answer(self, task_vars: dict[str, Any]) -> Result:
+        given, task = dict(self._task.args), Task(self, task_vars)
+        function = function_named(str(given.pop("do", None)))
+        arguments = validated(given, specification(function))
+        if task.check_mode and (substitute := getattr(getmodule(function), "in_check_mode", None)):
+            function, arguments = substitute, {}
+        return function(task, **arguments)

@@ -1,0 +1,31 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Drains nodes, or releases those that it has cordoned."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from ansible.utils.display import Display
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+
+def say(words: str) -> None:
+    end_if_orphaned()
+    Display().display(printable(words))
+
+
+def run(task: Task, *, nodes: list[str], state: Literal["drained", "released"], reason: str = "maintenance") -> Result:
+    """Cordon nodes and evict their pods, or uncordon them. The dry run is in the procedure's plan."""
+    if task.check_mode or not nodes:
+        return {"changed": bool(nodes)}
+    with task.api() as api:
+        if state == "released":
+            return {"changed": bool(drain_io.release(api, nodes))}
+        discard, seconds = (task.variable(f"plainkube_drain_{name}") for name in ("discard", "seconds"))
+        evicted = drain_io.empty(api, nodes, reason, discard, int(seconds), say)
+        return {"changed": api.writes > 0, "evicted": evicted}

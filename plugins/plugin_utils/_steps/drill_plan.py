@@ -1,0 +1,95 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Returns the plan of a drill, or fails with all obstacles."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import how_to_confirm
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import experiments, plan
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
+
+
+def run(
+    task: Task,
+    *,
+    name: str,
+    confirm: str,
+    target: str,
+    seconds: int,
+    urls: list[str],
+    registries: list[str],
+    report_dir: PathName,
+    etcd: dict[str, Any],
+    health: Registered,
+) -> Result:
+    """Return the plan. seconds: 0 for those of the experiment. etcd: the result of etcd_info."""
+    facts = task.variable("cluster_facts")
+    experiment = experiments.load(name)
+    seconds, draining = seconds or experiment["action"]["seconds"], "drain" in experiment["action"]
+    refuse("The drill", _unhealthy(task, facts, etcd, task.registered(health)))
+    with task.api() as api:
+        nodes = drain_io.read_nodes(api)
+        pods = drain.to_evict(api.list(RESOURCES["Pod"].path()), nodes) if draining else []
+        load = Counter(pod["spec"]["nodeName"] for pod in pods)
+        cluster = _cluster(task, etcd["leader"], urls, registries, nodes, load)
+        hit = plan.targets(experiment, cluster, target)
+        refusals = plan.refusals(experiment, cluster, hit) + plan.input_refusals(experiment, cluster, seconds)
+        if draining:
+            refusals += drain_io.refusals(api, hit, task.variable("plainkube_drain_discard"))
+            refusals += drain_io.webhook_refusals(api)
+    refusals += obstacles.unready_nodes(nodes, cluster.hosts("nodes")) + _unwritable(report_dir)
+    refuse("The drill", refusals)
+    made, cluster_name = plan.make(experiment, cluster, hit, seconds), task.variable("plainkube_cluster_name")
+    if confirm != cluster_name and not task.check_mode:
+        advice = how_to_confirm(cluster_name, confirm, "awx_job_id" in task.variables)
+        return {"failed": True, "msg": f"This drill would {made['action']} in the cluster {cluster_name}. {advice}"}
+    lines = [experiment["title"], *(f"{heading}: {text}" for heading, text in plan.description(made).items())]
+    return {"changed": False, "plan": made, "lines": [printable(line) for line in lines]}
+
+
+def _cluster(task: Task, leader: str, urls: list[str], registries: list[str], nodes: Any, load: Any) -> plan.Cluster:
+    facts, etcd = task.variable("cluster_facts"), task.variable("cluster_ports")["etcd"]
+    hosts = [task.variables["hostvars"][name] for name in task.variables["ansible_play_hosts"]]
+    # Behind a proxy, nodes send no packets to a registry.
+    direct = [] if task.variable("plainkube_http_proxy") else hosts
+    api_port = int(task.variable("plainkube_api_port"))
+    return plan.Cluster(
+        facts=facts,
+        domain=task.variable("plainkube_cluster_domain"),
+        ports={"api": api_port, "client": etcd["client"], "peer": etcd["peer"]},
+        ssh_ports=sorted({22, *(int(host.get("ansible_port") or 22) for host in hosts)}),
+        leader=leader,
+        nodes=nodes,
+        urls=urls,
+        registries=registries or sorted({name for host in direct for name in plan.registries_of(host)}),
+        load=load,
+    )
+
+
+def _unhealthy(task: Task, facts: dict[str, Any], etcd: dict[str, Any], health: dict[str, Any]) -> list[str]:
+    found = obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"]))
+    if "cluster_preflight" not in task.variables:
+        found.append("Nothing has proven that the hosts belong to this cluster. Run the role preflight first.")
+    for name in (host["name"] for host in facts["topology"]["all"]):
+        if name not in health:
+            found.append(f"{name} does not answer or is left out. A drill needs all hosts: run it without --limit.")
+        elif not health[name].get("healthy"):
+            failed = "; ".join(f"{one['name']}: {one['seen']}" for one in health[name].get("failures", ()))
+            found.append(f"{name} is not healthy ({failed or health[name]['msg']}). Run playbooks/verify_cluster.yml.")
+    return found
+
+
+def _unwritable(folder: str) -> list[str]:
+    path = Path(folder).absolute()
+    nearest = next(place for place in (path, *path.parents) if os.path.lexists(place))
+    fine = nearest.is_dir() and os.access(nearest, os.W_OK | os.X_OK)
+    return [] if fine else [f"The reports cannot be written to {path}. Choose another drill_report_dir."]

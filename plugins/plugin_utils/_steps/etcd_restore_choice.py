@@ -1,0 +1,43 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Says which backup or file a restore uses, and fails if there is none."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, Literal
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_choice import choose_backup, choose_file
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+
+def run(
+    task: Task,
+    *,
+    source: Literal["controller", "hosts", "repository"],
+    snapshot: str = "",
+    answers: Registered,
+    members: list[str],
+    cluster_ids: Sequence[str] = (),
+) -> Result:
+    """Choose from what the members have found, without connecting to them."""
+    found = {name: task.variables["hostvars"][name].get(answers, {}) for name in members}
+    if source == "controller":
+        found = {"the controller": verified(snapshot)}
+    stored = source == "repository"
+    choice = choose_backup(found, cluster_ids) if stored else choose_file(snapshot, found, cluster_ids)
+    return {"id": choice.id, "holders": list(choice.holders), "notes": [printable(note) for note in choice.notes]}
+
+
+def verified(path: str) -> dict[str, Any]:
+    """Return the facts about a file on the controller, as the module etcd_restore does. Raises PlainkubeError."""
+    try:
+        proof, manifest = prove_with_manifest(str(Path(path).expanduser().resolve()))
+    except OSError as error:
+        raise PlainkubeError(f"{path} cannot be read on the controller: {error.strerror}") from error
+    recorded = {key: (manifest or {}).get(key) or "" for key in ("cluster_id", "taken_at")}
+    return {"sha256": proof.digest, "revision": proof.revision, "key_count": proof.key_count, **recorded}

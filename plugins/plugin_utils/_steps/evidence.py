@@ -1,0 +1,198 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Collects the evidence of the API and of each host, and packs it.
+
+Sections wait in the run's private temporary folder, already filtered. In results, -v and AWX would store them.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import sys
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+import yaml
+from ansible import constants as C
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.host_io import collect
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import redacted, without
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import verdict
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, removal
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence import (
+    archive,
+    findings,
+    from_api,
+    known_secrets,
+    plan,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.archive import CLUSTER, Section
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import Finding, Rank
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries, listing, reports
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+CERTIFICATE_DAYS = 14
+
+
+class Evidence:
+    """The sections of this run, and the inputs of the role evidence."""
+
+    def __init__(self, task: Task) -> None:
+        self.task = task
+        self.renderer = Renderer(self.task.templar, self.task.variables)
+        self.spool = Path(C.DEFAULT_LOCAL_TMP, "evidence")
+        self.folder = Path(self.renderer.variable("evidence_folder")).expanduser().absolute()
+        self.hosts = list(self.task.variables["ansible_play_hosts_all"])
+        self.seconds = int(self.renderer.variable("evidence_command_seconds"))
+        self.share = (int(self.renderer.variable("evidence_maximum_mib")) << 20) // (len(self.hosts) + 1)
+        self.known = known_secrets.in_variables(self.task.variables, self.renderer.variable)
+        self.known |= known_secrets.in_state(self.renderer.variable("plainkube_state_dir"))
+
+    def keep(self, source: str, section: Section) -> Result:
+        self._file_of(source).write_text(json.dumps(archive.filtered(section, partial(redacted, known=self.known))))
+        return {"changed": False}
+
+    def _file_of(self, source: str) -> Path:
+        return self.spool / f"{quote(source, safe='')}.json"
+
+    def of_api(self) -> Section:
+        nearest = next(path for path in (self.folder, *self.folder.parents) if os.access(path, os.F_OK))
+        if not (nearest.is_dir() and os.access(nearest, os.W_OK | os.X_OK)):
+            raise PlainkubeError(
+                f"Cannot write to {self.folder} on the controller. Set evidence_folder to another folder."
+            )
+        shutil.rmtree(self.spool, ignore_errors=True)
+        self.spool.mkdir(0o700)
+        collector, found, reason = Collector(), {}, "it has answered no request"
+        try:
+            with connect(self.renderer.variable("cluster_admin_kubeconfig"), False, self.task.login()) as api:
+                found = from_api.objects_of(collector, api, self.seconds) if api else {}
+        except Exception as error:
+            # Whatever is wrong with the API or the kubeconfig, the hosts still have evidence.
+            collector.log.append(("failed", "API", str(error)))
+        noticed = list(findings.of_cluster(found))
+        if not found.keys() - {"readyz"}:
+            reason = collector.log[0][2] if collector.log else reason
+            noticed.append(Finding(Rank.CLUSTER, f"Cannot read from the API: {reason}", "/collector.log"))
+        (self.spool / "api").write_text(json.dumps(from_api.for_hosts(found)))
+        return {
+            "files": collector.fitted(from_api.files_of(found), self.share),
+            "findings": noticed,
+            "log": collector.log,
+        }
+
+    def of_host(self) -> Section:
+        [components] = self.task.call(partial(optional_io.find, removal.traces()))
+        states = host_states.of_optional(self.renderer, components)
+        wanted, log = plan.of_host(self.renderer, [name for name, state in states.items() if state == KEPT])
+        host, api = self.task.host, json.loads((self.spool / "api").read_text())
+        wanted |= {
+            "checks": named_definitions(None, wanted["checks"], self.task.templar, self.task.variables),
+            "unready": api["unready"],
+            "application_logs": boolean(self.renderer.variable("evidence_application_logs")),
+            "hours": int(self.renderer.variable("evidence_hours")),
+            "seconds": self.seconds,
+            "bytes": self.share,
+        }
+        # The answer is not filtered yet.
+        with silenced(self.task.connection):
+            [found] = self.task.call(partial(collect, wanted))
+        files, facts = found["files"], found["facts"]
+        bundles = facts.get("certificates", {}).items()
+        held = [entry for path, one in bundles for entry in entries.of_bundle(entries.FILE, path, one)]
+        lines = listing.lines_of(held, datetime.now(UTC), CERTIFICATE_DAYS)
+        files["certificates.txt"] = "\n".join(reports.table(lines)) + "\n"
+        if "checks" in facts:
+            files["checks.txt"] = archive.checks_text(facts["checks"])
+        noticed = [*findings.of_host(files, facts, wanted["running"]), *findings.of_certificates(lines)]
+        if "node" in facts:
+            node = None if api["nodes"] is None else api["nodes"].get(host, {})
+            explained = verdict(
+                host, facts["node"], node, api["events"], api_problem="see collector.log" * (node is None)
+            )
+            files["node.txt"] = "\n".join(explained.lines()) + "\n"
+            noticed[:0] = findings.of_node(host, explained)
+        return {"files": files, "findings": noticed, "log": log + found["log"]}
+
+    def _section(self, source: str, result: dict[str, Any]) -> Section:
+        """Return what an earlier step has collected, or why its task has failed."""
+        if self._file_of(source).exists():
+            section: Section = json.loads(self._file_of(source).read_text())
+            return section
+        reason = redacted(str(result.get("msg") or "it has failed earlier in this run"), self.known)
+        text = "The host does not answer" if result.get("unreachable") else "Cannot collect anything"
+        finding = Finding(Rank.SILENT_HOST, f"{text}: {reason.removeprefix('Task failed: ')}")
+        return {"files": {}, "findings": [finding], "log": [("failed", "everything", reason)]}
+
+    def pack(self, registered: str) -> dict[str, Any]:
+        results, others = {}, set()
+        for host in self.task.variables["groups"]["_plainkube_and_edge"]:
+            variables = self.task.variables["hostvars"][host]
+            results[host] = variables.get(registered, {})
+            # The secret of one host can be in the log of another.
+            others |= known_secrets.in_variables(variables, variables.get) - self.known
+        sections = {
+            source: archive.filtered(self._section(source, results.get(source, {})), partial(without, known=others))
+            for source in (CLUSTER, *self.hosts)
+        }
+        shutil.rmtree(self.spool)
+        now, cluster = datetime.now(UTC), self.renderer.variable("plainkube_cluster_name")
+        title, root = f"Evidence of cluster {cluster}, {now:%Y-%m-%d %H:%M:%S} UTC", f"{cluster}-{now:%Y%m%dT%H%M%SZ}"
+        lines, path = archive.summary(title, sections, archive.SHOWN), self.folder / f"{root}.tar.gz"
+        if self.task.check_mode:
+            return {"changed": False, "path": "", "summary": [*lines, "", "Check mode: no archive was written."]}
+        content = archive.packed(root, archive.files_of(title, _versions(self.task), sections), now.timestamp())
+        try:
+            self.folder.mkdir(0o700, parents=True, exist_ok=True)
+            write_atomically(str(path), content, 0o600)
+        except OSError as error:
+            problem = f"Cannot write {path} on the controller: {error.strerror}. Set evidence_folder to another folder."
+            raise PlainkubeError("\n".join([problem, "", *lines])) from None
+        lines += [
+            "",
+            f"Archive: {path} ({len(content) / 1e6:.1f} MB)",
+            "Read it before you pass it on: docs/evidence.md",
+        ]
+        return {"changed": False, "path": str(path), "summary": lines}
+
+
+def _versions(task: Task) -> str:
+    """Return the versions on the controller. An installed collection has a manifest in place of galaxy.yml."""
+    about = yaml.safe_load(
+        next(filter(Path.exists, map(ROLES.with_name, ("galaxy.yml", "MANIFEST.json")))).read_bytes()
+    )
+    own, ansible = about.get("collection_info", about)["version"], task.variables["ansible_version"]["full"]
+    return f"controller: plainkube.cluster {own}, ansible-core {ansible}, Python {sys.version.split()[0]}"
+
+
+def of_api(task: Task) -> Result:
+    """Collect the evidence in the API. It runs first, and once."""
+    evidence = Evidence(task)
+    return evidence.keep(CLUSTER, evidence.of_api())
+
+
+def of_host(task: Task) -> Result:
+    """Collect the evidence on the task's host."""
+    evidence = Evidence(task)
+    return evidence.keep(task.host, evidence.of_host())
+
+
+def pack(task: Task, *, registered: Registered) -> Result:
+    """Write the archive, and return its summary. registered: the results of of_host()."""
+    return Evidence(task).pack(registered)

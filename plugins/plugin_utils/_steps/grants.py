@@ -1,0 +1,86 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Issues, ends and lists grants, from the controller. No token leaves this process but in the file."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Sequence
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, title
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import grants, grants_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.grants import Grant, Terms
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.grant_file import GrantFile
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+
+def run(
+    task: Task,
+    *,
+    kubeconfig: str,
+    cluster_name: str,
+    person: str = "",
+    role: str = "",
+    namespaces: Sequence[str] = (),
+    whole_cluster: bool = False,
+    hours: int = 8,
+    file: str = "",
+    server: str = "",
+    end: str = "",
+) -> Result:
+    """Issue or end a grant, and remove those that have expired. The arguments are the inputs of grant_access."""
+    terms = None
+    if person or role or namespaces or whole_cluster:
+        terms = Terms(person, role, tuple(sorted(set(namespaces))), hours)
+        if end:
+            refuse("The run", ["It would both end and issue a grant. To end one, set only grant_access_end."])
+        refuse("The grant", list(grants.term_faults(terms, whole_cluster)))
+    now, check = datetime.now(timezone.utc), task.check_mode
+    with connect(kubeconfig, False, task.login()) as connection:
+        api = present(connection)
+        found = grants_io.read(api)
+        named = [grant for grant in found.grants.values() if end and grant.is_called(end)]
+        expired = [grant for grant in found.grants.values() if grant.expires <= grants.time_text(now)]
+        ending = dict.fromkeys(expired, "removed after its expiry") | dict.fromkeys(named, "ended")
+        staying = {name: grant for name, grant in found.grants.items() if grant not in ending}
+        target = None
+        if terms:
+            target = GrantFile(file or f"~/{terms.person}.{cluster_name}.kubeconfig", kubeconfig, server, cluster_name)
+            _check(api, target, terms, staying)
+
+        bindings = found.bindings_without(staying)
+        if not check:
+            grants_io.remove(api, bindings, ending)
+        changes = [f"{word}: {grant.words}" for grant, word in ending.items()]
+        changes += [f"removed, as its grant is gone: {title(left)}" for left in found.bindings_without(found.grants)]
+        if terms and target and target.grant not in staying:
+            expires = grants.time_text(now + timedelta(hours=terms.hours))
+            new = Grant(grants.name_for(terms.person, secrets.token_hex(4)), terms, expires)
+            if not check:
+                new = staying[new.name] = grants_io.issue(api, new, target.write)
+            changes.append(f"issued: {new.words}")
+
+    report: dict[str, Any] = {"would_be" if check else "changes": list(map(printable, changes))} if changes else {}
+    if target:
+        report["kubeconfig"] = str(target.path)
+    report["grants"] = [printable(staying[name].words) for name in sorted(staying)]
+    unknown = f"No grant or person is called {end!r}, so none was ended. Compare it with the list."
+    return {"changed": bool(changes), "report": report, "warnings": [unknown] if end and not named else []}
+
+
+def _check(api: Api, file: GrantFile, terms: Terms, valid: dict[str, Grant]) -> None:
+    """Raise Faults with everything that prevents a grant."""
+    faults = [*grants_io.cluster_faults(api, terms), *file.faults()]
+    held = valid.get(file.grant)
+    if held and (held.terms != terms or not file.has_this_server):
+        faults.append(
+            f"grant_access_file: {file.path} has another grant that is still valid ({held.words}). "
+            f"Choose another file, or end it first with grant_access_end={held.name}."
+        )
+    refuse("The grant", faults)

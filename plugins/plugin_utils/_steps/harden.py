@@ -1,0 +1,74 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Hardens the operating system of a host."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from ansible import constants as C
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import hardening_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.survey_io import COMPONENT, survey
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import growing_turn
+
+
+def run(
+    task: Task,
+    *,
+    skip: Sequence[str] = (),
+    ssh_groups: Sequence[str] = (),
+    conditions: dict[str, Any] | None = None,
+    confirm_within: int,
+    look: bool = False,
+) -> Result:
+    """Apply the controls. look: only find out whether there is work, and fail if the host cannot be hardened."""
+    conditions = {**(conditions or {}), "no_ssh_groups": not ssh_groups}
+    order = {
+        "controls": turned_on(shipped("controls"), skip),
+        "files": shipped("files"),
+        "conditions": [name for name, holds in conditions.items() if holds],
+        "inputs": {"ssh_groups": ssh_groups},
+    }
+    [found] = task.call(partial(survey, order, task.diff and not look))
+    host = task.host
+    units: list[dict[str, Any]] = []
+    has_work = bool(found["changes"] or found["needs_switch"])
+    if has_work and not (look or task.check_mode):
+        units = _change(task, order, found, confirm_within)
+        [found["findings"]] = task.claimed_call(partial(hardening_io.finish, order))
+    return {
+        "changed": bool(found["changes"]) and not look,
+        "has_work": has_work,
+        # The task that changes the host warns about what is left afterwards.
+        "warnings": [] if has_work and look else [f"{host}: {text}" for text in found["findings"]],
+        "units": units,
+        "controls": [name for name in order["controls"] if name not in found["left_out"]],
+        **{key: found[key] for key in ("changes", "diff", "findings", "left_out")},
+    }
+
+
+def _change(task: Task, order: dict[str, Any], found: dict[str, Any], seconds: int) -> list[Any]:
+    """Install packages and change the files in this host's turn. Return what the units needed."""
+    if not (found["packages"] or found["needs_switch"]):
+        return []
+    host, run = task.host, task.claim
+    facts_cache.forget(host)
+    most = max(1, len(task.variables["ansible_play_hosts"]) // 4)
+    # Packages can change how logins work too, so they belong into the turn.
+    with growing_turn(C.DEFAULT_LOCAL_TMP, COMPONENT, task.id, host, most):
+        steps: list[partial[Any]] = [
+            partial(install, [{"Debian": found["packages"]}], False),
+            partial(hardening_io.switch, order, run, seconds),
+        ]
+        units: list[Any] = task.claimed_call(*steps)[-1]
+        confirm(task.connection, task.call, COMPONENT, run, seconds)
+    return units

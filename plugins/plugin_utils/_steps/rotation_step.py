@@ -1,0 +1,232 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Takes one step of a key rotation on the controller: in the state directory, or through the API."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+from ansible.utils.display import Display
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+    BOTH,
+    ENCRYPTION,
+    SERVICE_ACCOUNT,
+    Generations,
+    Rotation,
+    RotationError,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import rotation_api
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import specs_from
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+DEADLINE = 180
+# client-go reads its token again once a minute.
+TOKEN_SECONDS = 70
+KUBECONFIGS = (
+    "Copies of admin.conf, and certificates that you have signed for people, stop working with the new CA. The state "
+    "directory has the present admin.conf."
+)
+RESTORED = (
+    "The backup is from before the cluster's CA was rotated. Pods that the restore has started may have read the old "
+    "CA: restart those that use the API. Only the cluster's own workloads are being restarted: {}."
+)
+
+
+def now() -> datetime:
+    return datetime.now(timezone.utc)
+
+
+def in_check_mode(task: Task) -> Result:
+    """Take no step. The plan has the dry run."""
+    return _result(_folder(task), False)
+
+
+def _folder(task: Task) -> StateFolder:
+    return StateFolder(task.variable("plainkube_state_dir"))
+
+
+def _result(folder: StateFolder, changed: bool, warnings: Sequence[str] = ()) -> Result:
+    """Return the result of a step. With its number, proven() and end() notice that another run has moved on."""
+    return {"changed": changed, "warnings": list(warnings), "number": folder.generations.number}
+
+
+def _rotation(task: Task, folder: StateFolder) -> Rotation:
+    """Return the rotation, if every host still takes part."""
+    names = task.variable("cluster_facts")["topology"]["kinds"]
+    if missing := sorted(set(names) - set(task.variables["ansible_play_hosts"])):
+        raise RotationError(f"{', '.join(missing)}: no answer. The rotation stays in its stage: run this again later.")
+    if folder.generations.rotation is None:
+        raise RotationError("Another run has ended the rotation.")
+    return folder.generations.rotation
+
+
+def _save(folder: StateFolder, generations: Generations) -> bool:
+    if generations == folder.generations:
+        return False
+    with folder.lock():
+        folder.save(generations)
+    return True
+
+
+def begin(
+    task: Task, *, kinds: list[str], authorities: list[dict[str, Any]], preflight: Registered, secrets: Registered
+) -> Result:
+    """Create the new keys. After a loss, the old ones come from what the hosts have registered."""
+    folder = _folder(task)
+    before = folder.generations
+    if before.rotation:
+        raise RotationError("Another run has begun a rotation. Wait until it has ended.")
+    if lost_keys.is_lost(folder):
+        hosts, _unknown = hosts_from(task.variables["ansible_play_hosts"], task.variables["hostvars"], preflight)
+        servers = [said["files"] for said in task.registered(secrets).values()]
+        before, old = lost_keys.recovered(before, hosts, servers)
+    else:
+        old = key_store.present_keys(folder, kinds)
+    specs = specs_from([{**item, "days": int(item["days"])} for item in authorities])
+    folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with folder.lock():
+        key_store.begin(folder, before, old, {spec.name: spec for spec in specs}, now())
+    return _result(folder, True)
+
+
+def gate(
+    task: Task, *, stage: str, proofs: Registered, accept: bool = False, settle: int = 0, deadline: int = DEADLINE
+) -> Result:
+    """Name what may depend on the generation that the next stage leaves, and give the others time to follow."""
+    folder = _folder(task)
+    rotation = _rotation(task, folder)
+    if stage in (rotation.stage, rotation.since):
+        return _result(folder, False)
+    new_ca = "cluster" in rotation.new and rotation.stage in BOTH and rotation.leaves_origin(stage)
+    no_tokens = SERVICE_ACCOUNT in rotation.new and stage not in BOTH
+    if not (new_ca or no_tokens):
+        return _result(folder, False)
+    with task.api() as api:
+        found, waits = _readers(api, rotation.trusted_at, deadline) if new_ca else ([], False)
+        results = task.registered(proofs) if proofs else {}
+        stale = {uid for result in results.values() for uid in result["stale"]}
+        found += rotation_api.holders(api, rotation, stale, no_tokens)
+        found += rotation_api.early_grants(api, rotation.proven_at if no_tokens else rotation.trusted_at)
+        changed = api.writes > 0
+    if found and not accept:
+        raise Faults(
+            f"The rotation waits before the stage {stage}, and the cluster works. What follows may depend on the "
+            "keys that go. See to it, or set rotate_keys_accept_dependents. Then run this again.",
+            found,
+        )
+    _wait(rotation.trusted_at, settle if waits else 0, "the CA")
+    _wait(rotation.proven_at, min(settle, TOKEN_SECONDS) if no_tokens else 0, "their tokens")
+    return _result(folder, changed, [*found, *([KUBECONFIGS] if new_ca else [])])
+
+
+def _readers(api: Api, since: str, deadline: int) -> tuple[list[str], bool]:
+    """Restart the cluster's own pods that need it. Return lines about the others, and whether any pod is left."""
+    pods, own = rotation_api.early_readers(api, since), rotation_api.own_workloads(api)
+    for workload in own:
+        if not rotation_api.reloads(workload) and any(rotation_api.is_pod_of(pod, workload) for pod in pods):
+            rotation_api.restart(api, workload, since, deadline)
+    pods = rotation_api.early_readers(api, since)
+    lines = [
+        f"Pod {dependents.title(pod)} may use the API, and has started before it was given both CAs. Restart it, "
+        "unless it reads the CA again by itself, as client-go 0.36 does."
+        for pod in pods
+        if not any(rotation_api.is_pod_of(pod, workload) for workload in own)
+    ]
+    return lines, bool(pods)
+
+
+def _wait(since: str, seconds: int, what: str) -> None:
+    until = datetime.fromisoformat(since) + timedelta(seconds=seconds) if seconds else now()
+    if until > now():
+        Display().display(printable(f"Waiting {(until - now()).seconds} s for running pods to read {what} again."))
+    while until > now():
+        end_if_orphaned()
+        time.sleep(1)
+
+
+def _others(folder: StateFolder, counts: dict[str, int]) -> dict[str, int]:
+    """Return the counts of the Secrets that have another key than the one that encrypts."""
+    return {name: count for name, count in counts.items() if name != folder.key(ENCRYPTION).name}
+
+
+def rewrite(task: Task, *, counts: dict[str, int]) -> Result:
+    """Encrypt all Secrets again. counts: their number in etcd, by the name of their key."""
+    folder = _folder(task)
+    # etcd may have them under another prefix than the usual one, so a count of none proves nothing.
+    if counts and not _others(folder, counts):
+        return _result(folder, False)
+    with task.api() as api:
+        rotation_api.rewrite_secrets(api)
+    return _result(folder, bool(_others(folder, counts)))
+
+
+def enter(task: Task, *, stage: str, counts: dict[str, int]) -> Result:
+    """Move to a stage, unless it drops a key that Secrets still have."""
+    folder = _folder(task)
+    rotation = _rotation(task, folder)
+    if ENCRYPTION in rotation.new and stage not in (*BOTH, rotation.stage) and (others := _others(folder, counts)):
+        listed = ", ".join(f"{count} under {name}" for name, count in others.items())
+        raise RotationError(f"etcd still has Secrets with another key: {listed}. No key was dropped: run this again.")
+    return _result(folder, _save(folder, folder.generations.entered(stage)))
+
+
+def published(task: Task, *, deadline: int = DEADLINE) -> Result:
+    """Wait until the API hands the keys of the stage to pods."""
+    folder = _folder(task)
+    with task.api() as api:
+        rotation_api.prove(api, folder, deadline)
+        return _result(folder, api.writes > 0)
+
+
+def proven(task: Task, *, number: int) -> Result:
+    """Note that all hosts are in the stage."""
+    folder = _folder(task)
+    _rotation(task, folder)
+    return _result(folder, _save(folder, folder.generations.proven(number, moment(now()))))
+
+
+def end(task: Task, *, number: int) -> Result:
+    """Delete the keys that are no longer trusted."""
+    folder = _folder(task)
+    _rotation(task, folder)
+    _save(folder, folder.generations.proven(number, moment(now())))
+    with folder.lock():
+        key_store.end(folder, now())
+    return _result(folder, True)
+
+
+def needed(task: Task, *, counts: dict[str, int]) -> Result:
+    """Let API servers have exactly those former encryption keys that Secrets in etcd have."""
+    folder = _folder(task)
+    in_use, known = {key.name for key in folder.keys(ENCRYPTION)}, folder.encryption_keys(trusted=False)
+    names = sorted(name for name in counts if name in known and name not in in_use)
+    return _result(folder, _save(folder, replace(folder.generations, needed=names)))
+
+
+def tidy(task: Task, *, deadline: int = DEADLINE) -> Result:
+    """Kubelets start restored pods before the controllers have replaced the restored CA in the ConfigMaps."""
+    folder = _folder(task)
+    warnings = []
+    with task.api() as api:
+        if rotation_api.knows_former_ca(api, folder):
+            rotation_api.prove(api, folder, deadline, extensions=False)
+            own = rotation_api.own_workloads(api)
+            for workload in own:
+                rotation_api.restart(api, workload, moment(now()))
+            warnings.append(RESTORED.format(", ".join(map(dependents.title, own)) or "none"))
+        rotation_api.tidy_extensions(api, folder)
+        return _result(folder, api.writes > 0, warnings)

@@ -1,0 +1,39 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Starts the workloads that a twin has held."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import is_ready
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import how_to_confirm
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, procedures, record
+
+
+def run(task: Task, *, confirm: str, accept_incomplete: bool, deadline: int) -> Result:
+    """Activate the twin. It only uses the twin's API, so the other cluster and its backups may be gone."""
+    name = task.variable("plainkube_cluster_name")
+    with task.api() as api:
+        known = record.read(api)
+        refuse("The activation", list(plan.activation_refusals(name, known, accept_incomplete)))
+        things = procedures.waiting(api)
+        kinds = Counter(thing["kind"] for thing in things)
+        held = ", ".join(number_of(count, kind) for kind, count in kinds.items()) or "nothing"
+        nodes = number_of(sum(map(is_ready, api.list(RESOURCES["Node"].path()))), "ready node")
+        outlook = f"{name} would start {held} on {nodes}, from {known.words}. Volumes start empty."
+        if task.check_mode:
+            return {"changed": bool(kinds) or known.state != record.ACTIVE, "report": [outlook]}
+        if confirm != name:
+            advice = how_to_confirm(name, confirm, "awx_job_id" in task.variables)
+            raise Faults(f"{outlook} Make sure that {known.of} is switched off.", [advice])
+        writer, unready = procedures.activate(api, known, things, deadline)
+    if faults := [*writer.problems, *unready]:
+        raise Faults(f"{name} is active, but not everything runs. Correct this, and run this again.", faults)
+    report = f"{name} is active, and its workloads are ready. They are from {known.words}."
+    return {"changed": bool(writer.changes), "report": [report]}

@@ -1,0 +1,135 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads a backup of another cluster on the task's host, and copies its objects to the API."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from functools import partial
+from typing import Any, Literal
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration, number_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import SNAPSHOT_ID
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+    CLUSTER_NAME,
+    ENCRYPTION_KEY,
+    StateFolder,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, procedures, record
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
+
+# They are not task arguments, since callbacks could show them.
+SECRETS = {
+    "password": "plainkube_twin_password",
+    "environment": "plainkube_twin_environment",
+    "sftp_key": "twin_sftp_key",
+    "keys": "twin_encryption_keys",
+}
+SECRET_TYPES = {
+    "password": {"type": "str"},
+    "environment": {"type": "dict"},
+    "sftp_key": {"type": "str"},
+    "keys": {"type": "dict"},
+}
+# Backups are taken every hour, and at least once a day if nothing changes.
+OLD_SECONDS = 26 * 3600
+
+
+def run(
+    task: Task,
+    *,
+    step: Literal["check", "copy"],
+    of: str,
+    repository: str,
+    snapshot: str,
+    state_dir: str,
+    sftp_known_hosts: str,
+    directory: str,
+    service_cidrs: str,
+    exclude: list[str],
+    running_namespaces: list[str],
+) -> Result:
+    """Refresh the twin. The step check changes nothing, and needs nothing on the host."""
+    given: dict[str, Any] = {
+        "of": of,
+        "repository": repository,
+        "snapshot": snapshot,
+        "sftp_known_hosts": sftp_known_hosts,
+        "directory": directory,
+        "service_cidrs": service_cidrs,
+    }
+    given |= validated({name: task.variable(held) for name, held in SECRETS.items()}, SECRET_TYPES)
+    name = task.variable("plainkube_cluster_name")
+    with task.api() as api:
+        known, pods = record.read(api), list(api.list_metadata(RESOURCES["Pod"].path()))
+        refuse("The refresh", list(plan.cluster_refusals(name, known, pods, running_namespaces)))
+        keys = given.pop("keys") or _keys_of(of, state_dir)
+        if step == "check":
+            return {"changed": False}
+        backup = _silent_call(task, partial(source_io.chosen, given, known.uid))
+        age = time.time() - backup["timestamp"]
+        origin = Record(of=of, backup=backup["id"][:8], time=backup["time"])
+        result: dict[str, Any] = {"changed": origin.backup != known.backup or known.state != record.HELD}
+        if age > OLD_SECONDS:
+            result["warnings"] = [f"The backup is {duration(age)} old. Does {origin.of} still store backups there?"]
+        if task.check_mode:
+            return {**result, "report": [f"{name} would become a copy of {origin.words}."]}
+        source = source_io.unpacked(_silent_call(task, partial(source_io.read, given, backup, keys)))
+        new = Record(record.HELD, origin.of, plan.uid_among(source["things"]), origin.backup, origin.time)
+        return {**result, **_copy(api, source, known, new, snapshot, exclude, running_namespaces)}
+
+
+def _silent_call(task: Task, call: partial[Any]) -> Any:
+    try:
+        with silenced(task.connection):
+            return task.call(call)[0]
+    except PlainkubeError as error:
+        reason = str(error).replace("plainkube_backup_", "plainkube_twin_")
+        raise PlainkubeError(f"The twin was not changed, because the backup cannot be read: {reason}") from None
+
+
+def _keys_of(cluster: str, path: str) -> dict[str, str]:
+    folder = StateFolder(path)
+    if not folder.exists(ENCRYPTION_KEY) or folder.read(CLUSTER_NAME).decode().strip() != cluster:
+        refuse("The refresh", [f"{folder.path} has no keys for the Secrets of {cluster}. {source_io.KEYS_ADVICE}."])
+    return folder.encryption_keys(trusted=False)
+
+
+def _copy(
+    api: Api,
+    source: dict[str, Any],
+    known: Record,
+    new: Record,
+    snapshot: str,
+    exclude: list[str],
+    running_namespaces: list[str],
+) -> dict[str, Any]:
+    own_uid = (api.get(RESOURCES["Namespace"].path(name="kube-system")) or {})["metadata"]["uid"]
+    refusals = [
+        *plan.backup_refusals(source, new, known, own_uid, bool(SNAPSHOT_ID.fullmatch(snapshot))),
+        *plan.version_refusals(source["kubelets"], (api.get("/version") or {})["gitVersion"]),
+    ]
+    refuse("The refresh", refusals)
+    listed = Listing(source["things"], source["unreadable"])
+    writer, kept = procedures.refresh(api, listed, known, new, exclude, running_namespaces)
+    if writer.problems:
+        summary = f"The twin has the {new.words}, with {number_of(len(writer.problems), 'exception')}."
+        raise Faults(f"{summary} Correct each, or add it to twin_exclude, and run this again.", writer.problems)
+    counts = Counter(word for _name, word in writer.changes)
+    report = [
+        f"The twin is a copy of {new.words}. Its workloads are held.",
+        f"Objects: {counts['new']} new, {counts['changed']} changed, {counts['removed']} removed.",
+        *kept,
+    ]
+    changes = [{"what": name, "reasons": [word]} for name, word in writer.changes]
+    return {"changed": bool(changes), "changes": changes, "report": list(map(printable, report))}

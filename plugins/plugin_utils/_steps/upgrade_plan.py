@@ -1,0 +1,167 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Returns the stages of an upgrade that are left, or fails with all obstacles."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, upgrade
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import minor, release_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import catalogue_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+# Besides three times the database: the snapshot, its restored copy, and the one before.
+SPARE_MIB = 1024
+
+
+def run(
+    task: Task,
+    *,
+    version: str,
+    stop_after: Annotated[str, ("choices", tuple(upgrade.STAGES))],
+    roll_back: bool,
+    batch_size: int,
+    ignore_removed_apis: bool,
+    etcd: dict[str, Any],
+    preflight: Registered,
+    upgrade_facts: Registered,
+) -> Result:
+    """Return the plan. version: if empty, that of a paused upgrade. etcd: the result of etcd_info."""
+    planner = Planner(task, upgrade.Request(version, stop_after, roll_back), preflight, upgrade_facts)
+    return planner.checked_plan(etcd, batch_size, ignore_removed_apis)
+
+
+class Planner:
+    """A request, and what is known about all hosts."""
+
+    def __init__(self, task: Task, request: upgrade.Request, preflight: Registered, upgrade_facts: Registered) -> None:
+        self.task, self._request = task, request
+        self._facts = {host: result["facts"] for host, result in task.registered(preflight).items()}
+        self._found = task.registered(upgrade_facts)
+        self._cluster = self.task.variable("cluster_facts")
+        self._catalogue = catalogue_of(task.action, task.variables)
+
+    def checked_plan(self, etcd: dict[str, Any], batch_size: int, ignore_removed_apis: bool) -> Result:
+        if left_out := sorted(set(self._cluster["needed_hosts"]) - set(self._facts)):
+            raise PlainkubeError(f"This run leaves out {', '.join(left_out)}. Run it without --limit.")
+        plan = self._plan({})
+        # The way back is for a cluster that is not well, so it needs neither etcd nor the API.
+        if plan.refusals or upgrade.BACK in plan.stages:
+            refuse("The upgrade", plan.refusals)
+            return self._result(plan, [], 1)
+        refusals = self._host_refusals(plan, etcd, ignore_removed_apis)
+        try:
+            with self.task.api() as api:
+                nodes = drain_io.read_nodes(api)
+                plan = self._plan(nodes)
+                # Those of later runs too, so that the control plane does not move for nodes that cannot follow.
+                moving = [name for name in self._plan(nodes, "nodes").nodes if self._needs_drain(name, plan, nodes)]
+                drained = drain.drainable(moving, nodes)
+                refusals += self._api_refusals(api, plan, nodes, drained)
+        except PlainkubeError as error:
+            refuse("The upgrade", [*refusals, str(error)])
+        refuse("The upgrade", refusals)
+        # Evicted pods need a node that is not in the batch.
+        room = sum(map(drain.takes_pods, nodes.values())) - 1 if drained else len(nodes)
+        return self._result(plan, drained, max(1, min(batch_size, room)))
+
+    def _plan(self, nodes: dict[str, Any], stop_after: str = "") -> upgrade.Plan:
+        hosts = {
+            name: upgrade.Host(release_of(facts), self._is_unsettled(name, nodes))
+            for name, facts in self._facts.items()
+        }
+        request = self._request._replace(stop_after=stop_after or self._request.stop_after)
+        path, host = max((found["snapshot"], host) for host, found in self._found.items())
+        return upgrade.plan(request, hosts, kubernetes_versions(self._catalogue), path and f"{path} on {host}")
+
+    def _is_unsettled(self, name: str, nodes: dict[str, Any]) -> bool:
+        facts, node = self._facts[name], nodes.get(name)
+        versions = {facts["kubernetes_version"], facts["kube_proxy_version"], *([_kubelet(node)] if node else [])}
+        return len(versions) > 1 or bool(node and drain.is_marked(node))
+
+    def _needs_drain(self, name: str, plan: upgrade.Plan, nodes: dict[str, Any]) -> bool:
+        versions = [self._facts[name]["kubernetes_version"], *([_kubelet(nodes[name])] if name in nodes else [])]
+        return any(minor(version) != minor(plan.target) for version in versions)
+
+    def _host_refusals(self, plan: upgrade.Plan, info: dict[str, Any], ignore_removed_apis: bool) -> list[str]:
+        etcd = [host["name"] for host in self._cluster["topology"]["etcd"]]
+        running, allowed = self.task.variable("cluster_versions"), self._catalogue["compatibility"]
+        found = [refusal for result in self._found.values() for refusal in result["refusals"]]
+        found += obstacles.unhealthy_etcd(info, len(etcd))
+        found += upgrade.component_refusals(running, allowed[minor(running["kubernetes"])], allowed[minor(plan.target)])
+        if any(
+            "control_plane_version" in self.task.variables["hostvars"][host] for host in self._cluster["needed_hosts"]
+        ):
+            found.append("control_plane_version would keep the control plane as it is. Remove it from the inventory.")
+        needed = SPARE_MIB + 3 * max((member["db_size"] or 0 for member in info.get("members", ())), default=0) // 2**20
+        if "snapshot" in plan.stages and (free := self._found[etcd[0]]["free_for_snapshots_mib"]) < needed:
+            found.append(f"{etcd[0]} has {free} MiB free for the snapshot of etcd, which needs {needed}. Make room.")
+        servers = {host: result["api"] for host, result in self._found.items() if "api" in result}
+        found += [
+            f"The API server of {host} is not ready: {server['fault']}. site.yml repairs it, without upgrading."
+            for host, server in servers.items()
+            if server["fault"]
+        ]
+        if not ignore_removed_apis:
+            requests = [request for server in servers.values() for request in deprecated_requests(server["metrics"])]
+            found += obstacles.removed_apis(requests, plan.target)
+        return found
+
+    def _api_refusals(self, api: Api, plan: upgrade.Plan, nodes: dict[str, Any], drained: list[str]) -> list[str]:
+        settled = [
+            name
+            for name, facts in self._facts.items()
+            if facts["kubernetes_version"] and not self._is_unsettled(name, nodes)
+        ]
+        return [
+            *upgrade.skew_refusals(plan.target, {name: _kubelet(node) for name, node in nodes.items()}),
+            *obstacles.unready_nodes(nodes, settled),
+            *([] if any(map(drain.is_marked, nodes.values())) else drain_io.webhook_refusals(api)),
+            *drain_io.refusals(api, drained, self.task.variable("plainkube_drain_discard")),
+        ]
+
+    def _result(self, plan: upgrade.Plan, drained: list[str], batch_size: int) -> dict[str, Any]:
+        """Return the plan for the operator, and as the variables of the stages. In check mode, no stage runs."""
+        stages = {
+            name: {
+                "title": f"{number} of {len(plan.stages)}, {name}: {stage.title}",
+                "hosts": stage.hosts,
+                "release": stage.release._asdict(),
+            }
+            for number, (name, stage) in enumerate(plan.stages.items(), start=1)
+        }
+        lines = [
+            f"Stage {stage['title']}" + (f" ({', '.join(stage['hosts'])})" if name in ("canary", "nodes") else "")
+            for name, stage in stages.items()
+        ]
+        if undrained := [name for name in plan.nodes if name not in drained]:
+            why = "there is no other node for their pods, or they stay on their minor release"
+            lines.append(f"Not drained, since {why}: {', '.join(undrained)}")
+        left_out = [host["name"] for host in self._cluster["topology"]["nodes"] if host["name"] not in self._facts]
+        masters = [host["name"] for host in self._cluster["topology"]["control_plane"]]
+        back = upgrade.back_to(plan.former, masters)
+        checking = self.task.check_mode
+        return {
+            "changed": False,
+            "lines": lines,
+            "stages": {} if checking else stages,
+            "nodes": [] if checking else plan.nodes,
+            "batch_sizes": [1, batch_size] if "canary" in stages else [batch_size],
+            "drained": drained,
+            "target": plan.target,
+            "snapshot": max(found["snapshot"] for found in self._found.values()),
+            "back": {"title": back.title, "hosts": back.hosts, "release": back.release._asdict()},
+            "outcome": f"Nothing stands in the way of Kubernetes {plan.target}. Nothing was changed."
+            if checking
+            else upgrade.outcome(plan, left_out),
+        }
+
+
+def _kubelet(node: Any) -> str:
+    return str(node["status"].get("nodeInfo", {}).get("kubeletVersion", "")).removeprefix("v")
