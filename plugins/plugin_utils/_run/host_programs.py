@@ -52,7 +52,8 @@ def files_of(path: str, entry_point: str) -> list[dict[str, str]]:
         raise FilesError([f"{path}: its entry point {entry_point} is not a file of the collection"])
     if not entry_point.startswith(LIBRARY):
         text = (COLLECTION / entry_point).read_text(encoding="utf-8")
-        return [*_scripts_imported_by(text), {"path": path, "content": text, "mode": "0755"}]
+        scripts = {script["path"]: script for script in _scripts_imported_by(text)}
+        return [*scripts.values(), {"path": path, "content": text, "mode": "0755"}]
     module = f"{PACKAGE}.{entry_point.removeprefix(LIBRARY).removesuffix('.py').replace('/', '.')}"
     # With the first file, no other package with that name, such as an installed Ansible, interferes.
     library = {"ansible_collections.__init__": f"# {HEADER}.\n", **imported_by(module)}

@@ -23,21 +23,8 @@ from typing import Any
 
 # All are installed next to this program.
 from api_watch import Api, Objects, notify
-from edge_backends import (
-    COMPARE_SECONDS,
-    ClusterAnswerError,
-    Collection,
-    HAProxy,
-    Places,
-    RefusedError,
-    Target,
-    make_changes,
-    node_port_targets,
-    pod_targets,
-    read_slots,
-    say,
-    write,
-)
+from edge_backends import COMPARE_SECONDS, Collection, HAProxy, RefusedError, say, write
+from edge_servers import ClusterAnswerError, Places, Target, make_changes, node_port_targets, pod_targets, read_slots
 from node_routes import ROUTE_PROTOCOL, node_parts, pod_networks, present_routes, route_commands
 from service_addresses import (
     TABLE,

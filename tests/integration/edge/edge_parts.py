@@ -207,9 +207,10 @@ class Edge:
         self.watcher = Process(self.program(), self.folder / "edge-backends.log")
 
     def program(self, *options: str) -> list[str]:
-        # Put the shared module next to the program, as on a real host.
+        # Put the shared modules next to the program, as on a real host.
         program = self.folder / "edge-backends"
         shutil.copy(ROLE / "files" / "edge_backends.py", program)
+        shutil.copy(ROLE / "files" / "edge_servers.py", self.folder)
         shutil.copy(ROLE.parent / "cluster" / "files" / "api_watch.py", self.folder)
         return [sys.executable, "-u", str(program), f"--configuration={self.folder / 'backends.json'}", *options]
 

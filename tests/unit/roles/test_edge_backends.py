@@ -4,21 +4,13 @@
 
 from __future__ import annotations
 
-import importlib.util
-import sys
 from pathlib import Path
 from typing import Any
 
+import edge_backends
+import edge_servers
 import pytest
-
-SOURCE = Path(__file__).resolve().parents[3] / "roles" / "edge" / "files" / "edge_backends.py"
-SPEC = importlib.util.spec_from_file_location("edge_backends", SOURCE)
-assert SPEC and SPEC.loader
-edge_backends = importlib.util.module_from_spec(SPEC)
-# Dataclasses look up their module in sys.modules.
-sys.modules["edge_backends"] = edge_backends
-SPEC.loader.exec_module(edge_backends)
-Slot, Target = edge_backends.Slot, edge_backends.Target
+from edge_servers import Slot, Target
 
 INGRESS = {"node-role.kubernetes.io/ingress": ""}
 EXCLUDED = {"node.kubernetes.io/exclude-from-external-load-balancers": "true"}
@@ -26,7 +18,7 @@ A, B, C, D = (("192.0.2.1", 80), ("192.0.2.2", 80), ("192.0.2.3", 80), ("192.0.2
 NOWHERE = ("127.0.0.1", 9)
 HOSTS = [{"name": name, "address": f"192.0.2.{number}", "address_ipv6": ""} for number, name in enumerate("abc", 1)]
 NETWORKS = ["10.244.0.0/16", "fd00:10:244::/48"]
-PLACES = edge_backends.Places(HOSTS, NETWORKS)
+PLACES = edge_servers.Places(HOSTS, NETWORKS)
 
 
 def node(address: str, labels: dict[str, str], ready: str = "True", **metadata: Any) -> dict[str, Any]:
@@ -77,7 +69,7 @@ def states(targets: dict[Any, Any]) -> dict[str, str]:
     ],
 )
 def test_ingress_hosts_are_servers_while_they_are_ready(nodes: dict[str, Any], wanted: dict[str, str]) -> None:
-    assert states(edge_backends.ingress_targets(nodes, 80, PLACES)) == wanted
+    assert states(edge_servers.ingress_targets(nodes, 80, PLACES)) == wanted
 
 
 def service(*ports: dict[str, Any], kind: str = "NodePort") -> dict[str, Any]:
@@ -140,7 +132,7 @@ DEAD: dict[str, Any] = {"ready": False, "serving": False, "terminating": True}
     ],
 )
 def test_pods_are_servers_as_their_conditions_say(slices: dict[str, Any], wanted: dict[str, str]) -> None:
-    targets = edge_backends.pod_targets(WEB, slices, "http", PLACES)
+    targets = edge_servers.pod_targets(WEB, slices, "http", PLACES)
     assert states(targets) == wanted
     assert {port for _address, port in targets} <= {8080}
 
@@ -155,7 +147,7 @@ def test_nodes_are_as_heavy_as_they_have_ready_endpoints() -> None:
             endpoint("10.244.3.1", "unknown", **READY),
         )
     }
-    assert edge_backends.node_port_targets(WEB, slices, "80", PLACES) == {
+    assert edge_servers.node_port_targets(WEB, slices, "80", PLACES) == {
         ("192.0.2.1", 30080): Target("ready", 2),
         ("192.0.2.2", 30080): Target("ready", 1),
         ("192.0.2.3", 30080): Target("drain"),
@@ -167,13 +159,13 @@ def test_nodes_are_as_heavy_as_they_have_ready_endpoints() -> None:
     [("https", "port https is not one of the Service's TCP ports: http 80, metrics 9000"), ("", "the only one")],
 )
 def test_a_port_that_is_not_there_is_said(wanted: str, words: str) -> None:
-    with pytest.raises(edge_backends.ClusterAnswerError, match=words.replace("(", r"\(")):
-        edge_backends.pod_targets(WEB, {}, wanted, PLACES)
+    with pytest.raises(edge_servers.ClusterAnswerError, match=words.replace("(", r"\(")):
+        edge_servers.pod_targets(WEB, {}, wanted, PLACES)
 
 
 def test_a_service_without_node_ports_is_said() -> None:
-    with pytest.raises(edge_backends.ClusterAnswerError, match="type ClusterIP has no node port"):
-        edge_backends.node_port_targets(service({"port": 80}, kind="ClusterIP"), {}, "", PLACES)
+    with pytest.raises(edge_servers.ClusterAnswerError, match="type ClusterIP has no node port"):
+        edge_servers.node_port_targets(service({"port": 80}, kind="ClusterIP"), {}, "", PLACES)
 
 
 def slot(number: int, address: Any = NOWHERE, state: str = "maint", weight: int = 1, sessions: int = 0) -> Any:
@@ -222,14 +214,14 @@ READY_A = {A: Target()}
     ],
 )
 def test_commands_lead_from_slots_to_targets(slots: list[Any], targets: dict[Any, Any], commands: list[str]) -> None:
-    changes, left = edge_backends.make_changes("web", slots, targets)
+    changes, left = edge_servers.make_changes("web", slots, targets)
     assert [command for change in changes for command in change.commands] == commands
     assert left == []
 
 
 def test_what_no_slot_is_left_for_is_said() -> None:
     slots = [slot(1, A, "ready"), slot(2, B, "drain", sessions=3)]
-    changes, left = edge_backends.make_changes("web", slots, {A: Target(), C: Target(), D: Target()})
+    changes, left = edge_servers.make_changes("web", slots, {A: Target(), C: Target(), D: Target()})
     assert (changes, left) == ([], [C, D])
 
 
@@ -249,20 +241,20 @@ api,f1,0,0,2,2
 
 
 def test_slots_are_read_from_haproxy_s_answers() -> None:
-    slots = edge_backends.read_slots(SERVERS_STATE, STATISTICS)
+    slots = edge_servers.read_slots(SERVERS_STATE, STATISTICS)
     assert slots["web"] == [slot(1, A, "ready", 1, 7), slot(2, B, "drain", 3), slot(3)]
     assert slots["api"] == [Slot("f1", ("192.0.2.9", 6443), "ready", 1, 2)]
 
 
 def test_the_state_is_kept_as_haproxy_likes_to_read_it() -> None:
     given = "1\n# be_id srv_addr srv_agent_addr srv_agent_port\n4 192.0.2.1 - 80\n"
-    assert edge_backends.saved_state(given) == given.replace("- 80", "- 0")
-    assert edge_backends.saved_state(SERVERS_STATE) == SERVERS_STATE
+    assert edge_servers.saved_state(given) == given.replace("- 80", "- 0")
+    assert edge_servers.saved_state(SERVERS_STATE) == SERVERS_STATE
 
 
 @pytest.mark.parametrize(("bits", "state"), [(0, "ready"), (4, "ready"), (5, "maint"), (12, "drain"), (32, "maint")])
 def test_the_administrative_state_is_read_from_bits(bits: int, state: str) -> None:
-    assert edge_backends.slot_state(bits) == state
+    assert edge_servers.slot_state(bits) == state
 
 
 def backend(**definition: Any) -> Any:
@@ -277,7 +269,7 @@ def test_nothing_is_known_until_everything_was_read() -> None:
     web.slices.items = {"s": piece(endpoint("10.244.0.1", "a", **READY))}
     assert web.targets() == {("192.0.2.1", 30080): Target()}
     web.services.items = {}
-    with pytest.raises(edge_backends.ClusterAnswerError, match="the Service no longer exists"):
+    with pytest.raises(edge_servers.ClusterAnswerError, match="the Service no longer exists"):
         web.targets()
 
 
@@ -352,8 +344,8 @@ def test_what_the_inventory_does_not_know_is_said(keeper: Any) -> None:
     assert keeper.reconcile() is True
     assert keeper.said["web"][0] == "ignoring node 'new\\n', not in the inventory: run site.yml"
     slices = {"s": piece(endpoint("10.244.0.1", "new"), endpoint("192.0.2.9", "a"))}
-    assert edge_backends.strangers({}, slices, "nodes", PLACES) == ["node 'new'"]
-    assert edge_backends.strangers({}, slices, "pods", PLACES) == ["'192.0.2.9'"]
+    assert edge_servers.strangers({}, slices, "nodes", PLACES) == ["node 'new'"]
+    assert edge_servers.strangers({}, slices, "pods", PLACES) == ["'192.0.2.9'"]
 
 
 def test_a_command_that_haproxy_refuses_keeps_no_other_from_it(keeper: Any) -> None:
@@ -400,7 +392,7 @@ class Refusing:
 def test_a_refusal_of_haproxy_is_an_error(command: str, answer: str, accepted: bool) -> None:
     haproxy = edge_backends.HAProxy("unused")
     haproxy.ask = Refusing(answer)
-    change = edge_backends.Change((command,), "")
+    change = edge_servers.Change((command,), "")
     if accepted:
         haproxy.change(change)
     else:

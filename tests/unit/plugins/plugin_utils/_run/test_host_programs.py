@@ -20,11 +20,13 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_progra
         "plugins/module_utils/_host/certificate_metrics.py",
         "roles/network/files/node_routes.py",
         "roles/edge/files/edge_backends.py",
+        "roles/load_balancer/files/load_balancer.py",
     ],
 )
 def test_a_program_loads_from_its_files_alone(entry_point, tmp_path):
     for file in expanded([{"path": f"{PROGRAMS}program", "entry_point": entry_point}]):
         path = tmp_path / file["path"].removeprefix(PROGRAMS)
+        assert not path.exists()
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(file["content"].replace("\nsys.exit(main())", ""))
     load = "import runpy, sys; sys.path.insert(0, '.'); assert runpy.run_path('program')['main']"
@@ -42,6 +44,7 @@ def test_programs_share_their_files_and_other_items_stay():
         ("api_watch.py", "0644"),
         ("cni_configuration.py", "0755"),
         ("0", "0755"),
+        ("edge_servers.py", "0644"),
         ("1", "0755"),
         ("/a", "0600"),
     ]
