@@ -7,6 +7,7 @@ Sample requests are compared: for each host, all paths of its Ingresses, and pat
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
@@ -92,6 +93,30 @@ def _left_out(path: Path, site: Site) -> bool:
     return site.skipped or bool((site.use_regex or site.rewrite) and not_in_go(path.path))
 
 
+class _Host:
+    """Who answers for one host. Trying an addition only costs as much as the requests that it can affect."""
+
+    def __init__(self, name: str, sites: list[Site], paths: Iterable[str]) -> None:
+        self.traefik = Traefik(sites)
+        self._server = IngressNginx(sites).server(name)
+        self._today = {path: _service(self._server.answer(path)) for path in paths}
+        self._sorted = sorted((path.lower(), path) for path in self._today)
+
+    def is_unchanged_by(self, site: Site) -> bool:
+        """Return whether ingress-nginx chooses the same Services with another Ingress, which has one plain path."""
+        (path,) = site.paths
+        affected = list(self._beginning_with(self._server.start(path.path)))
+        server = self._server.part_for(affected)
+        server.add(path, site)
+        return all(_service(server.answer(request)) == self._today[request] for request in affected)
+
+    def _beginning_with(self, start: str) -> Iterator[str]:
+        at = bisect_left(self._sorted, (start, ""))
+        while at < len(self._sorted) and self._sorted[at][0].startswith(start):
+            yield self._sorted[at][1]
+            at += 1
+
+
 class _Cures:
     """Finds Ingresses that keep requests where they are, and tests each with the rules of both controllers."""
 
@@ -100,8 +125,7 @@ class _Cures:
         self._asked = asked
         self._by_host: dict[str, dict[Key, Site]] = {}
         self._counts: dict[Key, int] = {}
-        # The Ingresses that affect a host, and who answers there today.
-        self._near: dict[str, tuple[list[Site], dict[str, str]]] = {}
+        self._hosts: dict[str, _Host] = {}
         for site in self._sites.values():
             for host in (*site.hosts, *site.aliases, *(("",) if site.default and not site.paths else ())):
                 self._by_host.setdefault(host, {})[site.key] = site
@@ -114,36 +138,32 @@ class _Cures:
         if owner.use_regex or owner.rewrite or owner.skipped:
             return None
         try:
-            before, today = self._today(item.host)
+            host = self._host(item.host)
             # If a longer path of another host won, this host gets that path too.
             taken = item.today if item.today.exact or item.then[0].host == item.today.host else item.then[0]
             path = replace(item.today, path=taken.path, exact=taken.exact)
-            longest, _answers = Traefik(before).best(item.host, item.path)
+            longest, _answers = host.traefik.best(item.host, item.path)
             self._counts[owner.key] = number = self._counts.get(owner.key, 0) + 1
             key = (owner.key[0], f"{owner.key[1]}-first-{number}")
             aliases = _aliases(path, f"{key[1]}.{key[0]}.{ALIAS_END}", longest)
             cure = Site(key, (replace(path, owner=key),), aliases=aliases, created=NEWEST)
-            after = [*before, cure]
-            then = [answer.service for answer in Traefik(after).answers(item.host, item.path)]
-            works = then == [item.today.service] and _answers_at(after, item.host, today) == today
+            then = [answer.service for answer in host.traefik.answers_with(cure, item.host, item.path)]
+            works = then == [item.today.service] and host.is_unchanged_by(cure)
         except TooCostlyError:
             return None
         return cure if works else None
 
-    def _today(self, host: str) -> tuple[list[Site], dict[str, str]]:
-        """Return the Ingresses that can answer for a host, and which one does, by path."""
-        if host not in self._near:
+    def _host(self, host: str) -> _Host:
+        """Return a host with the Ingresses that can answer for it."""
+        if host not in self._hosts:
             names = (host, wildcard_of(host), "")
             near = list({key: site for name in names for key, site in self._by_host.get(name, {}).items()}.values())
-            self._near[host] = (near, _answers_at(near, host, self._asked[host]))
-        return self._near[host]
+            self._hosts[host] = _Host(host, near, self._asked[host])
+        return self._hosts[host]
 
 
-def _answers_at(sites: Iterable[Site], host: str, paths: Iterable[str]) -> dict[str, str]:
-    """Return the Services that answer for a host with ingress-nginx, by path."""
-    server = IngressNginx(sites)
-    found = ((path, server.answer(host, path)) for path in paths)
-    return {path: answer.service if answer else "" for path, answer in found}
+def _service(answer: Path | None) -> str:
+    return answer.service if answer else ""
 
 
 def _aliases(path: Path, name: str, longest: int) -> tuple[str, ...]:

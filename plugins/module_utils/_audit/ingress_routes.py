@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Protocol, TypeVar
 
@@ -118,6 +118,28 @@ class _Server:
         self.locations.append(location)
 
     @cached_property
+    def _is_plain(self) -> bool:
+        return all(location.plain for location in self.locations)
+
+    def start(self, path: str) -> str:
+        """Return how all requests begin that a location with this path can affect, in lower case."""
+        start = path if self._is_plain else min(start_of(path), start_of(path.rstrip("/") + "/"), key=len)
+        return start.rstrip("/").lower()
+
+    @cached_property
+    def _by_start(self) -> ByStart[int]:
+        return ByStart((self.start(location.path), number) for number, location in enumerate(self.locations))
+
+    def part_for(self, requests: Iterable[str]) -> _Server:
+        """Return a copy with only the locations that can affect these requests. Plain paths can be added to it."""
+        numbers = {number for request in requests for number in self._by_start.candidates(request)}
+        part = _Server(None)
+        part.locations = [replace(self.locations[number]) for number in sorted(numbers)]
+        part._first = {location.path: location for location in reversed(part.locations)}
+        part._is_plain = self._is_plain
+        return part
+
+    @cached_property
     def _table(self) -> tuple[ByStart[tuple[str, Path | None]], dict[str, Path | None], dict[str, Path | None]]:
         """Return expressions in order, exact paths, and prefixes (updateServerLocations, buildLocation)."""
         ordered = sorted(self.locations, key=lambda location: location.path, reverse=True)
@@ -131,7 +153,7 @@ class _Server:
             places.append((location.path.rstrip("/") + "/", False, location.answer))
             if location.path not in exact:
                 places.append((location.path, True, location.answer))
-        if not all(location.plain for location in self.locations):
+        if not self._is_plain:
             # A single rewrite or expression on a host turns all its paths into expressions, including exact ones.
             return ByStart((start_of(place), (place, answer)) for place, _exact, answer in places), {}, {}
         tables: tuple[dict[str, Path | None], dict[str, Path | None]] = ({}, {})
@@ -184,8 +206,11 @@ class IngressNginx:
 
     def answer(self, host: str, path: str) -> Path | None:
         """Return who answers a request, or None. Raises TooCostlyError if that cannot be determined."""
-        server = self._servers.get(host) or self._servers.get(wildcard_of(host)) or self._servers[""]
-        return server.answer(path)
+        return self.server(host).answer(path)
+
+    def server(self, host: str) -> _Server:
+        """Return the server that gets the requests for a host."""
+        return self._servers.get(host) or self._servers.get(wildcard_of(host)) or self._servers[""]
 
 
 # --- Traefik ----------------------------------------------------------------------------------------------------------
@@ -254,22 +279,27 @@ class Traefik:
         self._hosts: dict[str, _Routes] = {}
         self._catch_all: Path | None = None
         served = [site for site in in_order(sites) if not site.skipped]
-        hosts = {host for site in served for host in site.hosts}
-        expressive = {host for site in served if site.use_regex or site.rewrite for host in site.hosts}
-        claimed: dict[str, Key] = {}
+        self._named = {host for site in served for host in site.hosts}
+        self._expressive = {host for site in served if site.use_regex or site.rewrite for host in site.hosts}
+        self._claimed: dict[str, Key] = {}
         for site in served:
             for alias in site.aliases:
-                claimed.setdefault(alias, site.key)
+                self._claimed.setdefault(alias, site.key)
         for site in served:
-            aliases = [alias for alias in site.aliases if alias not in hosts and claimed[alias] == site.key]
+            aliases = self._aliases(site)
             for path in site.paths:
-                self._add(path, aliases, path.host in expressive)
+                self._add(path, aliases, path.host in self._expressive)
             if site.default and not site.paths:
                 self._catch_all = self._catch_all or site.default
             elif site.default:
                 for host in site.hosts:
                     default = Path(host, "", False, site.default.owner, site.default.service)
                     self._add(default, aliases, False)
+
+    def _aliases(self, site: Site) -> list[str]:
+        """Return the aliases of an Ingress that are neither hosts nor aliases of an older one."""
+        free = (alias for alias in site.aliases if alias not in self._named)
+        return [alias for alias in free if self._claimed.get(alias, site.key) == site.key]
 
     def _add(self, path: Path, aliases: Sequence[str], is_expression: bool) -> None:
         is_expression = is_expression and not path.exact and bool(path.path)
@@ -296,6 +326,15 @@ class Traefik:
         """
         _priority, found = self.best(host, path)
         return found
+
+    def answers_with(self, site: Site, host: str, path: str) -> list[Path]:
+        """Return who would answer a request after the addition of an Ingress with plain paths for known hosts."""
+        added = Traefik(())
+        for own in site.paths:
+            added._add(own, self._aliases(site), own.host in self._expressive)
+        both = (self.best(host, path), added.best(host, path))
+        most = max(priority for priority, _found in both)
+        return [answer for priority, found in both if priority == most for answer in found]
 
     def best(self, host: str, path: str) -> tuple[int, list[Path]]:
         """Return who answers a request, and the length of the winning rule."""
