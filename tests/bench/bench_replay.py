@@ -1,10 +1,11 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Time and memory that the controller needs for 83 simulated hosts (replayed_hosts.py).
+"""Time and memory that the controller needs for simulated hosts (replayed_hosts.py).
 
-Three control-plane hosts and two workers are installed first. The benchmark then measures a run that adds 78 workers
-and a run with nothing to do. It needs no lab: a real API server and etcd run on loopback. The smoke test is skipped,
-since there are no pods. The last line repeats the results as JSON.
+Three control-plane hosts and two workers are installed first. The benchmark then measures a run that adds the other
+workers, a run with nothing to do, and a run that changes one setting of all kubelets, whose summary it prints. It needs
+no lab: a real API server and etcd run on loopback. The smoke test is skipped, since there are no pods. The last line
+repeats the results as JSON.
 """
 
 from __future__ import annotations
@@ -18,8 +19,10 @@ import subprocess
 import sys
 import tempfile
 import time
-from contextlib import suppress
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
 from datetime import datetime, timezone
+from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Any
 
@@ -35,21 +38,36 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks import w
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES  # noqa: E402
 from api_servers import ApiServer  # noqa: E402
 from bench import BIN, RECAP, write_inventory  # noqa: E402
-from replayed_hosts import Host  # noqa: E402
 
 CONTROL_PLANE = 3
-WORKERS = 80
 WORKERS_BEFORE = 2
-LIMITS = {"seconds": 90.0, "mebibytes": 1536}
+FEWEST_HOSTS, USUAL_HOSTS, MOST_HOSTS = CONTROL_PLANE + WORKERS_BEFORE + 1, 83, 1000
+FIRST_ADDRESS = IPv4Address("10.89.91.11")
+# The default network only has room for 256 nodes.
+POD_NETWORK = "10.240.0.0/13"
+# The options of site.yml in each case. A case needs those before it.
+CASES = {"workers_added": (), "nothing_to_do": (), "kubelet_setting": ("-e", '{"node_maximum_pods": 99}')}
+SCREEN_LINES = 24
 # Reading the memory of all workers takes processor time away from the run.
 SECONDS_BETWEEN_LOOKS = 1
+
+Figures = dict[str, dict[str, Any]]
+
+
+@dataclass
+class Cluster:
+    """The replayed hosts and the API server of one checkout."""
+
+    checkout: Path
+    folder: Path
+    server: ApiServer
 
 
 def names(workers: int) -> dict[str, str]:
     """Return the addresses of all hosts by name, the control plane first."""
     hosts = [f"control-{number}" for number in range(1, CONTROL_PLANE + 1)]
     hosts += [f"worker-{number:02}" for number in range(1, workers + 1)]
-    return {name: f"10.89.91.{number}" for number, name in enumerate(hosts, start=11)}
+    return {name: str(FIRST_ADDRESS + number) for number, name in enumerate(hosts)}
 
 
 def inventory(folder: Path, state: Path, workers: int) -> Path:
@@ -63,22 +81,22 @@ def inventory(folder: Path, state: Path, workers: int) -> Path:
     }
     write_inventory(folder, "bench-replay", groups)
     # Overrides the lab's own files, which would derive the folder from the environment again for each task.
-    values = {"plainkube_state_dir": str(state), "lab_folder": str(state.parent)}
+    values = {"plainkube_state_dir": str(state), "lab_folder": str(state.parent), "plainkube_pod_cidr": POD_NETWORK}
     (folder / "group_vars" / "all" / "replay.yml").write_text(yaml.safe_dump(values))
     return folder
 
 
-def empty_hosts(folder: Path) -> None:
-    """Write a file for each host."""
-    for name, address in names(WORKERS).items():
-        Host(name, address).save(folder / f"{address}.json")
+def empty_hosts(folder: Path, workers: int) -> None:
+    """Write a file for each host, with only the fields that the replayed hosts of every checkout know."""
+    for name, address in names(workers).items():
+        (folder / f"{address}.json").write_text(json.dumps({"name": name, "address": address}))
 
 
-def register_nodes(server: ApiServer) -> None:
+def register_nodes(server: ApiServer, workers: int) -> None:
     """Register the nodes as kubelets do, and record that their smoke test has passed."""
     now = datetime.now(timezone.utc)
     moment = now.strftime("%Y-%m-%dT%H:%M:%SZ")
-    for name, address in names(WORKERS).items():
+    for name, address in names(workers).items():
         node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}}
         server.apply(node)
         status = {
@@ -109,17 +127,30 @@ def memory(process: int) -> float:
     return total / 1024
 
 
-def run(hosts: Path, folder: Path, server: ApiServer, *options: str) -> dict[str, Any]:
+def summary_in(output: str) -> list[str]:
+    """Return the lines of a run's summary."""
+    return output[output.index("WHAT ", output.rindex("PLAY RECAP")) :].splitlines()
+
+
+def run(cluster: Cluster, inventory_name: str, *options: str) -> dict[str, Any]:
     """Run site.yml with replayed hosts. Return time and memory of the controller, and what changed."""
-    command: list[Any] = [BIN / "python", CHECKOUT / "tests/bench/replayed_ssh.py", folder, "-i", hosts]
+    hosts, server = cluster.folder / inventory_name, cluster.server
+    # Only a checkout's own replayed hosts know the functions that it calls.
+    replay = cluster.checkout / "tests/bench/replayed_ssh.py"
+    command: list[Any] = [BIN / "python", replay, cluster.folder / "hosts", "-i", hosts]
     command += ["site.yml", "-e", json.dumps({"cluster_admin_kubeconfig": str(server.kubeconfig)}), *options]
     before, begin, peak = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic(), 0.0
     log = hosts.with_suffix(".log")
     with log.open("w") as output:
         process = subprocess.Popen(
             command,
-            cwd=CHECKOUT,
-            env={**os.environ, "ANSIBLE_FORCE_COLOR": "0"},
+            cwd=cluster.checkout,
+            env={
+                **os.environ,
+                "ANSIBLE_FORCE_COLOR": "0",
+                "ANSIBLE_CONFIG": str(cluster.checkout / "ansible.cfg"),
+                "ANSIBLE_COLLECTIONS_PATH": str(cluster.checkout / "collections"),
+            },
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,
@@ -131,78 +162,134 @@ def run(hosts: Path, folder: Path, server: ApiServer, *options: str) -> dict[str
     seconds = time.monotonic() - begin
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     if process.returncode != 0:
-        sys.exit(f"site.yml failed:\n{log.read_text()[-6000:]}")
+        sys.exit(f"site.yml of {cluster.checkout} failed:\n{log.read_text()[-6000:]}")
     return {
         "seconds": round(seconds, 1),
         "processor_seconds": round(used.ru_utime + used.ru_stime - before.ru_utime - before.ru_stime, 1),
         "mebibytes": round(peak),
         "changed_hosts": sorted(found[0] for found in RECAP.findall(log.read_text()) if found[2] != "0"),
+        "summary": summary_in(log.read_text()),
     }
 
 
-def check_one_answer(hosts: Path, folder: Path, server: ApiServer) -> None:
+def check_one_answer(cluster: Cluster) -> None:
     """Modify a file on one replayed host, and exit unless check mode reports changes for that host only."""
     name, address = list(names(WORKERS_BEFORE).items())[-1]
-    path = folder / f"{address}.json"
+    path = cluster.folder / "hosts" / f"{address}.json"
     before = path.read_bytes()
-    host = Host.load(path)
-    host.files["/var/lib/kubelet/config.yaml"]["digest"] = "changed by hand"
-    host.save(path)
-    changed = run(hosts, folder, server, "--check")["changed_hosts"]
+    host = json.loads(before)
+    host["files"]["/var/lib/kubelet/config.yaml"]["digest"] = "changed by hand"
+    path.write_text(json.dumps(host))
+    changed = run(cluster, "few", "--check")["changed_hosts"]
     path.write_bytes(before)
     if changed != [name]:
         sys.exit(f"A file changed on {name}, but the plan has changes for {', '.join(changed) or 'no host'}.")
 
 
-def measure() -> dict[str, dict[str, Any]]:
-    """Return the figures of both runs."""
-    with tempfile.TemporaryDirectory() as temporary:
-        folder = Path(temporary)
-        (folder / "hosts").mkdir()
-        (folder / "api").mkdir()
-        empty_hosts(folder / "hosts")
-        few = inventory(folder / "few", folder / "state", WORKERS_BEFORE)
-        many = inventory(folder / "many", folder / "state", WORKERS)
-        server = ApiServer(folder / "api")
-        try:
-            register_nodes(server)
-            print(f"{CONTROL_PLANE + WORKERS_BEFORE} hosts are installed", flush=True)
-            run(few, folder / "hosts", server)
-            check_one_answer(few, folder / "hosts", server)
-            print(f"{WORKERS - WORKERS_BEFORE} workers are added", flush=True)
-            added = run(many, folder / "hosts", server)
-            print(f"{CONTROL_PLANE + WORKERS} hosts have nothing to do", flush=True)
-            return {"workers_added": added, "nothing_to_do": run(many, folder / "hosts", server)}
-        finally:
-            server.stop()
+def small_cluster(checkout: Path, workers: int, cleanup: ExitStack) -> Cluster:
+    """Install the first hosts with a checkout, and prepare the inventory `many` with all workers."""
+    folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+    (folder / "hosts").mkdir()
+    (folder / "api").mkdir()
+    empty_hosts(folder / "hosts", workers)
+    inventory(folder / "few", folder / "state", WORKERS_BEFORE)
+    inventory(folder / "many", folder / "state", workers)
+    cluster = Cluster(checkout, folder, ApiServer(folder / "api"))
+    cleanup.callback(cluster.server.stop)
+    register_nodes(cluster.server, workers)
+    print(f"{checkout}: {CONTROL_PLANE + WORKERS_BEFORE} hosts are installed", flush=True)
+    run(cluster, "few")
+    check_one_answer(cluster)
+    return cluster
 
 
-def table(figures: dict[str, dict[str, Any]]) -> str:
-    """Format the results as a table."""
-    lines = [f"{CONTROL_PLANE + WORKERS} replayed hosts       time   processor time     memory   changed hosts"]
-    lines += [
-        f"{name.replace('_', ' '):20s}   {row['seconds']:5.0f} s          {row['processor_seconds']:5.0f} s"
+def measure(checkouts: list[Path], hosts: int, rounds: int, until: str) -> list[Figures]:
+    """Return the figures of each checkout. They take turns, so that a machine's changing speed affects them alike."""
+    figures: list[Figures] = [{} for _checkout in checkouts]
+    with ExitStack() as cleanup:
+        clusters = [small_cluster(checkout, hosts - CONTROL_PLANE, cleanup) for checkout in checkouts]
+        for case, options in CASES.items():
+            runs: list[list[dict[str, Any]]] = [[] for _cluster in clusters]
+            for _round in range(rounds if case == "nothing_to_do" else 1):
+                for cluster, rows in zip(clusters, runs, strict=True):
+                    rows.append(run(cluster, "many", *options))
+                    print(f"{cluster.checkout}: {line(case, rows[-1])}", flush=True)
+            for own, rows in zip(figures, runs, strict=True):
+                median = sorted(rows, key=lambda row: row["processor_seconds"])[len(rows) // 2]
+                own[case] = {**median, "changed_hosts": sorted({host for row in rows for host in row["changed_hosts"]})}
+            if case == until:
+                break
+    return figures
+
+
+def line(case: str, row: dict[str, Any]) -> str:
+    """Format the figures of one run."""
+    return (
+        f"{case.replace('_', ' '):20s}   {row['seconds']:5.0f} s          {row['processor_seconds']:5.0f} s"
         f"   {row['mebibytes']:4d} MiB   {len(row['changed_hosts']):13d}"
-        for name, row in figures.items()
-    ]
+    )
+
+
+def table(hosts: int, figures: Figures, other: Figures | None = None) -> str:
+    """Format the results as a table."""
+    lines = [f"{f'{hosts} replayed hosts':26s}time   processor time     memory   changed hosts"]
+    for case, row in figures.items():
+        lines.append(line(case, row))
+        if other:
+            ratios = [row[key] / other[case][key] for key in ("seconds", "processor_seconds", "mebibytes")]
+            lines.append(line("  other checkout", other[case]))
+            lines.append("  this / other{:16.2f}{:17.2f}{:11.2f}".format(*ratios))
     return "\n".join(lines)
 
 
-def main() -> int:
-    """Run the benchmark and report whether it stays within the limits."""
-    argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter).parse_args()
-    figures = measure()
-    print(f"\n{table(figures)}\n")
+def missed_limits(hosts: int, figures: Figures) -> list[str]:
+    """Return the limits that these figures miss."""
+    limits = {"seconds": round(90 * max(1, hosts / USUAL_HOSTS)), "mebibytes": round(1536 * max(1, hosts / 500))}
     missed = [
-        f"{name.replace('_', ' ')}: {row[figure]} {figure} instead of at most {limit}"
-        for name, row in figures.items()
-        for figure, limit in LIMITS.items()
+        f"{case.replace('_', ' ')}: {row[figure]} {figure} instead of at most {limit}"
+        for case, row in figures.items()
+        for figure, limit in limits.items()
         if row[figure] > limit
     ]
-    if figures["nothing_to_do"]["changed_hosts"]:
-        missed.append(f"a run with nothing to do changed {', '.join(figures['nothing_to_do']['changed_hosts'])}")
+    if changed := figures.get("nothing_to_do", {}).get("changed_hosts"):
+        missed.append(f"a run with nothing to do changed {', '.join(changed)}")
+    if setting := figures.get("kubelet_setting"):
+        if len(setting["changed_hosts"]) != hosts:
+            missed.append(f"the kubelet setting changed {len(setting['changed_hosts'])} of {hosts} hosts")
+        if len(setting["summary"]) > SCREEN_LINES:
+            missed.append(f"the summary has {len(setting['summary'])} lines instead of at most {SCREEN_LINES}")
+    return missed
+
+
+def parse_options() -> argparse.Namespace:
+    """Return the options of the command line, or exit with what is wrong."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    sizes = f"from {FEWEST_HOSTS} to {MOST_HOSTS}"
+    parser.add_argument("--hosts", type=int, default=USUAL_HOSTS, help=f"{sizes} (default: %(default)s)")
+    parser.add_argument("--compare", type=Path, metavar="CHECKOUT", help="another checkout, which runs in turns")
+    parser.add_argument("--rounds", type=int, default=1, help="runs with nothing to do; the median counts")
+    parser.add_argument("--until", choices=CASES, default=list(CASES)[-1], help="the last case to measure")
+    options = parser.parse_args()
+    if not FEWEST_HOSTS <= options.hosts <= MOST_HOSTS:
+        parser.error(f"--hosts must be {sizes}")
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
+    if options.compare and not (options.compare / "tests/bench/replayed_ssh.py").is_file():
+        parser.error(f"{options.compare} is not a checkout with tests/bench/replayed_ssh.py")
+    return options
+
+
+def main() -> int:
+    """Run the benchmark and report whether this checkout stays within the limits."""
+    options = parse_options()
+    checkouts = [CHECKOUT, options.compare.resolve()] if options.compare else [CHECKOUT]
+    figures, *others = measure(checkouts, options.hosts, options.rounds, options.until)
+    if "kubelet_setting" in figures:
+        print("", *figures["kubelet_setting"]["summary"], sep="\n")
+    print(f"\n{table(options.hosts, figures, *others)}\n")
+    missed = missed_limits(options.hosts, figures)
     print(("; ".join(missed) if missed else "All limits hold.") + "\n")
-    print(json.dumps(figures))
+    print(json.dumps({**figures, "other_checkout": others[0]} if others else figures))
     return 1 if missed else 0
 
 

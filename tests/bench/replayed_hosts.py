@@ -204,7 +204,7 @@ class Host:
             self._install_certificate(item)
         wanted = wanted_units(order["units"])
         before = self._look(vars(Query(units=order["units"])))
-        plans = unit_plans(wanted, before, [])
+        plans = unit_plans(wanted, before, [item["path"] for item in order["files"]])
         for unit in wanted:
             up = {"active": "active", "sub": "running", "main_start": MOMENT, "active_enter": MOMENT}
             enabled = {"load": "loaded", "unit_file": "enabled" if unit.enabled else "static"}
