@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import mani
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet, Outcome
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, records, shipped
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
@@ -46,7 +46,8 @@ class ActionModule(ApiAction):
         if components is None:
             return {"changed": False, "skipped": True, "msg": "The set is turned off, and kept as it is."}
         templates = [template for component in components for template in records.objects(component)]
-        things = [thing for name in templates + arguments["templates"] for thing in self._rendered(name, renderer)]
+        templates += arguments["templates"]
+        things = [thing for name in templates for thing in self._rendered(name, renderer)]
         for number, given in enumerate(arguments["definitions"], start=1):
             things += objects.read(given, f"Definition {number}") if isinstance(given, str) else [given]
         paths = [self._find_needle("files", name) for name in arguments["manifests"]]
@@ -69,8 +70,12 @@ class ActionModule(ApiAction):
             "removed": [title(thing) for thing in outcome.removed],
             "unchanged": outcome.unchanged,
             "requests": api.requests if api else 0,
-            **({"diff": outcome.diff} if self._task.diff else {}),
+            **({"diff": outcome.diff_with(self._shipped(templates, renderer))} if self._task.diff else {}),
         }
+
+    def _shipped(self, templates: list[str], renderer: Renderer) -> set[str]:
+        fixed = filter(shipped.has_fixed_objects, templates)
+        return {title(thing) for name in fixed for thing in self._rendered(name, renderer)}
 
     def _rendered(self, template: str, renderer: Renderer) -> list[Any]:
         try:

@@ -51,9 +51,13 @@ class Outcome:
     @property
     def diff(self) -> list[dict[str, str]]:
         """Return one entry for each object that changed."""
+        return self.diff_with(())
+
+    def diff_with(self, shipped: Collection[str]) -> list[dict[str, str]]:
+        """Return the diff, with only one line for the objects with these titles."""
         return [
-            *(objects.difference(None, thing) for thing in self.created),
-            *(objects.difference(before, after) for before, after in self.updated),
+            *(objects.difference(None, thing, shipped) for thing in self.created),
+            *(objects.difference(before, after, shipped) for before, after in self.updated),
             *(objects.difference(thing, None) for thing in self.removed),
         ]
 

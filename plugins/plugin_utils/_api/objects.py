@@ -240,12 +240,14 @@ def describe_command(thing: Mapping[str, Any]) -> str:
     return f"kubectl{where} describe {thing['kind'].lower()} {metadata['name']}"
 
 
-def difference(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, str]:
-    """Return the diff of one object, without the contents of Secrets, and only one line for a definition of a kind."""
+def difference(
+    before: Mapping[str, Any] | None, after: Mapping[str, Any] | None, shipped: Collection[str] = ()
+) -> dict[str, str]:
+    """Return the diff of one object, without the contents of Secrets. shipped: titles of those that get one line."""
     thing = after or before or {}
     name = title(thing)
-    if thing["kind"] == "CustomResourceDefinition":
-        # Their schemas have thousands of lines.
+    # The schema of a kind has thousands of lines.
+    if name in shipped or thing["kind"] == "CustomResourceDefinition":
         return {"prepared": f"{name}: {'updated' if before and after else 'created' if after else 'removed'}\n"}
     return {
         "before_header": name,

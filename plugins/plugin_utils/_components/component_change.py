@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
+from itertools import filterfalse
 from typing import Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
@@ -24,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.message
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan, make_diff, wanted_units
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import shipped
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
 
 
@@ -121,13 +123,15 @@ class ComponentChange:
             change.item["path"]
             for change in self.files
             if change.found.kind == files.FILE and change.wanted.state == files.FILE and not change.wanted.secret
+            if not shipped.is_brief(change)
         ]
 
     def diffs(self, texts: Mapping[str, str]) -> list[dict[str, str]]:
         """Return all diffs for Ansible. texts: the present contents of readable_paths()."""
         found = [diff_of(self.items, self.artifacts)] if any(map(is_change, self.artifacts)) else []
         found += self.certificates.diffs()
-        for change in self.files:
+        found += shipped.brief_diffs(list(filter(shipped.is_brief, self.files)))
+        for change in filterfalse(shipped.is_brief, self.files):
             text = texts.get(change.item["path"], "").encode("utf-8", "surrogateescape")
             found.append(files.diff(change.wanted, replace(change.found, content=text)))
         for item in self.replaced:
