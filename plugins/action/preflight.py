@@ -39,6 +39,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.lost_keys i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import by_cause
 
 display = Display()
 ARGUMENTS = {
@@ -92,7 +93,7 @@ class ActionModule(BaseAction):
         about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer
         components = {host: said[host].get("inspected", {}).get("_states", {}) for host in hosts}
         kept = [kept_warning(*found) for found in hosts_by_component(components, KEPT).items()]
-        for warning in [*map(str, report.warnings), *filter(None, [about_versions]), *kept]:
+        for warning in [*by_cause(map(str, report.warnings), hosts), *filter(None, [about_versions]), *kept]:
             display.warning(printable(warning))
         if faults:
             raise Faults(f"The hosts have {number_of(len(faults), 'error')}; nothing was changed.", faults)

@@ -13,6 +13,8 @@ author: Plainkube contributors (@plainkube)
 description:
   - Ends a run with a table of the changes on each host, the restarted processes with the reasons, and the time of each
     play. With C(--check), shows what would happen.
+  - Hosts with the same change are listed together. An upgrade or a key rotation has one line for each stage. The file
+    has every change and warning of every host.
   - Only changes of components and of the hardening have reasons. Of other tasks, only the name is shown.
   - Repeats at the end what needs attention, such as hosts that did not answer and the warnings of all tasks.
 requirements:
@@ -42,7 +44,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summar
     attention,
     change_of,
     incomplete,
+    stage_of,
     table,
+    time_lines,
     times,
 )
 
@@ -71,6 +75,7 @@ class CallbackModule(CallbackBase):
         super().__init__()
         self.changes: list[dict[str, Any]] = []
         self.plays: list[dict[str, Any]] = []
+        self.stages: list[tuple[str, int]] = []
         self.warnings: list[str] = []
         self.unreachable: list[str] = []
         self.check_mode = False
@@ -83,6 +88,8 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         """Record the changes and warnings of a task."""
+        if stage := stage_of(result.task.get_name(), result.result.get("msg")):
+            self.stages.append((stage, len(self.changes)))
         self._keep_warnings(result)
         self.tasks_ran |= not {result.task.action, result.task.resolved_action}.intersection(VALIDATION)
         if result.result.get("changed"):
@@ -121,14 +128,13 @@ class CallbackModule(CallbackBase):
         self._display.banner("WHAT WOULD CHANGE" if self.check_mode else "WHAT CHANGED")
         failed = any(stats.failures.values()) or (bool(self.unreachable) and not self.tasks_ran)
         reasons = incomplete(self.tasks_ran, failed, self.check_mode)
-        changes = table(self.changes, self.check_mode, hosts) if self.changes or not reasons else []
+        changes = table(self.changes, self.check_mode, hosts, self.stages) if self.changes or not reasons else []
         for line in [*changes, *reasons]:
             self._display.display(printable(line))
         self._display.display("")
-        for play in plays:
-            if play["seconds"] >= 1:
-                self._display.display(f"{play['seconds']:5.0f} s  {play['name']}")
-        lines = attention(self.unreachable, self.warnings)
+        for line in time_lines(plays):
+            self._display.display(line)
+        lines = attention(self.unreachable, self.warnings, {*hosts, *self.unreachable})
         if lines:
             self._display.banner("NEEDS ATTENTION")
             for line in lines:

@@ -105,7 +105,7 @@ def read_metrics(page: str) -> Metrics:
 
 
 def warnings_of(member: str, last: Metrics, now: float, first: Metrics | None = None, seconds: float = 0) -> list[str]:
-    """Return a warning for each figure beyond its limit: member, figure, limit and what to do.
+    """Return a warning for each problem: member, figure, limit and what to do.
 
     now: seconds since 1970. first: an earlier reading of the same process, taken `seconds` before the last one.
     """
@@ -117,6 +117,8 @@ def warnings_of(member: str, last: Metrics, now: float, first: Metrics | None = 
         )
         if seen:
             found.append(f"the {what} takes {seen}; the limit is {limit} ms: {SLOW_DISK}")
+            # Both figures are about the same disk.
+            break
     if last.leader_changes > USUAL_LEADER_CHANGES + age / DAY:
         found.append(
             f"the leader changed {last.leader_changes:.0f} times in {duration(age)}; the limit is "

@@ -4,14 +4,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import re
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import columns
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import columns, number_of, paragraph
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import by_cause, host_list
 
 # Actions on processes, the most important first.
 DONE = {"restart": "restarted", "reload": "reloaded", "stop": "stopped", "start": "started"}
 REASONS_SHOWN = 2
+PROCESSES_SHOWN = 3
+OUR_PROGRAMS = "Plainkube's programs"
+MOMENT = re.compile(r" at [0-9-]+ [0-9:.]+ UTC")
 
 
 def change_of(host: str, task: str, details: Mapping[str, Any]) -> dict[str, Any]:
@@ -34,15 +41,64 @@ def times(plays: Sequence[Mapping[str, Any]], end: float) -> list[dict[str, Any]
     ]
 
 
-def table(changes: Sequence[Mapping[str, Any]], check_mode: bool, hosts: Sequence[str]) -> list[str]:
-    """Return the changes as lines of text by host: processes first, then other changes."""
+def time_lines(plays: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return a line for each play that took a second or more, with all its batches."""
+    seconds: dict[str, float] = {}
+    for play in plays:
+        seconds[play["name"]] = seconds.get(play["name"], 0) + play["seconds"]
+    return [f"{total:5.0f} s  {name}" for name, total in seconds.items() if total >= 1]
+
+
+def stage_of(task: str, message: object) -> str:
+    """Return the stage that a task of our roles announces in its name or its message, or an empty string."""
+    role, _colon, name = task.partition(" : ")
+    said = [text for text in (name, message) if isinstance(text, str) and text.startswith("Stage ")]
+    return said[0].partition(":")[0] if said and role.startswith("plainkube.cluster.") else ""
+
+
+def table(
+    changes: Sequence[Mapping[str, Any]], check_mode: bool, hosts: Sequence[str], stages: Sequence[tuple[str, int]] = ()
+) -> list[str]:
+    """Return the changes as lines of text. stages: each announcement of one, with the number of changes before it."""
     if not changes:
-        return [f"Nothing {'would change' if check_mode else 'changed'} on {', '.join(hosts) or 'any host'}."]
+        return [f"Nothing {'would change' if check_mode else 'changed'} on {host_list(hosts) or 'any host'}."]
+    first, *ends = [*(begin for _name, begin in stages), len(changes)]
+    by_stage: dict[str, list[Mapping[str, Any]]] = {}
+    for (name, begin), end in zip(stages, ends, strict=True):
+        by_stage.setdefault(name, []).extend(changes[begin:end])
+    return [*_by_hosts(changes[:first], check_mode), *(_stage_line(*stage, check_mode) for stage in by_stage.items())]
+
+
+def _by_hosts(changes: Sequence[Mapping[str, Any]], check_mode: bool) -> list[str]:
+    """Return each change once, below the hosts that have it. The largest group comes first."""
+    by_host: dict[str, list[Mapping[str, Any]]] = {}
+    for change in changes:
+        by_host.setdefault(change["host"], []).append(change)
+    alike: dict[tuple[str, str], dict[str, str]] = {}
+    for host, own in sorted(by_host.items()):
+        for (verb, text), count in Counter([*_processes(own, check_mode), *_others(own, check_mode)]).items():
+            # In a dry run, every task that needs a process reports it.
+            counted = f"{text} ({count} times)" if count > 1 and not check_mode else text
+            alike.setdefault((verb, MOMENT.sub("", counted)), {})[host] = counted
+    groups: dict[tuple[str, ...], list[tuple[str, str]]] = {}
+    for (verb, shared), texts in alike.items():
+        groups.setdefault(tuple(texts), []).append((verb, shared if len(texts) > 1 else next(iter(texts.values()))))
     lines: list[str] = []
-    for host in sorted({change["host"] for change in changes}):
-        own = [change for change in changes if change["host"] == host]
-        lines += [host, *columns([*_processes(own, check_mode), *_others(own, check_mode)])]
+    for hosts in sorted(groups, key=lambda hosts: (-len(hosts), hosts)):
+        lines += [*paragraph(host_list(hosts), 0), *columns(groups[hosts])]
     return lines
+
+
+def _stage_line(stage: str, changes: Sequence[Mapping[str, Any]], check_mode: bool) -> str:
+    """Return how much a stage changed, and which processes it restarted."""
+    if not changes:
+        return f"{stage}: no changes reported"
+    hosts = {change["host"] for change in changes}
+    where = host_list(hosts) if len(hosts) == 1 else number_of(len(hosts), "host")
+    processes = [process for change in changes for process in change["processes"] if process["action"] == "restart"]
+    names = list(dict.fromkeys(process["name"].removesuffix(".service") for process in processes))
+    restarts = f"; {_verb('restart', check_mode)} {_few(names, PROCESSES_SHOWN, ', ')}" if names else ""
+    return f"{stage}: {number_of(len(changes), 'change')} on {where}{restarts}"
 
 
 def incomplete(tasks_ran: bool, failed: bool, check_mode: bool) -> list[str]:
@@ -54,11 +110,11 @@ def incomplete(tasks_ran: bool, failed: bool, check_mode: bool) -> list[str]:
     return []
 
 
-def attention(unreachable: Sequence[str], warnings: Sequence[str]) -> list[str]:
+def attention(unreachable: Sequence[str], warnings: Sequence[str], hosts: Collection[str] = ()) -> list[str]:
     """Return what needs attention after the run: a line about hosts that did not answer, then the warnings."""
     left_out = ", ".join(sorted(set(unreachable)))
-    hosts = [f"No answer from {left_out}. Run this again when they are back."] if left_out else []
-    return [*hosts, *dict.fromkeys(warnings)]
+    silent = [f"No answer from {left_out}. Run this again when they are back."] if left_out else []
+    return [*silent, *by_cause(warnings, hosts)]
 
 
 def _processes(changes: Sequence[Mapping[str, Any]], check_mode: bool) -> list[tuple[str, str]]:
@@ -69,13 +125,11 @@ def _processes(changes: Sequence[Mapping[str, Any]], check_mode: bool) -> list[t
         for process in change["processes"]
     ]
     rows = [
-        (_verb(action, check_mode), f"{name}: {_few(reasons)}")
+        (_verb(action, check_mode), f"{name}: {_few(_programs_as_one(reasons, f'{OUR_PROGRAMS} change'))}")
         for wanted in DONE
         for action, name, reasons in found
         if action == wanted != "start"
     ]
-    # In a dry run, every task that needs a process reports it.
-    rows = list(dict.fromkeys(rows)) if check_mode else rows
     started = dict.fromkeys(name for action, name, _reasons in found if action == "start")
     return [*rows, (_verb("start", check_mode), ", ".join(started))] if started else rows
 
@@ -84,7 +138,7 @@ def _others(changes: Sequence[Mapping[str, Any]], check_mode: bool) -> list[tupl
     """Return the tasks that changed something other than processes."""
     verb = "would change" if check_mode else "changed"
     return [
-        (verb, change["task"] + (f": {_few(texts)}" if texts else ""))
+        (verb, change["task"] + (f": {_few(_programs_as_one(texts, OUR_PROGRAMS))}" if texts else ""))
         for change in changes
         if not change["processes"]
         for texts in [[f"{item['what']} ({', '.join(item['reasons'])})" for item in change["changes"]]]
@@ -95,6 +149,12 @@ def _verb(action: str, check_mode: bool) -> str:
     return f"would {action}" if check_mode else DONE[action]
 
 
-def _few(texts: Sequence[str]) -> str:
-    more = len(texts) - REASONS_SHOWN
-    return "; ".join(texts[:REASONS_SHOWN]) + (f"; and {more} more" if more > 0 else "")
+def _programs_as_one(texts: Sequence[str], instead: str) -> list[str]:
+    """Return texts about files with one for all our program files. It comes last, because settings matter more."""
+    others = [text for text in texts if not text.startswith(PROGRAMS)]
+    return [*others, instead] if len(others) < len(texts) else others
+
+
+def _few(texts: Sequence[str], shown: int = REASONS_SHOWN, separator: str = "; ") -> str:
+    more = len(texts) - shown
+    return separator.join(texts[:shown]) + (f"{separator}and {more} more" if more > 0 else "")

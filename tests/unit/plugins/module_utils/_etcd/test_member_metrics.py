@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (
+    DISK_LIMITS,
     Histogram,
     Metrics,
     read_metrics,
@@ -49,10 +50,13 @@ def test_a_fast_disk_is_no_news(fast: Metrics) -> None:
     assert summary(fast).startswith("99th percentiles: fsync of its write-ahead log ")
 
 
-def test_a_slow_disk_is_named_with_figure_limit_and_remedy(slow: Metrics) -> None:
-    log, database = warnings_of("node-1", slow, after(slow, 3 * HOUR))
+def test_a_slow_disk_is_named_with_figure_limit_and_remedy(slow: Metrics, fast: Metrics) -> None:
+    (log,) = warnings_of("node-1", slow, after(slow, 3 * HOUR))
     assert log.startswith("etcd member node-1: the fsync of its write-ahead log takes ")
     assert "ms (99th percentile of 3 h); the limit is 10 ms: give etcd a faster disk" in log
+    log_name = next(iter(DISK_LIMITS))
+    slow_commits = replace(slow, disk={**slow.disk, log_name: fast.disk[log_name]})
+    (database,) = warnings_of("node-1", slow_commits, after(slow, 3 * HOUR))
     assert "the commit to its database takes" in database and "the limit is 25 ms" in database
 
 
@@ -67,7 +71,7 @@ def test_a_disk_that_became_slow_today_shows_in_what_was_added(fast: Metrics) ->
     now = {name: Histogram(((0.001, 1e8), (0.032, 1e8 + 15), (INFINITE, 1e8 + 15))) for name in fast.disk}
     first, last = replace(fast, disk=year), replace(fast, disk=now)
     assert warnings_of("a", last, after(last, 365 * DAY)) == []
-    log, _database = warnings_of("a", last, after(last, 365 * DAY), first, 5)
+    (log,) = warnings_of("a", last, after(last, 365 * DAY), first, 5)
     assert "takes 26 ms or more for one write in five during the last 5 s; the limit is 10 ms" in log
 
 

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import show_time
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summary import (
     attention,
     change_of,
     incomplete,
+    stage_of,
     table,
+    time_lines,
     times,
 )
 
@@ -51,7 +54,7 @@ def test_a_host_is_named_once_and_long_lists_are_cut() -> None:
 
 def test_hosts_are_listed_by_name_and_not_in_the_order_of_their_answers() -> None:
     changes = [change_of(host, "Install packages", {}) for host in ("alpha", "gamma", "beta")]
-    assert table(changes, False, [])[::2] == ["alpha", "beta", "gamma"]
+    assert table(changes, False, []) == ["alpha, beta, gamma", "  changed  Install packages"]
 
 
 def test_nothing_is_something_to_say_too() -> None:
@@ -84,3 +87,72 @@ def test_a_run_that_has_not_seen_everything_says_so() -> None:
     assert incomplete(tasks_ran=True, failed=False, check_mode=True) == []
     assert "No task has looked" in incomplete(tasks_ran=False, failed=False, check_mode=False)[0]
     assert "The dry run failed" in incomplete(tasks_ran=True, failed=True, check_mode=True)[0]
+
+
+def restart(host, *reasons):
+    return component(host, units=[{**RESTART, "reasons": list(reasons)}])
+
+
+def test_a_host_that_differs_stands_out_from_those_that_are_alike():
+    hosts = [f"w{number}.dc1" for number in range(1, 21) if number != 12]
+    changes = [*(restart(host, "/etc/x changes") for host in hosts), change_of("w3.dc1", "Reboot", {})]
+    assert table(changes, False, []) == [
+        "w1.dc1 to w11.dc1, w13.dc1 to w20.dc1 (19 hosts)",
+        "  restarted  kube-apiserver: /etc/x changes",
+        "w3.dc1",
+        "  changed  Reboot",
+    ]
+
+
+def test_many_hosts_without_numbers_are_counted():
+    assert table([], False, list("abcdefghijk")) == ["Nothing changed on a, b, c, d, e, f, g, h and 3 more (11 hosts)."]
+
+
+def test_a_second_restart_is_not_hidden():
+    assert table([restart("a", "/etc/x changes")] * 2, False, [])[1].endswith("/etc/x changes (2 times)")
+
+
+def test_the_time_of_an_edit_is_only_shown_for_one_host():
+    changes = [restart(host, f"/etc/x changed at {show_time(ord(host) * 1000)}") for host in "ab"]
+    assert table(changes, False, []) == ["a, b", "  restarted  kube-apiserver: /etc/x changed"]
+    assert table(changes[:1], False, [])[1].endswith("UTC")
+
+
+def test_our_program_files_are_one_item_after_the_settings():
+    paths = [*(f"/usr/local/lib/plainkube/{name}.py" for name in "abc"), "/etc/x"]
+    files = component("a", changes=[{"what": path, "reasons": ["content"]} for path in paths])
+    assert table([restart("a", *(f"{path} changes" for path in paths)), files], False, [])[1:] == [
+        "  restarted  kube-apiserver: /etc/x changes; Plainkube's programs change",
+        "  changed    Run the control plane: /etc/x (content); Plainkube's programs",
+    ]
+
+
+def test_one_cause_has_one_warning():
+    slow = [f"etcd member {host}: a write takes {ord(host)} ms (of {ord(host)} min)" for host in "cabdef"]
+    others = ["a: port 80 is open", "b: port 22 is open", "x: not a host", "y: not a host"]
+    assert attention([], [*slow, *others], set("abcdef")) == [f"{slow[1]} (likewise on b, c, d, e, f)", *others]
+
+
+def test_a_play_in_batches_has_one_time():
+    assert time_lines([{"name": "Maintain the hosts", "seconds": 2}] * 80) == ["  160 s  Maintain the hosts"]
+
+
+def test_a_procedure_has_a_line_for_each_stage():
+    changes = [change_of("a", "Create the new keys", {}), *(restart(host, "x") for host in "abca")]
+    stages = [("Stage trust", 1), ("Stage trust", 2), ("Stage soak", 4), ("Stage drop", 4)]
+    assert table(changes, False, [], stages) == [
+        "a",
+        "  changed  Create the new keys",
+        "Stage trust: 3 changes on 3 hosts; restarted kube-apiserver",
+        "Stage soak: no changes reported",
+        "Stage drop: 1 change on a; restarted kube-apiserver",
+    ]
+
+
+def test_only_our_roles_announce_stages():
+    assert stage_of("plainkube.cluster.rotate_keys : Stage drop", None) == "Stage drop"
+    assert (
+        stage_of("plainkube.cluster.upgrade : Show the progress", "Stage 5 of 6, canary: a") == "Stage 5 of 6, canary"
+    )
+    assert not stage_of("plainkube.cluster.upgrade : Show the plan", ["Stage 5 of 6, canary: a"])
+    assert not stage_of("website : Stage the release", None)
