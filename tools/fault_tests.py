@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -23,6 +24,7 @@ from fault_passes import FOLDER, PAGE, RECORD, git
 CHECKOUT = Path(__file__).resolve().parent.parent
 # With these variables, a file may run on another lab than its own, or only in part.
 OVERRIDES = ("KEEP", "LAB_INVENTORY", "PYTEST_ADDOPTS")
+SHARED_LAB = re.compile(r'^INVENTORY = SHARED_LAB = "(.+)"$', re.MULTILINE)
 PASSED, FAILED = "passed", "FAILED"
 
 
@@ -41,6 +43,25 @@ def due(passes: dict[str, str]) -> list[str]:
     return sorted(names, key=lambda name: -ages.get(passes.get(name, ""), len(ages)))
 
 
+def lab_of(name: str) -> str:
+    """Return the lab that a file shares with others, or else the file's name."""
+    shared = SHARED_LAB.search((CHECKOUT / FOLDER / name).read_text(encoding="utf-8"))
+    return shared[1] if shared else name
+
+
+def by_lab(names: list[str]) -> list[str]:
+    """Return the files once each, with those that share a lab in the place of the first of them."""
+    labs = [lab_of(name) for name in names]
+    return sorted(dict.fromkeys(names), key=lambda name: labs.index(lab_of(name)))
+
+
+def handover(names: list[str], results: list[str]) -> str:
+    """Return whether the next file takes the lab of the one before it, and whether it leaves it to the one after."""
+    before, own, after = ["", *map(lab_of, names), ""][len(results) :][:3]
+    words = {"take": before == own and results[-1] != FAILED, "leave": after == own}
+    return " ".join(word for word, applies in words.items() if applies)
+
+
 def doubt(commit: str) -> str:
     """Return why a pass would not count for a commit, or an empty text if it would."""
     reasons = [f"{name} is set" for name in OVERRIDES if os.environ.get(name)]
@@ -48,10 +69,12 @@ def doubt(commit: str) -> str:
     return reasons[0] if reasons else ""
 
 
-def run_pytest(name: str, report: Path) -> int:
+def run_pytest(name: str, report: Path, sharing: str) -> int:
     """Run all cases of a file, and return the exit status."""
     command = [sys.executable, "-m", "pytest", f"--junitxml={report}", f"{FOLDER}/{name}"]
-    with subprocess.Popen(command, cwd=CHECKOUT, env={**os.environ, "FAULTS": "all"}) as process:
+    with subprocess.Popen(
+        command, cwd=CHECKOUT, env={**os.environ, "FAULTS": "all", "LAB_HANDOVER": sharing}
+    ) as process:
         try:
             return process.wait()
         except KeyboardInterrupt:
@@ -60,14 +83,14 @@ def run_pytest(name: str, report: Path) -> int:
             sys.exit(f"\nInterrupted in {name}. To go on, run the same command again.")
 
 
-def run_file(name: str) -> str:
+def run_file(name: str, sharing: str) -> str:
     """Run a file, record it if it passes whole, and return its result."""
     (commit,) = git(CHECKOUT, "rev-parse", "HEAD")
     if reason := doubt(commit):
         print(f"A pass will not be recorded: {reason}.", flush=True)
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder, "report.xml")
-        if run_pytest(name, report) != 0:
+        if run_pytest(name, report, sharing) != 0:
             return FAILED
         if ElementTree.parse(report).find(".//skipped") is not None:
             reason = "a test was skipped or is expected to fail"
@@ -85,12 +108,13 @@ def main() -> int:
     if unknown := sorted(set(chosen) - set(fault_passes.files(CHECKOUT))):
         parser.error(f"{FOLDER} has no file {', '.join(unknown)}")
     passes = fault_passes.read(CHECKOUT)
-    names = chosen or due(passes)
-    results, lines = [], []
+    names = by_lab(chosen or due(passes))
+    results: list[str] = []
+    lines = []
     for number, name in enumerate(names, 1):
         print(f"\n--- {name} ({number} of {len(names)})", flush=True)
         begin = time.monotonic()
-        results.append(run_file(name))
+        results.append(run_file(name, handover(names, results)))
         lines.append(f"{name:<32}{(time.monotonic() - begin) / 60:4.0f} min  {results[-1]}")
     print("", *lines, sep="\n")
     if PASSED in results:

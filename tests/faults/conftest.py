@@ -3,7 +3,7 @@
 """Lab fixtures for fault tests. Each module's lab is created before its first test and destroyed after its last.
 
 Set LAB_INVENTORY to use another lab for the cluster and keep it afterwards. KEEP keeps a lab whose setup has failed.
-FAULTS=all runs every case, as make faults does.
+FAULTS=all runs every case, as make faults does. That command sets LAB_HANDOVER for files that name a SHARED_LAB.
 """
 
 from __future__ import annotations
@@ -60,7 +60,8 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
             cwd=CHECKOUT,
             check=True,
         )
-    if given:
+    handover = os.environ.get("LAB_HANDOVER", "").split()
+    if given or "take" in handover:
         found.lab("create")
     else:
         # A killed run leaves its lab in the middle of a fault.
@@ -70,7 +71,10 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     found.converge()
     found.each([*found.nodes], installing("curl"))
     yield found
-    if not given:
+    # While pytest cleans up after an interruption, its exit status is already set.
+    if "leave" in handover and not (request.session.testsfailed or request.session.exitstatus):
+        del CREATED[found.description.name]
+    elif not given:
         found.lab("destroy")
 
 

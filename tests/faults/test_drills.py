@@ -16,7 +16,7 @@ import yaml
 from faults_lab import CHECKOUT, KilledRun, environment, program, wait_for
 from procedures import NAMESPACE, any_api, cordoned, said, web_service
 
-INVENTORY = "faults-monitoring"
+INVENTORY = SHARED_LAB = "faults-monitoring"
 PLAYBOOK = "playbooks/run_drill.yml"
 HOSTS = ["alpha", "beta", "gamma"]
 SHIPPED = CHECKOUT / "plugins/data/drills"

@@ -16,7 +16,7 @@ import yaml
 from faults_lab import Lab, api_at, printed_keys, wait_for
 from plainkube_lab.access import lab_folder
 
-INVENTORY = "faults-monitoring"
+INVENTORY = SHARED_LAB = "faults-monitoring"
 PLAYBOOK = "playbooks/collect_evidence.yml"
 NAMESPACE = "evidence"
 DROP_IN = "/etc/systemd/system/plainkube-undo.service.d"

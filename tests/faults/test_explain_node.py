@@ -11,7 +11,7 @@ from certificates_past import Past
 from faults_lab import api_at, is_ready, printed_keys, wait_for
 from plainkube_lab.access import lab_folder
 
-INVENTORY = "faults-monitoring"
+INVENTORY = SHARED_LAB = "faults-monitoring"
 WITNESS, VICTIM = "alpha", "gamma"
 CERTIFICATES = ["/var/lib/kubelet/pki/kubelet-client-current.pem", "/etc/kubernetes/pki/kubelet-bootstrap.crt"]
 SIGNAL = "systemctl kill --kill-whom=main --signal={} containerd"

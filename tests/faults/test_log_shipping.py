@@ -11,7 +11,7 @@ import uuid
 import pytest
 from faults_lab import CHECKOUT, api_at, printed_keys, wait_for
 
-INVENTORY = "faults-monitoring"
+INVENTORY = SHARED_LAB = "faults-monitoring"
 SERVER, NODE = "alpha", "beta"
 UNIT = "plainkube-log-shipping.service"
 FOLDER = "/run/log-server"

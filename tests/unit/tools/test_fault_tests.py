@@ -165,3 +165,13 @@ def test_a_failed_setup_leaves_its_lab_only_on_request(repository, keep):
     assert repository.run(PYTHONPATH=os.pathsep.join(sys.path), KEEP=keep) == (1, [A])
     assert "ERROR at setup of test_it" in repository.output
     assert (repository.folder / "hosts").exists() == bool(keep)
+
+
+def test_files_that_share_a_lab_follow_each_other_and_take_none_from_a_failed_file(repository):
+    def expecting(words, shares=True):
+        return f"assert os.environ['LAB_HANDOVER'] == {words!r}" + '\nINVENTORY = SHARED_LAB = "one"' * shares
+
+    bodies = [expecting("leave"), expecting("", False), expecting("take leave"), expecting("fails"), expecting("")]
+    repository.commit(**dict(zip("abcde", bodies, strict=True)))
+    assert repository.run() == (1, [f"test_{name}.py" for name in "acdeb"])
+    assert sorted(repository.passes) == [A, B, C, "test_e.py"]
