@@ -20,14 +20,15 @@ ENCODED = re.compile(r"(?<=client-certificate-data: )\S+")
 class Past:
     """Re-signs leaf certificates with the CA keys in a cluster's state folder."""
 
-    def __init__(self, state: Path) -> None:
+    def __init__(self, state: Path, left: timedelta = timedelta(minutes=-1)) -> None:
+        self.left = left
         self.authorities = {}
         for path in (state / "pki").glob("*.key"):
             certificate = x509.load_pem_x509_certificate(path.with_suffix(".crt").read_bytes())
             self.authorities[certificate.subject] = serialization.load_pem_private_key(path.read_bytes(), None)
 
     def expired(self, pem: str) -> str:
-        """Return a copy of the certificate that expired a minute ago. CA certificates are returned unchanged."""
+        """Return a copy of the certificate with the time that is left. CA certificates are returned unchanged."""
         certificate = x509.load_pem_x509_certificate(pem.encode())
         if certificate.subject in self.authorities:
             return pem
@@ -38,7 +39,7 @@ class Past:
             certificate.public_key(),
             x509.random_serial_number(),
             now - timedelta(days=365),
-            now - timedelta(minutes=1),
+            now + self.left,
             list(certificate.extensions),
         )
         key = self.authorities[certificate.issuer]

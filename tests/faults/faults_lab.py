@@ -73,6 +73,11 @@ class Run:
         """Return the hosts that changed. Unlike the recap, this ignores tasks delegated to the controller."""
         return set(re.findall(r"^changed: \[(\S+)\]", self.output, re.MULTILINE))
 
+    def entered_tasks(self, host: str) -> list[str]:
+        """Return the names of the tasks that a host has run or skipped, without their roles."""
+        tasks = [task for task in self.output.split("\nTASK [")[1:] if f": [{host}]" in task]
+        return [task.partition("]")[0].rpartition(" : ")[2] for task in tasks]
+
     def changed_tasks(self, host: str) -> list[str]:
         """Return the names of the tasks that report a change for a host."""
         tasks = self.output.split("\nTASK [")[1:]

@@ -15,7 +15,7 @@ all:
     plainkube_load_balancer_addresses: [10.89.97.101-10.89.97.102]
     plainkube_log_server: syslog+tcp://10.89.97.41:6514
     plainkube_applications:
-      - {name: demo, manifests: [docs/examples/demo.yml, tests/faults/manifests/keeper.yml]}
+      - {name: demo, manifests: [../../../../docs/examples/demo.yml, ../../manifests/keeper.yml]}
   children:
     etcd:
       hosts:

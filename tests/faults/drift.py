@@ -1,0 +1,51 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Drift for every record: an edited file, a certificate that is due and a stopped unit."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import NamedTuple
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed, records
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import path_of_template
+from certificates_past import Past
+from plainkube_lab.access import lab_folder
+
+# Records whose files come from a variable.
+FILES = {"containerd": ["/etc/crictl.yaml"]}
+
+
+class Drift(NamedTuple):
+    """named: as the summary of a run names it."""
+
+    record: str
+    host: str
+    named: str
+
+
+def first_that(lab, host, test, candidates):
+    """Return the first candidate that passes a test on the host, in a list."""
+    words = " ".join(f"'{word}'" for word in candidates if "{" not in word)
+    return lab.ssh(host, f"for one in {words}; do {test} $one && echo $one; done; true").split()[:1]
+
+
+def cause_drift(lab, host_of_kind):
+    """Change what there is of each record on one of its hosts, and return all changes."""
+    due = Past(lab_folder(lab.description.name) / "state", left=timedelta(days=1))
+    caused, running = [], []
+    for name, record in records().items():
+        host = host_of_kind[record["hosts"]]
+        files = [item.get("path") or path_of_template(item["template"]) for item in listed(record, "files")]
+        for path in first_that(lab, host, "test -f", FILES.get(name, files)):
+            lab.ssh(host, f"echo >>{path}")
+            caused.append(Drift(name, host, path))
+        certificates = {item["certificate"]: item["name"] for item in listed(record, "certificates")}
+        for path in first_that(lab, host, "test -f", certificates):
+            lab.send(host, due.text(lab.ssh(host, f"cat {path}")).encode(), path)
+            caused.append(Drift(name, host, f"certificate {certificates[path]}"))
+        units = [item["name"] for item in listed(record, "units")]
+        running += [Drift(name, host, unit) for unit in first_that(lab, host, "systemctl -q is-active", units)]
+    for drift in running:
+        lab.ssh(drift.host, f"systemctl stop {drift.named}")
+    return caused + running

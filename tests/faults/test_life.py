@@ -1,0 +1,249 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The life of one cluster with every option and every kind of host, from its dry run to its reset.
+
+The tests run in order. With KEEP set, the lab stays, and -k or --deselect goes on from a later step.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import threading
+import time
+from contextlib import contextmanager
+
+import pytest
+from all_options import OFF, REMOVED, shows_demo
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
+from drift import cause_drift
+from etcd_faults import hashes, names, put, restore
+from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, is_ready, wait_for
+from plainkube_lab import podman
+from plainkube_lab.access import lab_folder
+from procedures import OFFER, SOURCES, cordoned, members, no_write_lost, said
+
+OLD, NEW = "1.36.7", "1.37.3"
+SHARED, OF_POOL = "10.89.97.100", "10.89.97.101"
+EDGES, WORKERS = ["edge-1", "edge-2"], ["worker-1", "worker-2"]
+ROTATION = {"confirm": "faults-options", "rotate_keys_only": ["cluster"], "rotate_keys_settle_seconds": 30}
+# One host of each kind drifts, so that the others keep the cluster up.
+DRIFTING = {
+    **dict.fromkeys(("etcd", "control_plane", "first_control_plane"), "control-2"),
+    **dict.fromkeys(("nodes", "hosts", "ingress", "and_edge"), "worker-2"),
+    "edge": "edge-2",
+    "monitoring": "watch-1",
+}
+NO_APPLICATIONS = {"plainkube_applications": []}
+KUBECTL = "kubectl --kubeconfig=/etc/kubernetes/admin.conf"
+OBJECTS = (
+    f"{KUBECTL} get deploy,ds,svc,cm,sa,role,rolebinding,clusterrole,clusterrolebinding,netpol,pdb,sc,apiservice,"
+    "ingressclass -A -o name -l 'plainkube.io/part-of,plainkube.io/part-of notin (app.demo)'"
+)
+HOST = """exec 2>/dev/null
+find /etc/plainkube /etc/kubernetes /etc/systemd/system /usr/local/bin /usr/local/lib/plainkube \
+    -name __pycache__ -prune -o -print
+ls -d /opt/plainkube/* /var/lib/plainkube-* /var/lib/plainkube/* /var/lib/private/* | grep -v /undo$
+systemctl list-units --all --plain --no-legend 'plainkube-*' 'kube*' 'node-*' 'edge-*' | cut -d ' ' -f 1
+nft list tables | grep plainkube
+iptables-save | grep -o 'KUBE-ROUTER[A-Z-]*'
+ip -4 -o address | awk '$2 == "lo" || $2 == "eth0" {print $4}'
+ss -Hltn | awk '{print $4}' | grep -vE ':[3-6][0-9]{4}$'
+true
+"""
+# Images and CRDs stay, and so do the downloads that they came from.
+IMAGES = [image["name"] for record in optional().values() for image in record.get("images", ())]
+DOWNLOADS = {f"/opt/plainkube/{name}" for name in (*IMAGES, "gateway-api")}
+
+
+@pytest.fixture(scope="module")
+def lab():
+    """Return empty stock hosts."""
+    fill = [sys.executable, "tools/artifacts", "fill", *(f"--only={name}" for name in IMAGES)]
+    subprocess.run(fill, cwd=CHECKOUT, check=True)
+    found = Lab(FOLDER / "inventories/faults-options")
+    fetch_kubernetes(OLD)
+    if not os.environ.get("KEEP"):
+        found.lab("destroy")
+    found.lab("create")
+    return found
+
+
+def pages_answer():
+    wait_for("the pages at the edge", lambda: shows_demo(SHARED) and shows_demo(OF_POOL), 60)
+
+
+@contextmanager
+def served(lab, name):
+    """Ask for the page at both addresses of the edge, without retries, and write to the API. Nothing may be lost."""
+    answers, ended = [], threading.Event()
+
+    def ask(address):
+        while not ended.wait(0.5):
+            answers.append((time.strftime("%H:%M:%S"), address, shows_demo(address)))
+
+    pages_answer()
+    clients = [threading.Thread(target=ask, args=[address], daemon=True) for address in (SHARED, OF_POOL)]
+    for client in clients:
+        client.start()
+    try:
+        with no_write_lost(lab, "control-1", name):
+            yield
+    finally:
+        ended.set()
+        for client in clients:
+            client.join()
+    print(f"{name}: {len(answers)} web requests")
+    assert [(when, address) for when, address, answered in answers if not answered] == []
+
+
+def keeper(lab):
+    [pod] = api_at(lab, "control-1").list_namespaced_pod("demo", label_selector="app=keeper").items
+    return pod.metadata.name
+
+
+def nodes(lab):
+    return api_at(lab, "control-1").list_node().items
+
+
+def state_of(lab):
+    texts = {**lab.each([*lab.nodes], HOST), "API": lab.ssh("control-1", OBJECTS)}
+    return {(place, line) for place, text in texts.items() for line in text.splitlines() if line not in DOWNLOADS}
+
+
+def test_the_dry_run_passes(lab):
+    assert lab.converge("--check", extra={"plainkube_kubernetes_version": OLD}).changed == set(lab.nodes)
+
+
+def test_the_first_run_ends_with_pages_at_the_edge(lab):
+    said(lab.converge(extra={"plainkube_kubernetes_version": OLD}))
+    pages_answer()
+
+
+def test_the_second_run_changes_nothing(lab):
+    assert lab.converge().changed == set()
+
+
+def test_the_list_of_certificates_has_every_host(lab, tmp_path):
+    report = tmp_path / "certificates.json"
+    lab.converge(extra={"certificate_list_report_json": str(report)}, playbook="playbooks/list_certificates.yml")
+    places = [place for line in json.loads(report.read_text())["certificates"] for place in line["places"]]
+    assert {place["host"] for place in places if "(metrics-proxy)" in place["place"]} == set(lab.nodes)
+
+
+def test_kubernetes_is_upgraded_and_the_other_components_follow(lab):
+    wanted = {"plainkube_kubernetes_version": NEW}
+    with served(lab, "upgrade"):
+        run = lab.converge(extra={**wanted, "upgrade_soak_seconds": 20}, playbook="playbooks/upgrade_cluster.yml")
+        assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(run)
+        said(lab.converge(extra=wanted))
+    assert {node.status.node_info.kubelet_version for node in nodes(lab)} == {f"v{NEW}"}
+    assert cordoned(lab) == {}
+
+
+def test_a_rotation_names_an_application_and_does_not_restart_it(lab):
+    pod, authority = keeper(lab), lab_folder("faults-options") / "state/pki/cluster.crt"
+    old = authority.read_text()
+    with served(lab, "rotation"):
+        run = lab.converge(
+            extra={**ROTATION, "rotate_keys_accept_dependents": True}, playbook="playbooks/rotate_keys.yml"
+        )
+    assert f"Pod demo/{pod} may use the API" in said(run)
+    assert keeper(lab) == pod
+    assert {*lab.each([*lab.nodes], "cat /etc/plainkube/metrics/ca.crt").values()} == {authority.read_text()} != {old}
+    pages_answer()
+
+
+def test_a_worker_is_maintained(lab):
+    lab.each([*lab.nodes], SOURCES.format(""))
+    lab.ssh("worker-1", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
+    with served(lab, "maintenance"):
+        # A container cannot reboot.
+        run = lab.converge("-e", "maintain_reboot=never", playbook="playbooks/maintain_hosts.yml")
+    assert "worker-1: drain, install updates" in said(run)
+    assert (lab.ssh("worker-1", "dpkg-query --show --showformat='${Version}' drill"), cordoned(lab)) == ("2", {})
+
+
+def test_the_drift_of_every_record_is_found_and_repaired(lab, tmp_path, monkeypatch):
+    summary = tmp_path / "summary.json"
+    monkeypatch.setenv("PLAINKUBE_SUMMARY", str(summary))
+    caused = cause_drift(lab, DRIFTING)
+    print(len(caused), "changes to", sorted({drift.record for drift in caused}))
+    for words in (["--check"], []):
+        said(lab.converge(*words))
+        changes = json.loads(summary.read_text())["changes"]
+        shown = {host: json.dumps([change for change in changes if change["host"] == host]) for host in lab.nodes}
+        assert [drift for drift in caused if f'"{drift.named}' not in shown[drift.host]] == []
+    assert lab.converge().changed == set()
+    pages_answer()
+
+
+def test_a_lost_control_plane_host_is_removed_and_a_new_one_joins(lab):
+    with served(lab, "loss"):
+        # Without its link, the host closes no connection.
+        podman.podman("exec", lab.nodes["control-3"].container, "ip", "link", "set", "eth0", "down")
+        podman.podman("rm", "--force", "--time=0", "--volumes", lab.nodes["control-3"].container)
+        wait_for("control-3 to be NotReady", lambda: not is_ready(api_at(lab, "control-1"), "control-3"), 180)
+        lost = {"host": "control-3", "confirm": "faults-options", "remove_node_lost": True}
+        assert "etcd has 2 members now" in said(lab.converge(extra=lost, playbook="playbooks/remove_node.yml"))
+        lab.lab("create")
+        said(lab.converge())
+    assert members(lab, "control-1") == dict.fromkeys(lab.members("etcd"), True)
+    assert is_ready(api_at(lab, "control-1"), "control-3")
+
+
+def test_a_backup_is_restored_without_a_restart_of_the_application(lab):
+    pod = keeper(lab)
+    put(lab, "before-the-backup")
+    lab.converge(playbook="playbooks/backup_etcd.yml")
+    put(lab, "after-the-backup")
+    said(restore(lab, etcd_restore_snapshot="newest"))
+    assert names(lab) & {"before-the-backup", "after-the-backup"} == {"before-the-backup"}
+    assert (len(hashes(lab)), keeper(lab)) == (1, pod)
+    pages_answer()
+
+
+def test_the_cluster_comes_back_by_itself_after_all_hosts_have_lost_power(lab):
+    put(lab, "before-the-power-cut")
+    podman.podman("kill", *(node.container for node in lab.nodes.values()))
+    lab.lab("create")
+    print(wait_for("the pages at the edge", lambda: shows_demo(SHARED) and shows_demo(OF_POOL), 300))
+    assert lab.converge().changed == set()
+    assert "before-the-power-cut" in names(lab)
+
+
+def test_what_is_still_needed_runs_on_behind_open_ports_and_the_other_ports_close(lab):
+    # As release 1.0.0 has left it.
+    lab.each(EDGES, f"rm {optional()['keepalived']['kept_without']}")
+    off = {**OFF, "plainkube_firewall": True}
+    run = lab.converge(extra=off)
+    for name in ("keepalived", "local-storage", "node-dns"):
+        assert f"{name} is turned off" in said(run)
+    rules = lab.each([*EDGES, *WORKERS], "nft list chain inet plainkube_firewall allowed")
+    assert all("udp dport 53 " in rules[host] for host in WORKERS)
+    assert all("VRRP" in rules[host] and "21000" not in rules[host] for host in EDGES)
+    assert "".join(lab.each(EDGES, "ip address").values()).count(f"{SHARED}/") == 1
+    assert "local-path-provisioner" in lab.ssh("control-1", OBJECTS)
+    explained = said(lab.converge(extra=off, playbook="playbooks/explain_host.yml"))
+    assert "turned off, but kept for" in explained
+    assert "nothing listens on" not in explained
+
+
+def test_on_and_then_off_equals_never_on_but_for_the_data(lab):
+    off = {**REMOVED, **NO_APPLICATIONS, "plainkube_remove_kept": [*REMOVED["plainkube_remove_kept"], "keepalived"]}
+    lab.converge(extra=off)
+    again = lab.converge(extra={**OFF, **NO_APPLICATIONS})
+    assert (again.changed, "is turned off" in said(again)) == (set(), False)
+    after = state_of(lab)
+
+    lab.converge("-e", "confirm=faults-options", playbook="playbooks/reset.yml")
+    # Whatever the reset has overlooked must not count as a part of a new cluster.
+    lab.each([*lab.nodes], "rm -rf /etc/plainkube /opt/plainkube /usr/local/lib/plainkube /var/lib/plainkube*")
+    lab.each([*lab.nodes], "rm -rf /var/lib/private/*")
+    lab.converge(extra={**OFF, **NO_APPLICATIONS})
+    never = state_of(lab)
+    print("Only after the options were on:", sorted(after - never), "Only without:", sorted(never - after))
+    data = {"/var/lib/plainkube-alertmanager", "/var/lib/plainkube-prometheus", "/var/lib/plainkube-volumes"}
+    assert ({line for _place, line in after - never}, never - after) == (data, set())
