@@ -5,7 +5,8 @@
   gather_facts: false
   tasks:
     - name: Install HAProxy
-      plainkube.cluster._packages:
+      plainkube.cluster._step:
+        do: packages
         packages: [{Debian: [haproxy, iproute2]}]
     - name: Write its configuration
       ansible.builtin.copy:

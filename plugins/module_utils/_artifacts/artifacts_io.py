@@ -91,7 +91,9 @@ def act(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool = F
         if faults or only_beside:
             return faults
         set_links({path: target for plan in plans for path, target in plan["links"].items()})
-        return [fault for item, plan in zip(items, plans) if plan["load"] for fault in _load(root, item)]
+        images = [item for item, plan in zip(items, plans) if plan["load"]]
+        with ThreadPoolExecutor(AT_ONCE) as pool:
+            return [fault for loaded in pool.map(lambda item: _load(root, item), images) for fault in loaded]
 
 
 @contextlib.contextmanager

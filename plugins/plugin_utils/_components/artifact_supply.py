@@ -11,7 +11,13 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import load, with_checksums
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
+    describe,
+    fault_of,
+    load,
+    resolve,
+    with_checksums,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import (
     NoChecksumError,
@@ -86,6 +92,20 @@ def requests(
             supplied["pushed"] = _push(action, artifact.title, supplied["local"], artifact.mirror_path)
         whole.append({**item, "members_in": artifact.members_in, **supplied})
     return whole
+
+
+def fetched_by_host(action: ActionBase, task_vars: Mapping[str, Any], wanted: list[Any], arch: str) -> list[Any]:
+    """Return requests for those artifacts that the host reads or downloads itself. Raises PlainkubeError."""
+    where_from = settings(action, {}, task_vars)
+    catalogue, pairs = catalogue_for(where_from), [(item["name"], item["version"]) for item in wanted]
+    refuse([fault_of(catalogue, *pair) for pair in pairs])
+    artifacts = [resolve(catalogue, *pair, arch) for pair in pairs]
+    found = supplies(where_from, [{"install": True}] * len(pairs), artifacts)
+    return [
+        {**describe(catalogue, *pair), "members_in": artifact.members_in, **supplied}
+        for pair, artifact, supplied in zip(pairs, artifacts, found, strict=True)
+        if "local" not in supplied
+    ]
 
 
 def _push(action: ActionBase, title: str, local: str, name: str) -> str:

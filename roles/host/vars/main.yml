@@ -5,6 +5,8 @@ __host_lacks_packages: >-
   {{ not __cluster_inspected
      or __host_packages | map(attribute=__cluster_inspected.os_family, default=[]) | flatten is not subset(__cluster_inspected.installed_packages) }}
 
+__host_artifacts_missing: >-
+  {{ query('plainkube.cluster.components', 'artifacts', 'archives') | difference(__cluster_inspected.installed_artifacts) if __cluster_inspected else [] }}
 __host_recommended_sysctls:
   fs.inotify.max_user_instances: 8192
   fs.inotify.max_user_watches: 524288

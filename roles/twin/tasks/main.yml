@@ -31,8 +31,10 @@
         step: check
 
     - name: Install restic
-      plainkube.cluster._packages:
+      plainkube.cluster._step:
+        do: packages
         packages: "{{ __twin_packages }}"
+      module_defaults: {plainkube.cluster._step: {}}
       register: __twin_installed
 
     - name: Copy the objects of the backup

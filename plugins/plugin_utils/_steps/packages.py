@@ -1,0 +1,38 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Installs the missing packages of the distribution on a host."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.ahead_io import install_packages
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import fetched_by_host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+
+def run(
+    task: Task, *, packages: list[dict[str, Any]], artifacts: Sequence[dict[str, Any]] = (), machine: str = ""
+) -> Result:
+    """Install packages. artifacts: those to fetch meanwhile, if the host's machine type is known."""
+    installing = partial(install, packages, task.check_mode)
+    if artifacts and machine in ARCHITECTURES and not task.check_mode:
+        # The task that needs an artifact reports what is wrong with it.
+        with contextlib.suppress(PlainkubeError):
+            items = fetched_by_host(task.action, task.variables, list(artifacts), ARCHITECTURES[machine])
+            installing = partial(install_packages, packages, items, ARCHITECTURES[machine])
+    facts_cache.forget(task.host)
+    [names] = task.call(installing)
+    answer = {"changed": bool(names), "changes": [{"what": f"package {name}", "reasons": ["new"]} for name in names]}
+    if names and task.diff:
+        after = "".join(f"{name}\n" for name in names)
+        answer["diff"] = {"before_header": "packages", "after_header": "packages", "before": "", "after": after}
+    return answer
