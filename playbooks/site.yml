@@ -33,8 +33,25 @@
     - name: Store the encrypted state on the etcd hosts
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: seal_state, rolespec_validate: false, public: true}
 
-- name: Prepare the hosts
+# The plays whose hosts come from the lookup _with_work skip the hosts on which this finds nothing to do. -v shows why the others do not.
+- name: Find the differences
   hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Load the cluster's variables
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+    - name: Compare the host with all its components
+      plainkube.cluster._step:
+        do: find_work
+        complete: "{{ __preflight_facts.complete }}"
+        found: "{{ __cluster_found }}"
+      # Either the host is prepared, or the next play prepares it.
+      register: __cluster_prepared
+
+- name: Prepare the hosts
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -43,7 +60,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.host, rolespec_validate: false, public: true}
 
 - name: Harden the hosts
-  hosts: _plainkube_and_edge
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -56,7 +73,7 @@
 
 # Before anything runs on a new host, all others must accept its connections.
 - name: Run the host firewall
-  hosts: _plainkube_and_edge
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -67,8 +84,9 @@
     - name: Run the host firewall
       ansible.builtin.import_role: {name: plainkube.cluster.host_firewall, rolespec_validate: false, public: true}
 
+# The members decide together whether one of them may start without data.
 - name: Run etcd
-  hosts: _plainkube_etcd
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_etcd', together=true) }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -77,7 +95,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.etcd, rolespec_validate: false, public: true}
 
 - name: Run the control plane
-  hosts: _plainkube_control_plane
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_control_plane') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -86,7 +104,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.control_plane, rolespec_validate: false, public: true}
 
 - name: Run the nodes and the pod network
-  hosts: _plainkube_nodes
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_nodes') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -119,7 +137,7 @@
 
 # Without a pod network, no pod starts, and all following plays would wait in vain. Everything that a network may need is installed now.
 - name: Wait for your own pod network
-  hosts: _plainkube_nodes
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_nodes') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -146,7 +164,7 @@
       when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'traefik'
 
 - name: Add the StorageClass
-  hosts: _plainkube_first_control_plane
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -159,7 +177,7 @@
 
 # Hosts outside the cluster. Without edge hosts in the inventory, the play is skipped.
 - name: Run the edge load balancers
-  hosts: "{{ groups['_plainkube_edge'] | default('all:!all') }}"
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -168,7 +186,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.edge, rolespec_validate: false, public: true}
 
 - name: Serve Services of the type LoadBalancer
-  hosts: "{{ groups['_plainkube_edge'] | default('all:!all') }}"
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -180,7 +198,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.load_balancer, rolespec_validate: false, public: true}
 
 - name: Send logs to the log server
-  hosts: _plainkube_and_edge
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -193,7 +211,7 @@
 
 # Near the end, so that an unavailable backup repository does not prevent repairs of the cluster.
 - name: Back up etcd
-  hosts: _plainkube_etcd
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_etcd', together=true) }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -202,7 +220,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, rolespec_validate: false, public: true}
 
 - name: Serve metrics
-  hosts: _plainkube_and_edge
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -214,7 +232,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.kube_metrics, rolespec_validate: false, public: true}
 
 - name: Run Prometheus and Alertmanager
-  hosts: _plainkube_and_edge
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true
@@ -239,7 +257,7 @@
 
 # Last, so that a broken application or an unavailable chart does not prevent repairs of the cluster.
 - name: Apply the applications
-  hosts: _plainkube_first_control_plane
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true

@@ -7,10 +7,8 @@ scenario:
     - destroy
     - create
     - side_effect awkward.yml
-    # Runs check mode on the empty hosts, then the first run, and searches their output for secrets.
+    # Runs check mode on the empty hosts, then the first run, and searches their output for secrets. A second run must change nothing.
     - side_effect ../shared/promises.yml
-    - converge
-    - idempotence
     - side_effect ../shared/unchanged.yml
     - verify
     - side_effect keys.yml

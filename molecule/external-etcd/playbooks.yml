@@ -2,3 +2,7 @@
 - name: Run every playbook
   ansible.builtin.import_playbook: ../shared/promises.yml
   vars: {scenario_file: test_every_playbook.py}
+
+- name: Compare converged hosts
+  ansible.builtin.import_playbook: ../shared/promises.yml
+  vars: {scenario_file: test_converged_hosts.py}

@@ -45,7 +45,7 @@
         name: "{{ __leaving | reject('in', ['monitoring-note'] if __note_stays else []) }}"
       when: __leaving | length > 0
     # Only now: two keepalived that cannot hear each other would both take the shared address.
-    - name: Close their ports
+    - name: Close the ports of the removed components
       ansible.builtin.include_role: {name: plainkube.cluster.host_firewall, rolespec_validate: false}
       vars: {__cluster_removed: "{{ __leaving }}"}
       when: plainkube_firewall and __leaving | length > 0

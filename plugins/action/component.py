@@ -6,25 +6,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
-from dataclasses import asdict
 from functools import partial
-from typing import Any, cast
+from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    describe,
-    fault_of,
     resolve,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     Query,
     certificates_to_read_again,
-    covers,
-    query_of,
-    unwanted_files,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_io import guarded_switch
@@ -39,52 +31,31 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records as all_records
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import LEAVING, optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
     artifact_supply,
     host_states,
-    records,
     removal,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import (
+    ARGUMENTS,
+    UNCHANGED,
+    Comparer,
+    is_wanted,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
     ComponentChange,
-    Subject,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
     validated,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import render
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import growing_turn, turn
-
-ARGUMENTS = {
-    "name": {"type": "list", "elements": "str", "required": True},
-    "state": {"type": "str", "choices": ["auto", "present", "absent"], "default": "auto"},
-    "take_turns": {"type": "str"},
-    "at_once": {"type": "str", "choices": ["one", "growing"], "default": "one"},
-    "defer": {"type": "list", "elements": "str", "default": []},
-    "deadline": {"type": "int", "default": 120},
-    "wait": {"type": "bool", "default": True},
-    "only": {"type": "str", "choices": ["certificates"]},
-    "confirm_within": {"type": "int", "default": 0},
-}
-RECORD_ARGUMENTS = {
-    "artifacts": {"type": "list", "elements": "dict"},
-    "certificates": {"type": "list", "elements": "dict", "options": {**LEAF_ARGUMENTS, "purpose": {"type": "str"}}},
-    "files": {"type": "list", "elements": "dict"},
-    "units": {"type": "list", "elements": "dict", "options": UNIT_ARGUMENTS},
-    "pruned": {"type": "list", "elements": "dict"},
-    "replaces": {"type": "list", "elements": "dict"},
-}
 
 
 class ActionModule(ChangingAction):
@@ -97,23 +68,12 @@ class ActionModule(ChangingAction):
         self._host = str(task_vars.get("inventory_hostname", ""))
         self._arguments = validated(self._task.args, ARGUMENTS)
         names = self._arguments["name"]
-        wanted = [name for name in names if self._is_wanted(name)]
-        nothing: dict[str, Any] = {"changed": False, "deferred": False, "changes": [], "units": []}
-        answer = self._install(wanted) if wanted else nothing
+        wanted = [name for name in names if is_wanted(self._renderer, name, self._arguments["state"])]
+        answer = self._install(wanted) if wanted else dict(UNCHANGED)
         removed = self._remove([name for name in names if name not in wanted]) if wanted != names else {}
         for key in removed.keys() - {"changed"}:
             answer[key] = [*answer.get(key, []), *removed[key]]
         return {**answer, "changed": answer["changed"] or removed.get("changed", False)}
-
-    def _is_wanted(self, name: str) -> bool:
-        state = self._arguments["state"]
-        if state == "absent" and name not in optional():
-            raise PlainkubeError(f"the component {name} cannot be turned off: reset.yml removes it")
-        if state == "auto" and name in optional():
-            # A role for every host also works alone on hosts that are in no group of the cluster.
-            decides = records.is_on if optional()[name]["hosts"] == "and_edge" else host_states.is_wanted
-            return decides(self._renderer, name)
-        return bool(state != "absent")
 
     def _remove(self, names: list[str]) -> dict[str, Any]:
         """Remove those of these components that the host has, unless they are kept."""
@@ -132,14 +92,8 @@ class ActionModule(ChangingAction):
     def _install(self, names: list[str]) -> dict[str, Any]:
         """Bring these components to what their records say, in one transaction."""
         self._component = " and ".join(names)
-        record = self._record(names)
-        wanted = parse_leaves(record["certificates"])
-        own = query_of(record)
-        places, facts = self._facts(own)
-        record["files"] += unwanted_files(record, facts)
-        state_dir = argument_or_variable(None, "plainkube_state_dir", "state_dir", self._templar, self._task_vars)
-        about = Subject(self._component, self._host, state_dir, self._task.check_mode)
-        change = ComponentChange(record, wanted, facts, about)
+        self._comparer = Comparer(self, self._task_vars)
+        change, own, places, facts = self._comparer.compare(names, self._renderer, self._arguments["only"])
         answer = {"changed": change.changed, "changes": change.changes()}
         if self._task.diff and change.changed:
             paths = change.readable_paths()
@@ -152,44 +106,6 @@ class ActionModule(ChangingAction):
             return {"changed": False, "deferred": True, "changes": [], "units": []}
         facts_cache.forget(self._host)
         return {**answer, "deferred": False, "units": self._change(change, own, places, facts)}
-
-    def _record(self, names: list[str]) -> dict[str, list[Any]]:
-        """Return the rendered and validated record, with its artifacts as described in the catalogue."""
-        if "role_path" not in self._task_vars:
-            raise PlainkubeError("this module reads the records of a role: use it only in the tasks of a role")
-        found = records.named(self._task_vars["role_path"], names, self._renderer)
-        if self._arguments["only"]:
-            found = {key: items if key == self._arguments["only"] else [] for key, items in found.items()}
-        record = validated(found, RECORD_ARGUMENTS)
-        record["files"] = completed(record["files"])
-        render(self, record["files"], self._renderer)
-        self._catalogue = artifact_supply.catalogue_of(self, self._task_vars)
-        pairs = [(item["name"], item["version"]) for item in record["artifacts"]]
-        refuse([fault_of(self._catalogue, *pair) for pair in pairs])
-        record["artifacts"] = [describe(self._catalogue, *pair) for pair in pairs]
-        return record
-
-    def _facts(self, query: Query) -> tuple[Places, Facts]:
-        """Return what was read for all components of this host, and its state: from the cache, or from the host."""
-        cached = facts_cache.recall(self._host)
-        if cached and covers(cached["facts"], query):
-            return cached["places"], cached["facts"]
-        # Hosts of the same kinds nearly always need the same. A host that needs more is read again.
-        kinds = self._renderer.variable("cluster_kinds", [])
-        others = self._others() if cached else facts_cache.made_once(f"query {kinds}", self._others)
-        places = cast(Places, asdict(query.and_also(Query(**others))))
-        places["artifacts"] = [
-            describe(self._catalogue, item["name"], item["version"])
-            for item in places["artifacts"]
-            if not fault_of(self._catalogue, item["name"], item["version"])
-        ]
-        [facts] = self._on_host(partial(gather, places))
-        facts_cache.keep(self._host, {"places": places, "facts": facts})
-        return places, facts
-
-    def _others(self) -> dict[str, Any]:
-        """Return what to read for all components of this host."""
-        return asdict(records.whole_query(self._renderer))
 
     def _definitions(self, names: list[str]) -> dict[str, Any]:
         return named_definitions(None, names, self._templar, self._renderer.variables)
@@ -238,7 +154,8 @@ class ActionModule(ChangingAction):
     def _preparation(self, change: ComponentChange) -> Preparation | None:
         """Return the new versions and keys that the host needs next to those in use, or None."""
         artifacts = [
-            resolve(self._catalogue, item["name"], item["version"], change.architecture) for item in change.items
+            resolve(self._comparer.catalogue, item["name"], item["version"], change.architecture)
+            for item in change.items
         ]
         found = artifact_supply.supplies(
             artifact_supply.settings(self, {}, self._task_vars), change.artifacts, artifacts

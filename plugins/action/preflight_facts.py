@@ -96,10 +96,11 @@ ARGUMENTS = {
 
 def is_complete(arguments: dict[str, Any], known: dict[str, Any]) -> bool:
     """Return whether a host has the packages and artifacts in the task's arguments, and the users of all services."""
+    is_outside = not any(arguments["host"][kind] for kind in ("etcd", "control_plane", "worker"))
     return (
         set(names_for(known["os_family"], arguments["packages"])) <= set(known["installed_packages"])
         and all(item in known["installed_artifacts"] for item in arguments["artifacts"])
-        and all(user["name"] in known["existing_users"] for user in users())
+        and (is_outside or all(user["name"] in known["existing_users"] for user in users()))
     )
 
 

@@ -93,3 +93,14 @@ flannel:
       flannel-wg-v6: WireGuard tunnel to the other nodes
   explained:
     interfaces: {cni0: bridge of this node's pods}
+
+kube-router-network:
+  purpose: the CNI configuration and the masquerading rules that kube-router loads when it starts
+  hosts: nodes
+  when: "{{ plainkube_network == 'kube_router' }}"
+  option: "network `kube_router`"
+  when_off: ignore
+  files:
+    - {path: /etc/cni/net.d, state: directory, mode: "0755"}
+    - {template: etc/plainkube/kube-router.conflist.j2, mode: "0644"}
+    - {template: etc/plainkube/pods.nft.j2, mode: "0644"}

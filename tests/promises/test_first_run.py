@@ -61,3 +61,14 @@ def test_a_verbose_first_run_prints_no_secret(lab: Lab) -> None:
     assert len(secrets) > 20
     assert [secret for secret in secrets if secret in run.output] == []
     assert printed_keys(run) == []
+
+
+def test_a_converged_worker_enters_three_tasks(lab: Lab) -> None:
+    """A new feature must not add to these. Put what it does on a host into a record."""
+    run = lab.converge()
+    assert run.changed == set()
+    assert run.entered_tasks(lab.worker) == [
+        "Inspect the host",
+        "Compare the host with all its components",
+        "Check every component of the host",
+    ]

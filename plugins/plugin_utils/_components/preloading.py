@@ -16,8 +16,10 @@ from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import site_tasks
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import PACKAGE, sources_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import function_named
 
 COLLECTION = "plainkube.cluster"
 # Those that every host uses, as templates name them: Ansible stores what it finds by that name.
@@ -33,6 +35,8 @@ def preload() -> None:
     """Load records, the catalogue, code for hosts, JSON encoders and plugins."""
     records()
     of_all_roles()
+    site_tasks.preload()
+    function_named("find_work")
     shipped_catalogue()
     sources_of(f"{PACKAGE}.{name}" for name in CALLED)
     for direction in Direction:

@@ -196,9 +196,13 @@ def of_all_roles() -> list[Role]:
 
 
 @functools.cache
+def loaded(path: Path) -> Any:
+    """Return the content of a YAML file, or None if there is none. All callers share it, and must not change it."""
+    return DataLoader().load_from_file(str(path), unsafe=True, trusted_as_template=True) if path.exists() else None
+
+
 def _load(path: Path) -> dict[str, Any]:
-    """Return the content of a file, which all callers share and must not change."""
-    found = DataLoader().load_from_file(str(path), unsafe=True, trusted_as_template=True)
+    found = loaded(path)
     if not isinstance(found, dict):
         raise RecordError(f"{path}: is not a mapping of component names to records")
     return found

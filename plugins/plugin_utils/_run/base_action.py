@@ -12,6 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import idle_plays
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError, packed, sources_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned, end_with_playbook
 
@@ -43,6 +44,8 @@ class BaseAction(ActionBase):
             result.update(self.answer(task_vars or {}))
         except PlainkubeError as error:
             raise AnsibleActionFail(str(error)) from error
+        if result.get("changed") and self._requires_connection:
+            idle_plays.forget(str((task_vars or {}).get("inventory_hostname", "")))
         if self._discovered:
             result["ansible_facts"] = {**self._discovered, **result.get("ansible_facts", {})}
         # Ansible shows the message of a failed task as it is.

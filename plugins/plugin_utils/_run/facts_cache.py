@@ -19,15 +19,15 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import shar
 SECONDS = 300
 
 
-def _place(host: str) -> Path:
-    # This folder belongs to a single run, and is removed at its end.
-    return Path(C.DEFAULT_LOCAL_TMP, "facts-" + hashlib.sha256(host.encode()).hexdigest()[:16])
+def place_of(name: str) -> Path:
+    """Return a file in the folder that belongs to this run, and is removed at its end."""
+    return Path(C.DEFAULT_LOCAL_TMP, "facts-" + hashlib.sha256(name.encode()).hexdigest()[:16])
 
 
 def recall(host: str) -> dict[str, Any] | None:
     """Return the cached facts, or None if there are none or they are too old."""
     with contextlib.suppress(OSError, ValueError):
-        place = _place(host)
+        place = place_of(host)
         if time.time() - place.stat().st_mtime < SECONDS:
             facts: dict[str, Any] = json.loads(place.read_bytes())
             return facts
@@ -36,7 +36,7 @@ def recall(host: str) -> dict[str, Any] | None:
 
 def keep(host: str, facts: dict[str, Any]) -> None:
     """Cache facts."""
-    place = _place(host)
+    place = place_of(host)
     temporary = place.with_suffix(".new")
     temporary.write_text(json.dumps(facts))
     temporary.replace(place)
@@ -44,12 +44,12 @@ def keep(host: str, facts: dict[str, Any]) -> None:
 
 def made_once(name: str, make: Callable[[], Any]) -> Any:
     """Return plain data that the first worker of this run makes, while the others wait for it."""
-    return json.loads(shared_files.made_once(_place(f"made once: {name}"), lambda: json.dumps(make()).encode()))
+    return json.loads(shared_files.made_once(place_of(f"made once: {name}"), lambda: json.dumps(make()).encode()))
 
 
 def forget(host: str) -> None:
     """Invalidate the cache of a host."""
-    _place(host).unlink(missing_ok=True)
+    place_of(host).unlink(missing_ok=True)
 
 
 def forget_if_changed(result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:

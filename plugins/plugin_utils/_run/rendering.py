@@ -53,6 +53,11 @@ class Renderer:
         """Return a value with all its templates rendered. Raises AnsibleError."""
         return self._templar.template(self._prepared(value))
 
+    def holds(self, condition: Any) -> bool:
+        """Return whether the condition of a task is true. Raises AnsibleError."""
+        self._keep_named(f"{{{{ {condition} }}}}")
+        return bool(self._templar.evaluate_conditional(condition))
+
     def file(self, text: str, search_path: tuple[str, ...]) -> Any:
         """Return the rendered text of a template file. Raises AnsibleError."""
         self._keep_named(text)

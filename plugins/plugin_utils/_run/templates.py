@@ -20,9 +20,10 @@ INCLUDES = re.compile(r"\b(include|import|extends)\b")
 
 def rendered(action: ActionBase, template: str, renderer: Renderer) -> str:
     """Return the rendered text of a template. Raises AnsibleError."""
-    source = action._find_needle("templates", template)
+    search_path = list(renderer.variables.get("ansible_search_path", []))
+    source = action._loader.path_dwim_relative_stack(search_path, "templates", template)
     text = trust_as_template(action._loader.get_text_file_contents(source))
-    folders = [*renderer.variables.get("ansible_search_path", []), action._loader.get_basedir()]
+    folders = [*search_path, action._loader.get_basedir()]
     # Templates with the same search path share a templar.
     if INCLUDES.search(text):
         folders.append(str(Path(source).parent))

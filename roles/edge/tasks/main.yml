@@ -33,7 +33,7 @@
     components: [edge-backends]
   when: inventory_hostname == __edge_first_host
 
-- name: Prepare the host, unless the role host has
+- name: Prepare the host if this role runs alone
   ansible.builtin.include_role: {name: plainkube.cluster.host, tasks_from: _alone, rolespec_validate: false}
   when: __cluster_prepared is undefined
 

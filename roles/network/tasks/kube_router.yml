@@ -1,7 +1,7 @@
 ---
 - name: Write the CNI configuration and the masquerading rules
-  plainkube.cluster.files:
-    items: "{{ __network_kube_router_files }}"
+  plainkube.cluster.component:
+    name: kube-router-network
 
 # Its start commands load and copy these files; kube-router then adds this node's addresses and MTU to the copy.
 - name: Run kube-router for routes and NetworkPolicies

@@ -12,11 +12,6 @@ __network_node_protocol: >-
 # Only vxlan has the option DirectRouting.
 __network_flannel_backend: "{{ {'Type': network_backend} | combine({'DirectRouting': network_direct_routing} if network_backend == 'vxlan' else {}) }}"
 
-__network_kube_router_files:
-  - {path: /etc/cni/net.d, state: directory, mode: "0755"}
-  - {template: etc/plainkube/kube-router.conflist.j2, mode: "0644"}
-  - {template: etc/plainkube/pods.nft.j2, mode: "0644"}
-
 __network_kube_router_start_files:
   - /etc/plainkube/kube-router.conflist
   - /etc/plainkube/pods.nft

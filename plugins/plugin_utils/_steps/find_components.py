@@ -5,16 +5,13 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_io import find
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.removal import traces
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
-class ActionModule(BaseAction):
-    """One host."""
-
-    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Return the result of the task."""
-        return {"changed": False, "components": self.call(task_vars, partial(find, traces()))[0]}
+def run(task: Task) -> Result:
+    """Return the files of each, and whether it runs."""
+    return {"changed": False, "components": task.call(partial(find, traces()))[0]}

@@ -1,0 +1,68 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Comparing a host with all its components at once, to find the plays of site.yml that have nothing to do there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import LEAVING
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, site_tasks
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import (
+    ARGUMENTS,
+    UNCHANGED,
+    Comparer,
+    is_wanted,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+
+COMPONENT = "plainkube.cluster.component"
+
+
+def reasons_by_play(comparer: Comparer, task: Renderer, found: host_states.Found) -> Iterator[tuple[str, str]]:
+    """Yield the name of each play of a host, with why it has to run there, or with an empty text.
+
+    Ends at the first difference: what later plays have to do may depend on that change.
+    found: the optional components on the host.
+    """
+    results: dict[str, Any] = {}
+    for play in site_tasks.selecting_plays():
+        if site_tasks.kind_of(play) not in task.variable("cluster_kinds"):
+            continue
+        try:
+            reader, tasks = site_tasks.PlayReader(play, task, results, UNCHANGED), []
+            for reached in reader.reached():
+                if reached.module != COMPONENT:
+                    yield play["name"], f"it runs {reached.module or 'other tasks'}"
+                    break
+                tasks.append(reached)
+            else:
+                difference = next(filter(None, (_difference(comparer, reached, found) for reached in tasks)), "")
+                yield play["name"], difference
+                if difference:
+                    return
+        except (AnsibleConnectionFailure, HostError):
+            raise
+        except (AnsibleError, PlainkubeError) as error:
+            # The play's own task reports it, after the plays before it have done their work.
+            yield play["name"], f"it cannot be compared: {error}"
+
+
+def _difference(comparer: Comparer, task: site_tasks.Reached, found: host_states.Found) -> str:
+    """Return what a task of the module component would change, or an empty text."""
+    # The others only say how a change is made.
+    given = {key: value for key, value in task.arguments.items() if key in ("name", "state", "only")}
+    arguments = validated(task.renderer.template(given), ARGUMENTS)
+    wanted = [name for name in arguments["name"] if is_wanted(task.renderer, name, arguments["state"])]
+    for name in arguments["name"]:
+        if name not in wanted and host_states.when_off(task.renderer, name, found) == LEAVING:
+            return f"{name} was turned off"
+    if not wanted:
+        return ""
+    change = comparer.compare(wanted, task.renderer, arguments["only"]).change
+    return f"a difference in {' or '.join(wanted)}" if change.changed or change.pending else ""

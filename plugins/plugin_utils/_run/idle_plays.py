@@ -1,0 +1,29 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The plays that have nothing to do on a host. Only this run knows them, and only until the host changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import Path
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.facts_cache import place_of
+
+
+def _file(host: str) -> Path:
+    return place_of(f"idle plays: {host}")
+
+
+def keep(host: str, plays: Iterable[str]) -> None:
+    """Note the names of the plays that a host can skip."""
+    _file(host).write_text("\n".join(plays), encoding="utf-8")
+
+
+def is_idle(host: str, play: str) -> bool:
+    """Return whether a play is known to have nothing to do on a host."""
+    return _file(host).exists() and play in _file(host).read_text(encoding="utf-8").splitlines()
+
+
+def forget(host: str) -> None:
+    """Let a host enter all further plays."""
+    _file(host).unlink(missing_ok=True)

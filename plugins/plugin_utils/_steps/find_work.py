@@ -1,0 +1,27 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Notes which plays of site.yml have nothing to do on a host."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import Comparer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.finding_work import reasons_by_play
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, idle_plays
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+
+def run(task: Task, *, complete: bool, found: dict[str, Any]) -> Result:
+    """Compare the host. complete: it has all packages, users and artifacts; found: its optional components."""
+    # A playbook that imports site.yml may have changed the host since it was last read.
+    facts_cache.forget(task.host)
+    idle_plays.forget(task.host)
+    if not complete:
+        return {"changed": False, "work": {"all plays": "packages, users or artifacts are missing"}}
+    comparer, renderer = Comparer(task.action, task.variables), Renderer(task.templar, task.variables)
+    reasons = dict(reasons_by_play(comparer, renderer, found))
+    idle_plays.keep(task.host, [play for play, reason in reasons.items() if not reason])
+    return {"changed": False, "work": {play: reason for play, reason in reasons.items() if reason}}
