@@ -15,6 +15,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 
 # The label with the name of the set.
 PART_OF = "plainkube.io/part-of"
+# The label of what a twin has copied. No label that begins with it is copied or compared.
+TWIN_COPY = "plainkube.io/twin-copy"
 # The same field manager for all sets since version 0.1.0, so that the next apply removes fields that are no longer
 # wanted.
 FIELD_MANAGER = "plainkube"

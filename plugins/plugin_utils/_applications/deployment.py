@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
@@ -21,11 +23,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS, ObjectSet, Outcome
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.owners import claims_by_owner
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.rendering import (
     Application,
     Capabilities,
     Files,
+    doubts,
     rendered,
 )
 
@@ -78,8 +82,8 @@ def served_apis(api: Api) -> frozenset[str]:
 class Deployment:
     """One run over all applications. kept: what it has not pruned, and why."""
 
-    def __init__(self, api: Api, check: bool) -> None:
-        self._api, self._check = api, check
+    def __init__(self, api: Api, files: Files, check: bool) -> None:
+        self._api, self._files, self._check = api, files, check
         self._set = ObjectSet(api, "", check)
         self._kinds: Kinds = {}
         self.kept: list[str] = []
@@ -97,18 +101,53 @@ class Deployment:
         recorded = self._recorded()
         searched = {**recorded, **self._kinds}
         live = self._labelled(searched)
-        if conflicts := plan.conflicts(wanted, live):
-            raise PlainkubeError("\n".join(["No application was changed.", *conflicts]))
+        keys = {objects.key(thing) for things in wanted.values() for thing in things}
+        unwanted = [thing for thing in live if _is_ours(thing) and objects.key(thing) not in keys]
+        deleted = self._deletable(unwanted)
+        if refusals := [*plan.conflicts(wanted, live), *self._doubts(applications, deleted)]:
+            raise PlainkubeError("\n".join(["No application was changed.", *refusals]))
+        copies = {objects.key(thing) for thing in live if objects.TWIN_COPY in thing["metadata"]["labels"]}
         # First, so that the next run finds what an interrupted one has created.
         self._record(searched, recorded)
         for application in applications:
             with about(application):
                 for step in steps[application["name"]]:
-                    self._apply(step, application["deadline"])
-        keys = {objects.key(thing) for things in wanted.values() for thing in things}
-        left = self._prune([thing for thing in live if _is_ours(thing) and objects.key(thing) not in keys], searched)
+                    things = [plan.adopted(thing) if objects.key(thing) in copies else thing for thing in step]
+                    self._apply(things, application["deadline"])
+        # A claim may have got its owner meanwhile.
+        deleted = self._deletable(deleted)
+        self._prune(deleted, searched)
+        left = {_kind_of(thing): searched[_kind_of(thing)] for thing in unwanted if thing not in deleted}
         self._record({**left, **self._kinds}, searched)
         return self._set.outcome
+
+    def _deletable(self, unwanted: Sequence[Object]) -> list[Object]:
+        """Return those of these objects that may be deleted, and note why the others stay."""
+        inherited = Counter(plan.application_of(thing) for thing in unwanted if plan.is_inherited(thing))
+        self.kept += [
+            f"Application {name}: this former twin keeps {number_of(count, 'recovered object')} that the inventory "
+            f"does not have. Add to plainkube_applications what you need, and delete the rest with kubectl. Labels: "
+            f"{objects.PART_OF}={plan.PREFIX}{name},{objects.TWIN_COPY},!{plan.ADOPTED}"
+            for name, count in sorted(inherited.items())
+        ]
+        own, found = [thing for thing in unwanted if not plan.is_inherited(thing)], []
+        listed = self._api.list_metadata(RESOURCES["PersistentVolumeClaim"].path()) if own else ()
+        claims = claims_by_owner(listed, self._owner)
+        for thing in own:
+            if reason := plan.reason_to_keep(thing, claims):
+                self.kept.append(f"{title(thing)} is in no application, but stays: {reason}. Delete it with kubectl.")
+            else:
+                found.append(thing)
+        return found
+
+    def _owner(self, reference: Object, namespace: str) -> Object | None:
+        resource = self._set.resource(reference)
+        return self._api.get(resource.path(namespace, reference["name"])) if resource else None
+
+    def _doubts(self, applications: Sequence[Application], deleted: Sequence[Object]) -> Iterator[str]:
+        for application in applications:
+            if leaving := [thing for thing in deleted if plan.application_of(thing) == application["name"]]:
+                yield from doubts(application, self._files, leaving)
 
     def _resource(self, thing: Object, defined: Mapping[tuple[str, str], Resource]) -> Resource | None:
         resource = defined.get((thing["apiVersion"], thing["kind"])) or self._set.resource(thing)
@@ -152,24 +191,17 @@ class Deployment:
     def _unfinished(self, job: Object) -> str:
         return plan.unfinished(self._api.get(path_of(job)) or job)
 
-    def _prune(self, unwanted: Sequence[Object], kinds: Kinds) -> Kinds:
-        """Delete these objects, and return the kinds of those that have to stay."""
-        claims = list(self._api.list_metadata(RESOURCES["PersistentVolumeClaim"].path())) if unwanted else []
-        left = {}
+    def _prune(self, unwanted: Sequence[Object], kinds: Kinds) -> None:
         # Custom resources go first: their finalizers need the controller that may be removed too.
         custom = [thing for thing in unwanted if thing["kind"] not in RESOURCES]
         phases = objects.in_phases(thing for thing in unwanted if thing["kind"] in RESOURCES)
         for thing in [*custom, *(thing for phase in reversed(phases) for thing in phase)]:
             resource, metadata = kinds[_kind_of(thing)], thing["metadata"]
             path = resource.path(metadata.get("namespace", ""), metadata["name"])
-            if reason := plan.reason_to_keep(thing, claims):
-                left[_kind_of(thing)] = resource
-                self.kept.append(f"{title(thing)} is in no application, but stays: {reason}. Delete it with kubectl.")
-            elif "deletionTimestamp" not in metadata and self._api.delete(
+            if "deletionTimestamp" not in metadata and self._api.delete(
                 objects.identity(thing), self._check, path=path
             ):
                 self._set.outcome.removed.append(thing)
-        return left
 
 
 def _is_ours(thing: Object) -> bool:

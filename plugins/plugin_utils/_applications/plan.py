@@ -19,6 +19,7 @@ DIGEST = "plainkube.io/job-digest"
 HOOK, WEIGHT, POLICY = "helm.sh/hook", "helm.sh/hook-weight", "helm.sh/resource-policy"
 # Each run is an installation or an upgrade. Hooks for tests, rollbacks and deletions never apply.
 HOOKS = {"pre-install": -1, "pre-upgrade": -1, "post-install": 1, "post-upgrade": 1}
+ADOPTED = f"{objects.TWIN_COPY}-adopted"
 WITH_DATA = ("PersistentVolume", "PersistentVolumeClaim")
 
 
@@ -93,15 +94,30 @@ def unfinished(job: Object) -> str:
     return "" if _condition(job, "Complete") or job["spec"].get("suspend") else "it has not completed"
 
 
-def reason_to_keep(thing: Object, claims: Sequence[Object]) -> str:
-    """Return why an object that is no longer wanted is not deleted, or nothing. claims: all volume claims."""
+def adopted(thing: Object) -> Object:
+    """Return an object with the label that says that a twin's own inventory has applied it."""
+    labels = {**thing["metadata"].get("labels", {}), ADOPTED: "true"}
+    return {**thing, "metadata": {**thing["metadata"], "labels": labels}}
+
+
+def is_inherited(thing: Object) -> bool:
+    """Return whether a twin has copied an object, and its own inventory has never applied it."""
+    return objects.TWIN_COPY in thing["metadata"]["labels"] and ADOPTED not in thing["metadata"]["labels"]
+
+
+def application_of(thing: Object) -> str:
+    """Return the name of the application that has applied an object."""
+    return str(thing["metadata"]["labels"][objects.PART_OF]).removeprefix(PREFIX)
+
+
+def reason_to_keep(thing: Object, claims: Mapping[str, Object]) -> str:
+    """Return why an object that is no longer wanted is not deleted, or nothing. claims: by their owners."""
     if thing["kind"] in WITH_DATA:
         return "it may hold data"
     if _annotations(thing).get(POLICY) == "keep":
         return f"it has the annotation {POLICY}"
-    for claim in claims:
-        if any(owner["uid"] == thing["metadata"]["uid"] for owner in claim["metadata"].get("ownerReferences") or ()):
-            return f"the volume claim {claim['metadata']['name']} would be deleted with it"
+    if claim := claims.get(thing["metadata"]["uid"]):
+        return f"the volume claim {claim['metadata']['name']} would be deleted with it"
     return ""
 
 

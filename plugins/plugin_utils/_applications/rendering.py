@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shutil
 import tempfile
@@ -71,14 +72,47 @@ def rendered(application: Application, files: Files, capabilities: Capabilities)
 
 
 def _of_manifests(given: Iterable[str], files: Files) -> list[Object]:
-    return objects_in((str(path), files.read(str(path))) for name in given for path in _manifests_at(files.find(name)))
+    places = [files.find(name) for name in given]
+    things = _read([path for place in places for path in _manifests_at(place)], files)
+    for place in places:
+        if not place.is_dir() and not _read([place], files):
+            raise PlainkubeError(f"{place} has no objects. If that is intended, remove it from manifests")
+    return things
+
+
+def _read(paths: Iterable[Path], files: Files) -> list[Object]:
+    return objects_in((str(path), files.read(str(path))) for path in paths)
+
+
+def doubts(application: Application, files: Files, leaving: Sequence[Object]) -> Iterator[str]:
+    """Yield signs that objects have left an application's directories by mistake: empty files, and moved ones."""
+    listed = [files.find(name) for name in application.get("manifests") or ()]
+    read = {path for place in listed for path in _manifests_at(place)}
+    for path in sorted(read):
+        if not _read([path], files):
+            yield f"{title(leaving[0])} would be deleted, and {path} has no objects. Fill that file, or delete it."
+    below = {path for place in listed for path in place.glob("*/**/*") if _is_manifest(path) and path.is_file()}
+    for path in sorted(below - read):
+        # Not every such file is a manifest.
+        with contextlib.suppress(PlainkubeError):
+            names = {(thing["kind"], thing["metadata"]["name"]) for thing in _read([path], files)}
+            for thing in leaving:
+                if (thing["kind"], thing["metadata"]["name"]) in names:
+                    yield (
+                        f"{title(thing)} would be deleted, because {path} is in a subdirectory. Add {path.parent} to "
+                        "manifests, or delete the object with kubectl."
+                    )
+
+
+def _is_manifest(path: Path) -> bool:
+    return path.suffix.lower() in SUFFIXES and path.name[0] != "."
 
 
 def _manifests_at(place: Path) -> Iterator[Path]:
     if not place.is_dir():
         yield place
         return
-    paths = [path for path in sorted(place.iterdir()) if path.suffix.lower() in SUFFIXES and path.name[0] != "."]
+    paths = [path for path in sorted(place.iterdir()) if _is_manifest(path)]
     if any(path.stem.lower() == "kustomization" for path in paths):
         raise PlainkubeError(f"{place} has a kustomization. List it under kustomize, not under manifests")
     if not paths:

@@ -51,12 +51,15 @@ def run(
         contents = render_all(applications, files, rendering.Capabilities(kubernetes_version, apis))
         if api is None:
             return _result(task, Outcome(created=[thing for things in contents for thing in things]), [])
-        deployment = Deployment(api, check)
+        deployment = Deployment(api, files, check)
         return _result(task, deployment.converge(applications, contents), deployment.kept)
 
 
 def _result(task: Task, outcome: Outcome, warnings: list[str]) -> dict[str, Any]:
     things = {"new": outcome.created, "changed": [new for _old, new in outcome.updated], "removed": outcome.removed}
+    # So that a dry run lists each deletion, also without --diff.
+    if task.check_mode:
+        warnings = [*warnings, *(f"{title(thing)} would be deleted." for thing in outcome.removed)]
     return {
         "changed": outcome.changed,
         "changes": [{"what": title(thing), "reasons": [word]} for word, own in things.items() for thing in own],

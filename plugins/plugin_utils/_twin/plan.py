@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.owners import claims_by_owner
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, portable, record
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import (
     COPY,
@@ -75,8 +76,10 @@ def plan(wanted: dict[Key, Object], things: Sequence[Object], unknown: Collectio
         if holding.released(thing)["kind"] not in unknown and not portable.matches(title(thing), NEVER_DELETED)
     }
     staying = [live[name] for name in portable.selected(things) if name not in gone or has_data(live[name])]
+    by_uid = {thing["metadata"]["uid"]: thing for thing in things}
+    claims = claims_by_owner(filter(has_data, things), lambda reference, _namespace: by_uid.get(reference["uid"]))
     for thing in gone.values():
-        if reason := _reason_to_keep(thing, staying):
+        if reason := _reason_to_keep(thing, staying, claims):
             found.kept.append(f"{title(thing)} is not in the backup, but stays: {reason}.")
         else:
             found.unwanted.append(thing)
@@ -96,14 +99,14 @@ def _depth(name: Key, wanted: dict[Key, Object], below: tuple[Key, ...] = ()) ->
     return max((1 + _depth(owner, wanted, (*below, name)) for owner in owners if owner not in below), default=0)
 
 
-def _reason_to_keep(thing: Object, staying: Sequence[Object]) -> str:
+def _reason_to_keep(thing: Object, staying: Sequence[Object], claims: dict[str, Object]) -> str:
     if has_data(thing):
         return "it has a volume"
+    if claim := claims.get(thing["metadata"]["uid"]):
+        return f"{title(claim)} would be deleted with it"
     defined = portable.defined_by(thing) if thing["kind"] == "CustomResourceDefinition" else None
     for other in staying:
-        owners = {owner["uid"] for owner in other["metadata"].get("ownerReferences") or ()}
-        is_inside = portable.namespace_of(other) == key(thing) or key(other)[:2] == defined
-        if is_inside or (has_data(other) and thing["metadata"]["uid"] in owners):
+        if portable.namespace_of(other) == key(thing) or key(other)[:2] == defined:
             return f"{title(other)} would be deleted with it"
     return ""
 

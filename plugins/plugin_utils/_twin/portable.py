@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import obje
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
 
 # The label of what a refresh has written, with the object's digest, and the field manager that writes it.
-COPY = "plainkube.io/twin-copy"
+COPY = objects.TWIN_COPY
 MANAGER = "plainkube-twin"
 # It has the held objects.
 NAMESPACE = "plainkube-twin"

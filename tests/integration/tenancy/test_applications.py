@@ -53,7 +53,7 @@ class Site:
     def run(self, *applications, check=False, deadline=0):
         api, files = self.server.api(), Files([str(self.directory)], lambda path: Path(path).read_bytes())
         complete = [{"namespace": self.namespace, "deadline": deadline, **given} for given in applications]
-        self.deployment = Deployment(api, check)
+        self.deployment = Deployment(api, files, check)
         return self.deployment.converge(complete, render_all(complete, files, Capabilities("", served_apis(api))))
 
     def manifests(self, name, *things):
@@ -115,6 +115,49 @@ def test_the_owner_of_a_claim_stays(site):
     site.server.apply(claim)
     assert not site.run().changed
     assert "the volume claim data would be deleted" in site.deployment.kept[0]
+
+
+def test_the_owner_of_the_owner_of_a_claim_stays(site):
+    site.run(site.manifests("db", DEFINITION, SHADE, thing("ConfigMap", "other")))
+    owner = json.loads(site.kubectl("get", "shade", "blue", "-o", "json"))
+    for owned in (thing("Secret", "middle"), thing("PersistentVolumeClaim", "data", spec=CLAIM)):
+        reference = {key: (owner | owner["metadata"])[key] for key in ("apiVersion", "kind", "name", "uid")}
+        owned["metadata"] |= {"namespace": site.namespace, "ownerReferences": [reference]}
+        site.server.apply(owned)
+        owner = json.loads(site.kubectl("get", owned["kind"], owned["metadata"]["name"], "-o", "json"))
+    assert site.titles(site.run().removed) == ["ConfigMap other"]
+    assert ["the volume claim data would be deleted" in line for line in site.deployment.kept] == [True]
+
+
+def test_a_former_twin_only_deletes_what_its_own_inventory_has_applied(site):
+    site.run(site.manifests("shop", thing("ConfigMap", "old"), thing("ConfigMap", "new")))
+    site.kubectl("label", "configmaps", "old", "new", "plainkube.io/twin-copy=digest")
+    assert not site.run().changed
+    assert "Application shop: this former twin keeps 2 recovered objects" in site.deployment.kept[0]
+    outdated = site.manifests("shop", thing("ConfigMap", "old"))
+    assert site.run(outdated).removed == []
+    assert not site.run(outdated).changed
+    selector = site.deployment.kept[0].rpartition(" ")[2]
+    assert site.kubectl("get", "configmaps", "-o", "name", "-l", selector).split() == ["configmap/new"]
+    assert site.titles(site.run().removed) == ["ConfigMap old"]
+
+
+def test_the_objects_of_a_file_that_is_empty_or_has_moved_are_not_deleted(site):
+    (site.directory / "all/below").mkdir(parents=True)
+    named = [site.manifests(f"all/{name}", thing("ConfigMap", name))["manifests"][0] for name in "ab"]
+    shop, second = {"name": "shop", "manifests": ["all"]}, site.directory / "all/b.yml"
+    site.run(shop)
+    moved = second.rename(site.directory / "all/below/b.yml")
+    with pytest.raises(PlainkubeError, match=r"/b would be deleted, because .*below/b.yml is in a subdirectory"):
+        site.run(shop)
+    assert not site.run({**shop, "manifests": ["all", "all/below"]}).changed
+    moved.write_text("no: manifest")
+    second.write_text("# Nothing yet.\n")
+    for manifests in (["all"], named):
+        with pytest.raises(PlainkubeError, match=r"b\.yml has no objects"):
+            site.run({**shop, "manifests": manifests})
+    second.unlink()
+    assert site.titles(site.run(shop).removed) == ["ConfigMap b"]
 
 
 def test_two_applications_with_one_object_change_nothing(site):
