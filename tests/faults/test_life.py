@@ -180,6 +180,17 @@ def test_the_drift_of_every_record_is_found_and_repaired(lab, tmp_path, monkeypa
     pages_answer()
 
 
+def test_a_lookup_that_changes_for_one_host_is_found_and_applied_there(lab, tmp_path):
+    value = tmp_path / "pods"
+    variables = {"node_maximum_pods": f"{{{{ lookup('ansible.builtin.file', '{value}') | int }}}}"}
+    (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": {lab.worker: variables}}}))
+    for pods, words in (("100", ["--check"]), ("100", []), ("110", [])):
+        value.write_text(pods)
+        run = lab.converge(*words, "-i", str(tmp_path / "hosts.yml"))
+        assert run.changed_tasks(lab.worker) == ["plainkube.cluster.node : Run the kubelet"]
+        assert [host for host in lab.nodes if "Run the kubelet" in run.entered_tasks(host)] == [lab.worker]
+
+
 def test_a_lost_control_plane_host_is_removed_and_a_new_one_joins(lab):
     with served(lab, "loss"):
         # Without its link, the host closes no connection.

@@ -16,4 +16,17 @@ def test_the_next_run_completes_a_killed_installation(lab: Lab) -> None:
     hosts = [host for group in ("etcd", "control_plane", "workers") for host in lab.members(group)]
     unfinished = "find /etc /opt /usr/local -name '*plainkube-new*'; find /var/lib/plainkube/undo -mindepth 1"
     assert lab.each(hosts, unfinished) == dict.fromkeys(hosts, "")
-    assert lab.converge().changed == set()
+
+
+def test_with_every_option_a_converged_worker_enters_six_tasks(lab: Lab) -> None:
+    """A new feature must not add to these. Put what it does on a host into a record."""
+    run = lab.converge()
+    assert run.changed == set()
+    assert run.entered_tasks("beta") == [
+        "Inspect the host",
+        "Compare the host with all its components",
+        "Compare the host with the controls",
+        "Install the lock-out guard",
+        "Apply the controls, one host first",
+        "Check every component of the host",
+    ]

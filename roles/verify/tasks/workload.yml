@@ -25,7 +25,7 @@
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/connections.yml"
       when: not __verify_pods.proven
       # The condition is the same on all hosts. Skipping the task once saves a process for each of the others.
-      run_once: "{{ __verify_pods.proven | default(false) }}"
+      run_once: "{{ ansible_check_mode or __verify_pods.proven | default(false) }}"
   always:
     - name: Remove the workload of a failed smoke test
       plainkube.cluster.verify_workload:

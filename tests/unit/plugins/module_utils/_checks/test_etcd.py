@@ -226,13 +226,13 @@ def test_a_disk_that_is_slow_now_is_a_warning(pages: dict[int, bytes], first: by
     # This check must never fail a run.
     assert (result.ok, result.expected) == (True, "http://c1 returns the member's metrics")
     assert result.seen.startswith("99th percentiles: ") and "1 leader change;" in result.seen
-    assert len(result.warnings) == (2 if words else 0)
+    assert len(result.warnings) == (1 if words else 0)
     assert all(text.startswith("etcd member node-1: ") and words in text for text in result.warnings)
 
 
 def test_without_a_pause_the_figures_since_the_start_count(pages: dict[int, bytes]) -> None:
     pages[0] = metrics(100, 100)
-    assert len(attempt_etcd_metrics(FIGURES).warnings) == 2
+    assert len(attempt_etcd_metrics(FIGURES).warnings) == 1
 
 
 def test_a_member_without_figures_fails_the_check(pages: dict[int, bytes]) -> None:
