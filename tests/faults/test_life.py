@@ -203,6 +203,8 @@ def test_a_lost_control_plane_host_is_removed_and_a_new_one_joins(lab):
         said(lab.converge())
     assert members(lab, "control-1") == dict.fromkeys(lab.members("etcd"), True)
     assert is_ready(api_at(lab, "control-1"), "control-3")
+    # The firewalls of the others accept the new host.
+    lab.ssh("control-3", f"timeout 5 bash -c ': </dev/tcp/{lab.nodes['worker-1'].address}/10250'")
 
 
 def test_a_backup_is_restored_without_a_restart_of_the_application(lab):

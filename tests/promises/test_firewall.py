@@ -1,13 +1,13 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""With the host firewall, strangers reach only the promised ports, a new host joins, and nobody is locked out."""
+"""With the host firewall, strangers reach only the promised ports, and nobody is locked out."""
 
 from __future__ import annotations
 
 import json
 import shlex
 
-from faults_lab import Lab, api_at, is_ready
+from faults_lab import Lab
 
 CLUSTER = ["alpha", "beta", "store"]
 STRANGER = "spare"
@@ -49,10 +49,3 @@ def test_a_rule_that_cuts_the_controller_off_is_rolled_back_and_reaches_no_secon
     assert "This host has rolled the change back, and answers again" in " ".join(run.output.split()), run.output[-3000:]
     assert lab.each(hosts, RULES) == rules
     assert sum(time != written[host] for host, time in lab.each(hosts, LOADED).items()) == 1
-
-
-def test_a_new_host_joins(lab: Lab) -> None:
-    # This includes the smoke test, with pods on the new host.
-    lab.converge(extra={"plainkube_workers_group": "more_workers"})
-    assert is_ready(api_at(lab, "alpha"), STRANGER)
-    assert {179, 10250} <= set(answering(lab, "beta"))

@@ -51,9 +51,7 @@ all:
           plainkube_edge_address: 10.89.80.100
           plainkube_edge_interface: eth0
           plainkube_edge_services: [{name: web, kind: http, port: 80}]
-    # A stranger to the firewall, until tests/promises/test_firewall.py makes it a worker.
-    more_workers:
-      children:
-        workers:
+    # For tests/promises/test_firewall.py.
+    strangers:
       hosts:
         spare: {ansible_host: 10.89.80.14}
