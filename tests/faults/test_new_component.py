@@ -137,7 +137,7 @@ def test_the_contract_refuses_its_port_for_the_api(copy: Path, single: Lab) -> N
 def test_preflight_finds_another_program_on_its_port(copy: Path, single: Lab) -> None:
     single.ssh(HOST, f"systemd-run --unit=other systemd-socket-activate --listen=0.0.0.0:{PORT} true")
     try:
-        wait_for("the other program listens", lambda: f":{PORT} " in single.ssh(HOST, "ss -ltn"), 30)
+        wait_for("the other program listens", lambda: f":{PORT:04X} " in single.ssh(HOST, "cat /proc/net/tcp"), 30)
         assert f"port {PORT}" in output(copy, single, "site", fails=True).lower()
         assert single.ssh(HOST, "ls /opt") == ""
     finally:
