@@ -90,8 +90,12 @@ def requests(
     for item, artifact, supplied in zip(items, artifacts, found):
         if "local" in supplied:
             supplied["pushed"] = _push(action, artifact.title, supplied["local"], artifact.mirror_path)
-        whole.append({**item, "members_in": artifact.members_in, **supplied})
+        whole.append(_request(item, artifact, supplied))
     return whole
+
+
+def _request(item: Mapping[str, Any], artifact: Any, supplied: Mapping[str, Any]) -> dict[str, Any]:
+    return {**item, "members_in": artifact.members_in, **supplied}
 
 
 def fetched_by_host(action: ActionBase, task_vars: Mapping[str, Any], wanted: list[Any], arch: str) -> list[Any]:
@@ -102,7 +106,7 @@ def fetched_by_host(action: ActionBase, task_vars: Mapping[str, Any], wanted: li
     artifacts = [resolve(catalogue, *pair, arch) for pair in pairs]
     found = supplies(where_from, [{"install": True}] * len(pairs), artifacts)
     return [
-        {**describe(catalogue, *pair), "members_in": artifact.members_in, **supplied}
+        _request(describe(catalogue, *pair), artifact, supplied)
         for pair, artifact, supplied in zip(pairs, artifacts, found, strict=True)
         if "local" not in supplied
     ]

@@ -35,22 +35,26 @@ def reasons_by_play(comparer: Comparer, task: Renderer, found: host_states.Found
         if site_tasks.kind_of(play) not in task.variable("cluster_kinds"):
             continue
         try:
-            reader, tasks = site_tasks.PlayReader(play, task, results, UNCHANGED), []
-            for reached in reader.reached():
-                if reached.module != COMPONENT:
-                    yield play["name"], f"it runs {reached.module or 'other tasks'}"
-                    break
-                tasks.append(reached)
-            else:
-                difference = next(filter(None, (_difference(comparer, reached, found) for reached in tasks)), "")
-                yield play["name"], difference
-                if difference:
-                    return
+            tasks, other = _component_tasks(site_tasks.PlayReader(play, task, results, UNCHANGED))
+            difference = next(filter(None, (_difference(comparer, reached, found) for reached in tasks)), "")
         except (AnsibleConnectionFailure, HostError):
             raise
         except (AnsibleError, PlainkubeError) as error:
             # The play's own task reports it, after the plays before it have done their work.
-            yield play["name"], f"it cannot be compared: {error}"
+            other, difference = f"it cannot be compared: {error}", ""
+        yield play["name"], other or difference
+        if difference:
+            return
+
+
+def _component_tasks(reader: site_tasks.PlayReader) -> tuple[list[site_tasks.Reached], str]:
+    """Return a play's tasks if all of them run components. Otherwise return none, and what else it runs."""
+    tasks = []
+    for reached in reader.reached():
+        if reached.module != COMPONENT:
+            return [], f"it runs {reached.module or 'other tasks'}"
+        tasks.append(reached)
+    return tasks, ""
 
 
 def _difference(comparer: Comparer, task: site_tasks.Reached, found: host_states.Found) -> str:

@@ -8,10 +8,9 @@ import functools
 import re
 from collections.abc import Collection, Iterable
 
-import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, has_keys, records
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import role_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import loaded, role_of
 
 SITE = ROLES.parent / "playbooks" / "site.yml"
 KIND = re.compile(r"_plainkube_(\w+)")
@@ -36,7 +35,7 @@ def rotated(active: Collection[str]) -> dict[str, list[str]]:
 def in_site() -> dict[str, list[str]]:
     """Return the roles that site.yml runs as a whole, in order, each with the kinds of hosts of its first play."""
     found: dict[str, list[str]] = {}
-    for play in yaml.load(SITE.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+    for play in loaded(SITE):
         for task in play.get("tasks", ()):
             role = task.get("ansible.builtin.import_role") or task.get("ansible.builtin.include_role")
             if role and "tasks_from" not in role:
