@@ -12,6 +12,18 @@ dependencies:
   python: meta/ee-requirements.txt
   system: meta/ee-bindep.txt
 additional_build_steps:
+  prepend_final:
+    # For charts and kustomizations. A test compares the addresses and checksums with plugins/data/catalogue.yml.
+    - >-
+      RUN arch=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/') && cd /usr/local/bin
+      && curl -fsSL -o helm.tar.gz https://get.helm.sh/helm-v4.3.2-linux-$arch.tar.gz
+      && sha256sum helm.tar.gz | grep
+      -e d1c0278d46beab79582d7e50f5b3dc206944ba8e577cde618513fd07daa53983 -e df31cb61680ef728f82c770e5280dd565617bee6b039d37e85c677288be4bbb0
+      && tar -xzf helm.tar.gz --no-same-owner --strip-components=1 linux-$arch/helm && rm helm.tar.gz
+      && curl -fsSL -o kubectl https://dl.k8s.io/v1.37.3/bin/linux/$arch/kubectl
+      && sha256sum kubectl | grep
+      -e 9a1b55af2795b25dd288dbef62387db9b5530087ab918d28c6ad067f2e3cb07c -e da160b41491cc5c5e575d78bb665810fb900f70fad666d834094b24ec56d304f
+      && chmod 0755 kubectl
   append_final:
     # For projects whose ansible.cfg does not enable them. Newer versions of AWX override this: docs/awx.md.
     - ENV ANSIBLE_CALLBACKS_ENABLED=plainkube.cluster.answers,plainkube.cluster.summary

@@ -174,6 +174,22 @@ artifacts:
       replace: {github.com/vishvananda/netlink: v1.3.1}
       variables: {github.com/cloudnativelabs/kube-router/v2/pkg/version.Version: "v{version}"}
 
+  # For the controller and the execution environment.
+  - names: [helm]
+    versions: ["4.3.2"]
+    on_demand: true
+    kind: archive
+    file: helm-v{version}-linux-{arch}.tar.gz
+    url: https://get.helm.sh/helm-v{version}-linux-{arch}.tar.gz
+    published: https://get.helm.sh/helm-v{version}-linux-{arch}.tar.gz.sha256sum
+    members_in: linux-{arch}/
+    members: [helm]
+    links: /usr/local/bin
+    build:
+      module: helm.sh/helm/v4
+      packages: {helm: helm.sh/helm/v4/cmd/helm}
+      variables: {helm.sh/helm/v4/internal/version.version: "v{version}"}
+
   # Only for tests: checks a cluster against the CIS benchmark. Its rules are in cfg/ (option -D).
   - names: [kube-bench]
     versions: ["0.15.6"]
@@ -545,6 +561,10 @@ checksums:
     "1.36.0":
       amd64: 83855e114566a8a8c44c548d515670f51de3a5e1da8b2effb59870e2f10c25a3
       arm64: 68328594ccf780a80ae2b092d9f6ce484eec7cf540c275242e8fd954bfd95332
+  helm:
+    "4.3.2":
+      amd64: d1c0278d46beab79582d7e50f5b3dc206944ba8e577cde618513fd07daa53983
+      arm64: df31cb61680ef728f82c770e5280dd565617bee6b039d37e85c677288be4bbb0
   kube-bench:
     "0.15.6":
       amd64: 783882d23a13837ffd9d2a3dc713d86bed121802f51c93465f47add4dae9eb23

@@ -9,7 +9,9 @@ from configparser import ConfigParser
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import catalogue
 from playbook_files import playbooks
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -88,3 +90,13 @@ def test_surveys_ask_for_everything_that_documentation_and_messages_set_for_one_
     templates = (ROOT / "roles/awx_setup/files/controller.yml").read_text(encoding="utf-8")
     asked = set(re.findall(r"'([a-z]+_[a-z_]+)'|variable: ([a-z_]+)", templates))
     assert wanted - {name for pair in asked for name in pair} == set()
+
+
+@pytest.mark.parametrize("name", ["helm", "kubectl"])
+def test_the_execution_environment_has_the_programs_of_the_catalogue(name):
+    description = yaml.safe_load((ROOT / "execution-environment.yml").read_text())
+    [step], known = description["additional_build_steps"]["prepend_final"], catalogue.load()
+    [version] = (entry["versions"][0] for entry in known["artifacts"] if name in entry["names"])
+    for arch in known["architectures"]:
+        artifact = catalogue.resolve(known, name, version, arch)
+        assert {artifact.url, artifact.sha256} <= set(step.replace("$arch", arch).split())
