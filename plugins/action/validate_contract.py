@@ -50,7 +50,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     unknown_inputs,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection, unrendered
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import meaning_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings, variable_files
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
@@ -168,7 +168,7 @@ class ActionModule(ActionBase):
             lambda version, overrides: version_faults(version, overrides, catalogue),
         )
         if arguments.validated_parameters["certificates"]:
-            faults += _certificate_faults(own, hosts, groups, self._values(LOG_FILES, task_vars, hosts, given))
+            faults += _certificate_faults(own, hosts, groups, self._values(LOG_FILES, task_vars, hosts, given)[0])
         input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
         result["changed"] = False
@@ -220,7 +220,9 @@ class ActionModule(ActionBase):
         inputs = {role: self._inputs(role) for role in self._roles()}
         specification = {name: option for options in inputs.values() for name, option in options.items()}
         defaults = {name: value for role in inputs for name, value in self._defaults(role).items()}
-        values = self._values([*specification, *foreign.KUBESPRAY, *old_names.of_inventory()], task_vars, hosts, given)
+        names = [*specification, *foreign.KUBESPRAY, *old_names.of_inventory()]
+        values, errors = self._values(names, task_vars, hosts, given)
+        errors = {(host, name): error for (host, name), error in errors.items() if name in specification}
         unread = unknown_inputs(inputs, {host: old_names.without_old(names) for host, names in given.items()})
         old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
         edge_hosts = task_vars["groups"].get(str(own.get("plainkube_edge_group")), [])
@@ -237,7 +239,9 @@ class ActionModule(ActionBase):
             *log_server_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
-        return faults, [
+        # The other checks would take a value that cannot be rendered for one that is not set.
+        return unrendered.faults(errors) or faults, [
+            *unrendered.warnings(errors, {*specification, *task_vars}),
             *old_names.warnings(old),
             *foreign.capital_warnings({str(name) for some in given.values() for name in some}, self._inputs("cluster")),
             *foreign.group_warnings({name: own.get(name) for name in GROUP_VARIABLES.values()}, task_vars["groups"]),
@@ -270,10 +274,10 @@ class ActionModule(ActionBase):
         task_vars: Mapping[str, Any],
         hosts: Mapping[str, dict[str, Any]],
         given: Mapping[str, dict[str, Any]],
-    ) -> dict[str, dict[str, Any]]:
+    ) -> tuple[dict[str, dict[str, Any]], unrendered.Errors]:
         """Return each host's values of those variables that the inventory, the play or the command line sets.
 
-        Values that refer to variables of the running role are skipped: the role checks them.
+        Also returns the errors of those that cannot be rendered, such as those that refer to variables of their role.
         """
         given_here = task_vars["hostvars"].raw_get(task_vars["inventory_hostname"])
         # The play's variables take precedence over the inventory.
@@ -283,14 +287,17 @@ class ActionModule(ActionBase):
             if name in task_vars and (name not in given_here or _differ(task_vars[name], given_here[name]))
         }
         values: dict[str, dict[str, Any]] = {}
+        errors = {}
         for host, contract in hosts.items():
             variables = {**given[host], **contract, **everywhere}
             templar = self._templar.copy_with_new_env(available_variables=variables)
             values[host] = {}
             for name in variables.keys() & names:
-                with contextlib.suppress(AnsibleError):
+                try:
                     values[host][name] = templar.template(variables[name])
-        return values
+                except AnsibleError as error:
+                    errors[host, name] = error
+        return values, errors
 
     def _rendered(
         self,

@@ -372,3 +372,17 @@ def test_runs_ask_the_api_where_it_is_before_there_is_an_edge(
     command = [str(PLAYBOOK), "-i", str(tmp_path / "hosts.yml"), str(tmp_path / "play.yml")]
     answer = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert f"authorities_admin_server: {server}\n" in answer.stdout, answer.stdout + answer.stderr
+
+
+def test_an_input_of_a_role_that_cannot_be_rendered_is_named(site):
+    shared = {
+        "kube_monitoring_receivers": [{"name": "chat", "slack_configs": [{"title": "{{ .CommonLabels.alertname }}"}]}],
+        "node_maximum_pods": "{{ our_pods }}",
+        "node_system_reserved": "{{ node_kube_reserved }}",
+    }
+    said = site.run({"etcd": hosts(11), "control_plane": hosts(11), "workers": hosts(11)}, shared)
+    [fault] = faults_in(said)
+    assert "kube_monitoring_receivers: is not a valid template" in fault
+    assert "!unsafe" in fault
+    assert "node_maximum_pods refers to our_pods" in said
+    assert "node_system_reserved" not in said
