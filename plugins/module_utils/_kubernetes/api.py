@@ -75,6 +75,12 @@ CONNECT_SECONDS = 10.0
 ANSWER_SECONDS = 60.0
 PROBE_SECONDS = 5.0
 BUSY = frozenset({429, 500, 502, 503, 504})
+# Server-side apply answers an object that does not fit its schema with this, and with the status 500.
+UNTYPED = "failed to create typed patch object"
+SCHEMA_FAULT = re.compile(
+    r"(?m)(?:\): |^  )\.(\S+: (?:field not declared in schema|duplicate entries for key \S+|expected [a-z ()]+|"
+    r"element \d+: [a-z ]+))"
+)
 APPLY = "application/apply-patch+yaml"
 JSON = "application/json"
 ANONYMOUS = "system:anonymous"
@@ -323,6 +329,11 @@ class Api:
         """The URL of the API server."""
         return self._host
 
+    @property
+    def proxy(self) -> str:
+        """The URL of the proxy or tunnel that leads there, or nothing."""
+        return self._configuration.proxy or ""
+
     def list(self, path: str, limit: int = 500, **query: Any) -> Iterator[Object]:
         """Yield the objects of a collection. Only one page is in memory at a time.
 
@@ -454,9 +465,9 @@ class Api:
         """
         return self._ask(verb, path, body, query, JSON)
 
-    def ask_once(self, verb: str, path: str, body: Mapping[str, Any]) -> tuple[int, Object]:
+    def ask_once(self, verb: str, path: str, body: Mapping[str, Any], **query: Any) -> tuple[int, Object]:
         """Like ask(), for requests such as evictions, to which 429 and 500 are answers that the caller has to see."""
-        return self._ask(verb, path, body, {}, JSON, busy=BUSY - {429, 500})
+        return self._ask(verb, path, body, query, JSON, busy=BUSY - {429, 500})
 
     def silence(self, seconds: float = CONNECT_SECONDS) -> str:
         """Return why the API server does not answer, or nothing if it does. Tries once. seconds: to connect."""
@@ -503,6 +514,8 @@ class Api:
                     retries=False,
                     timeout=urllib3.Timeout(connect=CONNECT_SECONDS, read=ANSWER_SECONDS),
                 )
+                if answer.status == 500 and UNTYPED in (message := _decoded(answer.data).get("message", "")):
+                    return 400, {"message": _schema_faults(message)}
                 if answer.status not in busy:
                     return answer.status, _decoded(answer.data, accept == TEXT)
                 retry_after = answer.headers.get("Retry-After")
@@ -533,6 +546,11 @@ def _error(request: Request, status: int, body: Mapping[str, Any]) -> ApiError:
     if status == 401:
         return ApiError(request, "authentication failed: the token or certificate is invalid or has expired", 401)
     return ApiError(request, message, status)
+
+
+def _schema_faults(message: str) -> str:
+    """Return the fields that do not fit a schema, without their values, which may be secret."""
+    return "; ".join(SCHEMA_FAULT.findall(message)) or "it does not fit the schema of its kind"
 
 
 def _decoded(data: bytes, whole: bool = False) -> Object:
