@@ -132,6 +132,10 @@
   order: sorted
   any_errors_fatal: true
   tasks:
+    - name: Apply the applications that come early
+      ansible.builtin.include_role: {name: plainkube.cluster.kube_applications, tasks_from: main, rolespec_validate: false}
+      vars: {__kube_applications_early: true}
+      when: __cluster_has_early_applications
     - name: Label the nodes and run CoreDNS
       ansible.builtin.import_role: {name: plainkube.cluster.dns, rolespec_validate: false, public: true}
 

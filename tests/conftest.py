@@ -53,6 +53,16 @@ def claim_file(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
         yield path
 
 
+@pytest.fixture(scope="module")
+def with_helm(tmp_path_factory):
+    """Put Helm on the path."""
+    from api_servers import helm_directory
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PATH", helm_directory(tmp_path_factory.mktemp("helm")), prepend=os.pathsep)
+        yield
+
+
 class WebServer:
     """Serves files on loopback, records requests, and can cut a response short."""
 

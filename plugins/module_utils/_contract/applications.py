@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
 
 SOURCES = ("manifests", "kustomize", "chart")
-OF_CHARTS = ("repository", "version", "values", "values_files")
+OF_CHARTS = ("repository", "version", "values", "values_files", "helm_release", "rollback", "username", "password")
 # Helm's limit for a release. It also leaves room for a prefix in a label.
 LONGEST_NAME = 53
 
@@ -48,6 +48,12 @@ def _faults_of(application: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if not isinstance(application.get("version", ""), str):
         yield "has a number as its version, which may have lost digits", "Put it in quotes."
     if "@" in str(application.get("repository")):
-        yield "has credentials in its repository", "Use helm registry login and an oci:// chart, or helm pull."
+        yield "has credentials in its repository", "Move them to username and password."
+    if bool(application.get("username")) != bool(application.get("password")):
+        yield "has only one of username and password", "Add the other."
+    if application.get("rollback") and application.get("helm_release") is False:
+        yield "cannot roll back, because it is no Helm release", "Remove rollback or helm_release."
+    if application.get("pod_security") and application.get("namespace", "default") == "default":
+        yield "would set the Pod Security level of the namespace default", "Give it a namespace of its own."
     if application.get("deadline", 0) < 0:
         yield "has a negative deadline", "Use 0 if the run should not wait."

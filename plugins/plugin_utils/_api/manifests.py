@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import Document, documents
@@ -15,6 +16,11 @@ NAMES = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata", "namespa
 
 def objects_in(files: Iterable[tuple[str, bytes | str]]) -> list[Object]:
     """Return the objects of files, each given as its name and its content. Raises FileError."""
+    return [thing.data for thing in documents_in(files)]
+
+
+def documents_in(files: Iterable[tuple[str, bytes | str]]) -> list[Document]:
+    """Like objects_in(), with the file and the lines of each object."""
     found: dict[Key, Document] = {}
     for source, content in files:
         for document in documents(content, source):
@@ -24,7 +30,21 @@ def objects_in(files: Iterable[tuple[str, bytes | str]]) -> list[Object]:
                 if first is not thing:
                     problem = f"{title(thing.data)} is defined twice (first in {first.source}, line {first.line})"
                     raise thing.error((), problem, "Remove one.")
-    return [thing.data for thing in found.values()]
+    return list(found.values())
+
+
+def line_named(document: Document, refusal: str) -> int:
+    """Return the line of the first field that a refusal of the API names, or else that of the object."""
+    field = re.search(r"\b(\w+(?:\.[^\s:]+)+|^\w+): ", refusal)
+    for index, name, word in re.findall(r'\[(\d+)\]|\[name="(.*?)"\]|([^.\[\]]+)', field[1] if field else ""):
+        step = int(index) if index else word
+        if name and isinstance(document.data, list):
+            names = [item.get("name") if isinstance(item, dict) else None for item in document.data]
+            step = names.index(name) if name in names else ""
+        if document.node.child(step) is None:
+            break
+        document = document.part(step)
+    return document.line
 
 
 def _expanded(document: Document) -> Iterator[Document]:

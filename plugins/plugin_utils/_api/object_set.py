@@ -79,7 +79,7 @@ class ObjectSet:
         replaces: the name of a set whose DaemonSets use the same host ports. Its pods are replaced node by node, and
         then its objects are removed. Raises PlainkubeError.
         """
-        self._resources |= objects.resources_of(wanted)
+        self.expect(wanted)
         kept = {key(thing) for thing in wanted}
         live = self._marked(self._name)
         former = [thing for thing in ([] if live else self._former(self._name)) if key(thing) not in kept]
@@ -93,7 +93,7 @@ class ObjectSet:
         applied: list[Object] = []
         for phase in objects.in_phases(wanted):
             now = self._apply(phase)
-            self._wait_for_definitions(now)
+            self.wait_for_definitions(now)
             applied += now
         if not self._check:
             replaced = self._hand_over(replaced, applied)
@@ -101,8 +101,12 @@ class ObjectSet:
         if not wanted and not self._check:
             self._remove_leftovers()
         if deadline and not self._check:
-            self._wait_for_pods(applied, deadline)
+            self.wait_for_pods(applied, deadline)
         return self.outcome
+
+    def expect(self, things: Iterable[Object]) -> None:
+        """Learn the kinds that these objects define, which the API may not serve yet."""
+        self._resources |= objects.resources_of(things)
 
     def _marked(self, name: str) -> list[Object]:
         """Return the objects of a set. Without a name, nothing is searched."""
@@ -162,7 +166,7 @@ class ObjectSet:
                 raise
             return [{"apiVersion": resource.api_version, "kind": kind, **thing} for thing in found]
 
-        return [thing for answer in self._together(find, queries) for thing in answer]
+        return [thing for answer in self.together(find, queries) for thing in answer]
 
     def _remove_leftovers(self) -> None:
         """Delete the pods that an interrupted replacement has left without a DaemonSet."""
@@ -173,14 +177,14 @@ class ObjectSet:
     def _apply(self, things: Sequence[Object]) -> list[Object]:
         """Apply objects in parallel and return the results."""
         applied = []
-        for thing, (before, after) in zip(things, self._together(self._apply_one, things)):
+        for thing, (before, after) in zip(things, self.together(self._apply_one, things)):
             if before is None:
                 self.outcome.created.append(after)
             elif before is after:
                 self.outcome.unchanged += 1
             else:
                 self.outcome.updated.append((before, after))
-            applied.append({**after, "kind": thing["kind"]})
+            applied.append({**after, "apiVersion": thing["apiVersion"], "kind": thing["kind"]})
         return applied
 
     def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
@@ -231,20 +235,22 @@ class ObjectSet:
             def remove(thing: Object) -> bool:
                 return self._api.delete(objects.identity(thing), dry_run=self._check)
 
-            gone = self._together(remove, phase)
+            gone = self.together(remove, phase)
             self.outcome.removed += [thing for thing, was_there in zip(phase, gone) if was_there]
 
-    def _wait_for_definitions(self, applied: Iterable[Object]) -> None:
+    def wait_for_definitions(self, applied: Iterable[Object]) -> None:
         """Wait until the API serves the kinds that were just defined."""
         if not self._check:
             definitions = [thing for thing in applied if thing["kind"] == "CustomResourceDefinition"]
             self._wait(definitions, objects.missing_service, ESTABLISHED_SECONDS)
 
-    def _wait_for_pods(self, applied: Iterable[Object], deadline: int) -> None:
-        workloads = [thing for thing in applied if thing["kind"] in ("DaemonSet", "Deployment", "StatefulSet")]
-        waiting = [thing for thing in workloads if objects.missing_pods(thing)]
+    def wait_for_pods(
+        self, applied: Iterable[Object], deadline: int, missing: Callable[[Object, int], str] = objects.missing_pods
+    ) -> None:
+        """Wait until the workloads among these objects are ready. Raises PlainkubeError."""
+        waiting = [thing for thing in applied if objects.has_pods(thing) and objects.missing_pods(thing)]
         lost = {key(thing): self._lost_pods(thing) for thing in waiting if thing["kind"] == "DaemonSet"}
-        self._wait(waiting, lambda thing: objects.missing_pods(thing, lost.get(key(thing), 0)), deadline)
+        self._wait(waiting, lambda thing: missing(thing, lost.get(key(thing), 0)), deadline)
 
     def _lost_pods(self, daemonset: Object) -> int:
         """Return how many of a DaemonSet's pods need no waiting, because their nodes are down."""
@@ -264,19 +270,19 @@ class ObjectSet:
         lines = [f"{title(thing)}: {missing(thing)} after {seconds} s" for thing in things]
         raise PlainkubeError(f"{'; '.join(lines)}. To see why, run: {objects.describe_command(things[0])}")
 
-    def _together(self, work: Callable[[Given], Gained], on: Iterable[Given]) -> list[Gained]:
+    def together(self, work: Callable[[Given], Gained], on: Iterable[Given]) -> list[Gained]:
         """Run work on all items in parallel. Raises PlainkubeError with all errors."""
         items = list(on)
         answers = self._api.at_the_same_time(work, items)
         errors = [(item, answer) for item, answer in zip(items, answers) if isinstance(answer, ApiError)]
         if errors:
             # If the server does not answer, report that once and not for each object.
-            lines = [_words(item, error) for item, error in errors if not isinstance(error, NotTried)]
+            lines = [refusal(item, error) for item, error in errors if not isinstance(error, NotTried)]
             raise PlainkubeError("\n".join(dict.fromkeys(lines)))
         return [answer for answer in answers if not isinstance(answer, ApiError)]
 
 
-def _words(item: object, error: ApiError) -> str:
+def refusal(item: object, error: ApiError) -> str:
     """Return which object the API refused, why, and what to do."""
     if isinstance(error, Unreachable):
         return (

@@ -53,10 +53,12 @@ REMOVABLE = (
 # Objects that others depend on come first. Removal uses the reverse order.
 FIRST = frozenset({"Namespace", "CustomResourceDefinition"})
 LAST = frozenset({"Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"})
+WITH_PODS = ("Deployment", "StatefulSet", "DaemonSet")
 LAST_ENDINGS = ("Binding", "WebhookConfiguration")
 
 # Metadata that the server adds and that only clutters a diff.
 UNREAD = ("uid", "creationTimestamp", "selfLink")
+FIX_THE_SOURCE = "Fix the value in the variable or template that it comes from."
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 
 Key = tuple[str, str, str, str]
@@ -102,7 +104,7 @@ def wanted(things: Iterable[Any], name: str) -> list[Object]:
         flat += (thing["items"] or []) if is_list(thing) else [thing]
     seen: set[Key] = set()
     for number, thing in enumerate(flat, start=1):
-        if not _is_object(thing):
+        if not is_object(thing):
             faults.append(f"Object {number} needs apiVersion, kind and metadata.name")
         elif key(thing) in seen:
             faults.append(f"{title(thing)} is defined twice: remove one")
@@ -118,7 +120,8 @@ def is_list(thing: Any) -> bool:
     return isinstance(thing, dict) and str(thing.get("kind")).endswith("List") and "items" in thing
 
 
-def _is_object(thing: Any) -> bool:
+def is_object(thing: Any) -> bool:
+    """Return whether this has an apiVersion, a kind and a name."""
     metadata = thing.get("metadata") if isinstance(thing, dict) else None
     return isinstance(metadata, dict) and all((thing.get("apiVersion"), thing.get("kind"), metadata.get("name")))
 
@@ -164,7 +167,8 @@ def is_part_of(thing: Mapping[str, Any], name: str) -> bool:
         return False
     return any(
         f"f:{PART_OF}" in entry.get("fieldsV1", {}).get("f:metadata", {}).get("f:labels", {})
-        for entry in _applied(thing)
+        for entry in thing["metadata"].get("managedFields") or ()
+        if entry.get("manager") == FIELD_MANAGER
     )
 
 
@@ -201,24 +205,44 @@ def lost_nodes(nodes: Iterable[Mapping[str, Any]]) -> set[str]:
     }
 
 
+def has_pods(thing: Mapping[str, Any]) -> bool:
+    """Return whether this is a workload that missing_pods() can judge."""
+    return thing["apiVersion"] == "apps/v1" and thing["kind"] in WITH_PODS
+
+
+def held_back(thing: Mapping[str, Any]) -> int:
+    """Return how many pods of a workload are out of date, but its controller will not replace them."""
+    spec, (desired, updated, _ready) = thing.get("spec", {}), _counts(thing)
+    strategy, outdated = spec.get("updateStrategy", {}), max(0, (desired or 0) - updated)
+    if strategy.get("type") == "OnDelete" or spec.get("paused"):
+        return outdated
+    return min(outdated, int(strategy.get("rollingUpdate", {}).get("partition", 0)))
+
+
+def _counts(thing: Mapping[str, Any]) -> tuple[int | None, int, int]:
+    """Return how many pods are wanted, up to date and ready."""
+    spec, status = thing.get("spec", {}), thing.get("status", {})
+    if thing["kind"] == "DaemonSet":
+        return (
+            status.get("desiredNumberScheduled"),
+            status.get("updatedNumberScheduled", 0),
+            status.get("numberReady", 0),
+        )
+    return spec.get("replicas", 1), status.get("updatedReplicas", 0), status.get("readyReplicas", 0)
+
+
 def missing_pods(thing: Mapping[str, Any], lost: int = 0) -> str:
     """Return which pods of a workload are not up to date and ready yet, empty if all are.
 
     lost: the number of pods that cannot become ready, because their nodes are down.
     """
-    spec, status = thing.get("spec", {}), thing.get("status", {})
-    if thing["kind"] == "DaemonSet":
-        desired, updated = status.get("desiredNumberScheduled"), status.get("updatedNumberScheduled", 0)
-        ready = status.get("numberReady", 0)
-    else:
-        desired, updated = spec.get("replicas", 1), status.get("updatedReplicas", 0)
-        ready = status.get("readyReplicas", 0)
+    status, (desired, updated, ready) = thing.get("status", {}), _counts(thing)
     if desired is None or status.get("observedGeneration", 0) < thing["metadata"].get("generation", 0):
         return "kube-controller-manager has not processed the change yet"
-    if min(updated, ready + lost) < desired:
+    if min(updated + held_back(thing), ready + lost) < desired:
         return f"{updated} of {desired} pods are up to date, {ready} are ready"
     # Old pods count as ready too. A rollout only ends the last of them when the new ones are ready.
-    return "old pods are still running" if status.get("replicas", 0) > updated else ""
+    return "old pods are still running" if status.get("replicas", 0) > updated + held_back(thing) else ""
 
 
 def unserved(ingresses: Iterable[Mapping[str, Any]], ended: Collection[str]) -> list[str]:
@@ -287,5 +311,5 @@ def remedy(status: int, reason: str) -> str:
     if status in (400, 422):
         if "immutable" in reason:
             return "Delete the object with kubectl and run this again."
-        return "Fix the value in the variable or template that it comes from."
+        return FIX_THE_SOURCE
     return ""

@@ -4,215 +4,224 @@
 
 from __future__ import annotations
 
-import json
-from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from functools import partial
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    Object,
-    Resource,
-    path_of,
-    title,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS, ObjectSet, Outcome
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.owners import claims_by_owner
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.rendering import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import (
+    applying,
+    helm,
+    history,
+    namespaces,
+    plan,
+    pruning,
+    releases,
+    rendering,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster, Refused
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.record import Record, kind_of, object_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import (
     Application,
     Capabilities,
     Files,
-    doubts,
-    rendered,
+    about,
 )
-
-# The kinds of objects that applications have had. Without it, every kind in the cluster would have to be searched.
-RECORD = {
-    "apiVersion": "v1",
-    "kind": "ConfigMap",
-    "metadata": {"name": "plainkube-applications", "namespace": "kube-system"},
-}
-
-Kinds = dict[str, Resource]
-
-
-@contextmanager
-def about(application: Application) -> Iterator[None]:
-    """Name the application in errors."""
-    try:
-        yield
-    except PlainkubeError as error:
-        raise PlainkubeError(f"Application {application['name']}: {error}") from error
-
-
-def apis_defined_by(things: Sequence[Object]) -> set[str]:
-    """Return what these CustomResourceDefinitions add to a chart's capabilities."""
-    return {name for api, kind in objects.resources_of(things) for name in (api, f"{api}/{kind}")}
-
-
-def render_all(applications: Sequence[Application], files: Files, capabilities: Capabilities) -> list[list[Object]]:
-    """Return the objects of each application. A chart knows the kinds that earlier applications define."""
-    found = []
-    for application in applications:
-        with about(application):
-            found.append(rendered(application, files, capabilities))
-        capabilities = capabilities._replace(apis=capabilities.apis | apis_defined_by(found[-1]))
-    return found
-
-
-def served_apis(api: Api) -> frozenset[str]:
-    """Return the groups and kinds that the API serves, as Helm names them. One request lists those of all groups."""
-    accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
-    found = set()
-    for group in (item for root in ("/api", "/apis") for item in (api.get(root, accept) or {}).get("items", ())):
-        for version in group["versions"]:
-            name = "/".join(filter(None, [group["metadata"].get("name"), version["version"]]))
-            kinds = (resource.get("responseKind", {}).get("kind") for resource in version.get("resources", ()))
-            found |= {name, *(f"{name}/{kind}" for kind in kinds if kind)}
-    return frozenset(found)
 
 
 class Deployment:
-    """One run over all applications. kept: what it has not pruned, and why."""
+    """One run over the applications."""
 
-    def __init__(self, api: Api, files: Files, check: bool) -> None:
-        self._api, self._files, self._check = api, files, check
-        self._set = ObjectSet(api, "", check)
-        self._kinds: Kinds = {}
-        self.kept: list[str] = []
+    def __init__(self, cluster: Cluster, kubeconfig: str, files: Files, kubernetes: str, is_held: bool = False) -> None:
+        """is_held: the cluster is a twin, which gets its record from the other cluster."""
+        self._cluster, self._files, self._kubernetes = cluster, files, kubernetes
+        self._helm = helm.Connection(cluster.api, kubeconfig)
+        self._record = Record(cluster.api, read_only=cluster.check or is_held)
+        # By application: the objects that it has, and either what its source has or its release.
+        self._wanted: dict[str, list[Object]] = {}
+        self._sources: dict[str, list[Object]] = {}
+        self._releases: dict[str, releases.Release] = {}
+        self._live = self._labelled()
 
-    def converge(self, applications: Sequence[Application], contents: Sequence[list[Object]]) -> Outcome:
-        """Apply, wait and prune. contents: the objects of each application. Raises PlainkubeError."""
-        defined = objects.resources_of(thing for things in contents for thing in things)
-        steps = {}
-        for application, things in zip(applications, contents):
-            with about(application):
-                namespace = application["namespace"]
-                placed = [plan.placed(thing, self._resource(thing, defined), namespace) for thing in things]
-                steps[application["name"]] = plan.steps(placed, application["name"], namespace)
-        wanted = {name: [thing for step in own for thing in step] for name, own in steps.items()}
-        recorded = self._recorded()
-        searched = {**recorded, **self._kinds}
-        live = self._labelled(searched)
-        keys = {objects.key(thing) for things in wanted.values() for thing in things}
-        unwanted = [thing for thing in live if _is_ours(thing) and objects.key(thing) not in keys]
-        deleted = self._deletable(unwanted)
-        if refusals := [*plan.conflicts(wanted, live), *self._doubts(applications, deleted)]:
+    def converge(self, applications: Sequence[Application], early: bool = False) -> None:
+        """Apply, wait and prune. early: these are not all, and their pods may not run yet. Raises PlainkubeError."""
+        with ExitStack() as charts:
+            self._prepare(applications, charts)
+            for application in applications:
+                with self._about(application):
+                    self._apply(application, early)
+        if not early:
+            self._prune()
+            namespaces.remove_other_levels(self._cluster, namespaces.levels(applications))
+
+    def _prepare(self, applications: Sequence[Application], charts: ExitStack) -> None:
+        """Read and check all sources, without a change to the cluster."""
+        for application in applications:
+            with self._about(application):
+                if self._is_release(application):
+                    chart = charts.enter_context(Chart(application, self._files))
+                    release = self._releases[application["name"]] = releases.Release(self._cluster, self._helm, chart)
+                    self._wanted[release.name] = release.things
+        plain = [one for one in applications if one["name"] not in self._releases]
+        contents = rendering.render_all(plain, self._files, self._capabilities())
+        declared = self._cluster.placed((one for own in contents for one in own if one["kind"] in objects.SHARED), "")
+        levels = [namespaces.named(one["namespace"], one.get("pod_security", "")) for one in applications]
+        namespaces.shared([*declared, *levels])
+        shared = namespaces.shared(declared)
+        self._cluster.objects.expect(declared)
+        for application, things in zip(plain, contents, strict=True):
+            with self._about(application):
+                placed = self._cluster.placed(things, application["namespace"])
+                self._sources[application["name"]] = [shared.get(key(thing), thing) for thing in placed]
+                self._steps(application)
+                applying.require_schema(self._cluster, self._wanted[application["name"]])
+        self._live = self._labelled()
+        if refusals := [*plan.conflicts(self._wanted, self._live), *self._doubts(plain)]:
             raise PlainkubeError("\n".join(["No application was changed.", *refusals]))
-        copies = {objects.key(thing) for thing in live if objects.TWIN_COPY in thing["metadata"]["labels"]}
+
+    @contextmanager
+    def _about(self, application: Application) -> Iterator[None]:
+        """Name the application in errors, and the file and line of a refused object."""
+        with about(application["name"]):
+            try:
+                yield
+            except Refused as error:
+                raise PlainkubeError(error.located(partial(rendering.place_of, application, self._files))) from error
+
+    def _capabilities(self) -> Capabilities:
+        return Capabilities(self._kubernetes, rendering.served_apis(self._cluster.api))
+
+    def _applied_for(self, name: str) -> list[Object]:
+        return [thing for thing in self._live if plan.is_labelled(thing) and plan.application_of(thing) == name]
+
+    def _is_release(self, application: Application) -> bool:
+        wish = application.get("helm_release", True if _id(application) in self._record.releases else None)
+        if not application.get("chart") or wish is False or (wish is None and self._applied_for(application["name"])):
+            return False
+        if helm.version() >= helm.OLDEST:
+            return True
+        needed = f"a release needs Helm {'.'.join(map(str, helm.OLDEST))} or newer on the controller"
+        if wish:
+            raise PlainkubeError(needed)
+        self._cluster.notes.append(f"Application {application['name']}: its chart is only rendered, because {needed}.")
+        return False
+
+    def _steps(self, application: Application) -> list[list[Object]]:
+        """Return an application's steps, with the kinds that the API serves by now, and note what it has."""
+        name = application["name"]
+        steps = plan.steps(self._cluster.placed(self._sources[name], application["namespace"]), name)
+        self._wanted[name] = [thing for step in steps for thing in step]
+        for thing in self._wanted[name]:
+            if thing["kind"] not in objects.SHARED and (resource := self._cluster.objects.resource(thing)):
+                self._record.kinds[kind_of(thing)] = resource
+        return steps
+
+    def _apply(self, application: Application, early: bool) -> None:
+        name, home = application["name"], namespaces.named(application["namespace"])
+        declared = [thing for thing in self._sources.get(name, ()) if key(thing) == key(home)]
+        self._cluster.apply(declared or [home])
+        if application.get("pod_security"):
+            namespaces.set_level(self._cluster, application["namespace"], application["pod_security"])
+        if name in self._releases:
+            self._apply_release(application, early)
+            return
+        steps, leaving = self._steps(application), self._leaving(name)
         # First, so that the next run finds what an interrupted one has created.
-        self._record(searched, recorded)
-        for application in applications:
-            with about(application):
-                for step in steps[application["name"]]:
-                    things = [plan.adopted(thing) if objects.key(thing) in copies else thing for thing in step]
-                    self._apply(things, application["deadline"])
-        # A claim may have got its owner meanwhile.
-        deleted = self._deletable(deleted)
-        self._prune(deleted, searched)
-        left = {_kind_of(thing): searched[_kind_of(thing)] for thing in unwanted if thing not in deleted}
-        self._record({**left, **self._kinds}, searched)
-        return self._set.outcome
+        self._record.save()
+        copies = {key(thing) for thing in self._live if objects.TWIN_COPY in thing["metadata"]["labels"]}
+        for step in steps:
+            things = [plan.adopted(one) if key(one) in copies else one for one in step if key(one) != key(home)]
+            is_awaited = not early or step is not steps[-1]
+            applying.apply(self._cluster, things, leaving, application["deadline"] if is_awaited else 0)
 
-    def _deletable(self, unwanted: Sequence[Object]) -> list[Object]:
-        """Return those of these objects that may be deleted, and note why the others stay."""
-        inherited = Counter(plan.application_of(thing) for thing in unwanted if plan.is_inherited(thing))
-        self.kept += [
-            f"Application {name}: this former twin keeps {number_of(count, 'recovered object')} that the inventory "
-            f"does not have. Add to plainkube_applications what you need, and delete the rest with kubectl. Labels: "
-            f"{objects.PART_OF}={plan.PREFIX}{name},{objects.TWIN_COPY},!{plan.ADOPTED}"
-            for name, count in sorted(inherited.items())
-        ]
-        own, found = [thing for thing in unwanted if not plan.is_inherited(thing)], []
-        listed = self._api.list_metadata(RESOURCES["PersistentVolumeClaim"].path()) if own else ()
-        claims = claims_by_owner(listed, self._owner)
-        for thing in own:
-            if reason := plan.reason_to_keep(thing, claims):
-                self.kept.append(f"{title(thing)} is in no application, but stays: {reason}. Delete it with kubectl.")
-            else:
-                found.append(thing)
-        return found
+    def _apply_release(self, application: Application, early: bool) -> None:
+        release, record = self._releases[application["name"]], self._record
 
-    def _owner(self, reference: Object, namespace: str) -> Object | None:
-        resource = self._set.resource(reference)
-        return self._api.get(resource.path(namespace, reference["name"])) if resource else None
+        def claim(things: Sequence[Object], live: Collection[Object]) -> set[Key]:
+            self._wanted.pop(release.name)
+            others = self._keys()
+            self._wanted[release.name] = list(things)
+            if conflicts := plan.conflicts(self._wanted, live):
+                raise PlainkubeError("\n".join(conflicts))
+            return others
 
-    def _doubts(self, applications: Sequence[Application], deleted: Sequence[Object]) -> Iterator[str]:
-        for application in applications:
-            if leaving := [thing for thing in deleted if plan.application_of(thing) == application["name"]]:
-                yield from doubts(application, self._files, leaving)
+        is_inherited = record.releases.setdefault(_id(application), record.cluster) != record.cluster
+        record.save()
+        was_rendered = any(thing["kind"] not in plan.WITH_DATA for thing in self._applied_for(release.name))
+        release.converge(releases.Circumstances(self._capabilities, claim, was_rendered, is_inherited, not early))
+        record.releases[_id(application)] = record.cluster
 
-    def _resource(self, thing: Object, defined: Mapping[tuple[str, str], Resource]) -> Resource | None:
-        resource = defined.get((thing["apiVersion"], thing["kind"])) or self._set.resource(thing)
-        if resource and thing["kind"] not in objects.SHARED:
-            self._kinds[_kind_of(thing)] = resource
-        return resource
+    def _keys(self) -> set[Key]:
+        """Return what the applications have. Pods may use what a hook has left, such as a Secret."""
+        hooks = [hook for release in self._releases.values() for hook in release.hooks if not plan.is_temporary(hook)]
+        return {key(thing) for things in (hooks, *self._wanted.values()) for thing in things}
 
-    def _recorded(self) -> Kinds:
-        stored = json.loads(((self._api.get(path_of(RECORD)) or {}).get("data") or {}).get("kinds", "{}"))
-        return {kind: Resource(kind.rpartition("/")[0], *rest) for kind, rest in stored.items()}
-
-    def _record(self, kinds: Kinds, before: Kinds) -> None:
-        if kinds != before and not self._check:
-            stored = {kind: [resource.plural, resource.namespaced] for kind, resource in sorted(kinds.items())}
-            self._api.apply({**RECORD, "data": {"kinds": json.dumps(stored)}}, objects.FIELD_MANAGER, force=True)
-
-    def _labelled(self, kinds: Kinds) -> list[Object]:
-        """Return the metadata of the objects of these kinds that belong to any set."""
-        served = {kind: resource for kind, resource in kinds.items() if self._set.resource(_object_of(kind))}
+    def _labelled(self) -> list[Object]:
+        """Return the metadata of the objects that belong to any set, of the kinds that applications have had."""
         return [
-            {**_object_of(kind), "metadata": thing["metadata"]}
-            for kind, resource in served.items()
-            for thing in self._api.list_metadata(resource.path(), labelSelector=objects.PART_OF)
+            {**object_of(kind), "metadata": thing["metadata"]}
+            for kind, resource in self._record.kinds.items()
+            for thing in self._cluster.listed(resource, objects.PART_OF)
         ]
 
-    def _apply(self, step: list[Object], deadline: int) -> None:
-        jobs = list(filter(plan.is_job, step))
-        for job in jobs:
-            live = self._api.get(path_of(job))
-            if live and plan.must_run_again(job, live):
-                self._api.delete(objects.identity(live), dry_run=self._check)
-                if self._check:
-                    self._set.outcome.created.append(job)
-                    step = [thing for thing in step if thing is not job]
-        self._set.converge(step, deadline)
-        for job in jobs if deadline and not self._check else ():
-            if missing := wait_for(partial(self._unfinished, job), deadline, POLL_SECONDS):
-                command = objects.describe_command(job)
-                raise PlainkubeError(f"{title(job)}: {missing} after {deadline} s. To see why, run: {command}")
+    def _leaving(self, name: str) -> list[Object]:
+        """Return the objects that have left an application, and will be deleted."""
+        keys = self._keys()
+        unwanted = [one for one in self._applied_for(name) if key(one) not in keys and not plan.is_inherited(one)]
+        kept = pruning.reasons_to_keep(self._cluster, unwanted)
+        return [thing for thing in unwanted if key(thing) not in kept]
 
-    def _unfinished(self, job: Object) -> str:
-        return plan.unfinished(self._api.get(path_of(job)) or job)
+    def _doubts(self, applications: Sequence[Application]) -> Iterator[str]:
+        for application in applications:
+            if leaving := self._leaving(application["name"]):
+                yield from rendering.doubts(application, self._files, leaving)
 
-    def _prune(self, unwanted: Sequence[Object], kinds: Kinds) -> None:
-        # Custom resources go first: their finalizers need the controller that may be removed too.
-        custom = [thing for thing in unwanted if thing["kind"] not in RESOURCES]
-        phases = objects.in_phases(thing for thing in unwanted if thing["kind"] in RESOURCES)
-        for thing in [*custom, *(thing for phase in reversed(phases) for thing in phase)]:
-            resource, metadata = kinds[_kind_of(thing)], thing["metadata"]
-            path = resource.path(metadata.get("namespace", ""), metadata["name"])
-            if "deletionTimestamp" not in metadata and self._api.delete(
-                objects.identity(thing), self._check, path=path
-            ):
-                self._set.outcome.removed.append(thing)
+    def _prune(self) -> None:
+        cluster, record, keys = self._cluster, self._record, self._keys()
+        labelled = list(filter(plan.is_labelled, self._labelled()))
+        unwanted = [thing for thing in labelled if key(thing) not in keys]
+        cluster.notes += _inheritance(list(filter(plan.is_inherited, unwanted)))
+        deleted = pruning.deletable(cluster, [thing for thing in unwanted if not plan.is_inherited(thing)])
+        pruning.delete_custom(cluster, deleted)
+        self._remove_releases(keys)
+        pruning.delete(cluster, deleted)
+        left = {kind_of(thing) for thing in labelled if thing not in deleted}
+        record.kinds = {kind: resource for kind, resource in record.kinds.items() if kind in left}
+        record.save()
+
+    def _remove_releases(self, keys: Collection[Key]) -> None:
+        cluster, record = self._cluster, self._record
+        listed = {f"{one.namespace}/{one.name}": record.cluster for one in self._releases.values()}
+        inherited = {}
+        for release, owner in [item for item in reversed(record.releases.items()) if item[0] not in listed]:
+            namespace, name = release.split("/")
+            if owner == record.cluster:
+                with about(name):
+                    releases.remove(cluster, self._helm, namespace, name, keys)
+            elif history.read(cluster, namespace, name):
+                inherited[release] = owner
+                cluster.notes.append(
+                    f"Application {name}: this former twin keeps its recovered release in the namespace {namespace}, "
+                    "which the inventory does not have. Add it to plainkube_applications."
+                )
+        record.releases = {**dict(reversed(inherited.items())), **listed}
 
 
-def _is_ours(thing: Object) -> bool:
-    label = thing["metadata"]["labels"][objects.PART_OF]
-    return bool(label.startswith(plan.PREFIX)) and objects.is_part_of(thing, label)
+def _id(application: Application) -> str:
+    return f"{application['namespace']}/{application['name']}"
 
 
-def _kind_of(thing: Object) -> str:
-    return f"{thing['apiVersion']}/{thing['kind']}"
-
-
-def _object_of(kind: str) -> Object:
-    api_version, _slash, name = kind.rpartition("/")
-    return {"apiVersion": api_version, "kind": name}
+def _inheritance(things: Sequence[Object]) -> Iterator[str]:
+    for name in sorted(set(map(plan.application_of, things))):
+        own = [thing for thing in things if plan.application_of(thing) == name]
+        kinds = ",".join(sorted({f"{thing['kind'].lower()}.{key(thing)[0]}".rstrip(".") for thing in own}))
+        yield (
+            f"Application {name}: this former twin keeps {number_of(len(own), 'recovered object')} that the inventory "
+            "does not have. Add to plainkube_applications what you need, and delete the rest. To list them, run: "
+            f"kubectl get {kinds} -A -l '{objects.PART_OF}={plan.PREFIX}{name},{objects.TWIN_COPY},!{plan.ADOPTED}'"
+        )

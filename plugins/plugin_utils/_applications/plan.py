@@ -6,20 +6,35 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, Resource, title
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import VOLATILE, Object, Resource, title
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 
 # The sets of applications begin with this, and those of the collection do not.
 PREFIX = "app."
 DIGEST = "plainkube.io/job-digest"
 HOOK, WEIGHT, POLICY = "helm.sh/hook", "helm.sh/hook-weight", "helm.sh/resource-policy"
-# Each run is an installation or an upgrade. Hooks for tests, rollbacks and deletions never apply.
+# For a rendered chart, each run is an installation or an upgrade.
+# Hooks for tests, rollbacks and deletions never apply.
 HOOKS = {"pre-install": -1, "pre-upgrade": -1, "post-install": 1, "post-upgrade": 1}
 ADOPTED = f"{objects.TWIN_COPY}-adopted"
+# An exported manifest has them.
+OF_SERVER = (*VOLATILE, *objects.UNREAD)
+# Refusals that end when the application's webhook runs, and when an object that has left it is deleted.
+NO_WEBHOOK = re.compile("failed calling webhook|conversion webhook for")
+TAKEN = re.compile("already (allocated|defined)")
+BUILT_IN_GROUPS = (
+    "admissionregistration",
+    "apiregistration",
+    "networking",
+    "rbac.authorization",
+    "scheduling",
+    "storage",
+)
 WITH_DATA = ("PersistentVolume", "PersistentVolumeClaim")
 
 
@@ -27,20 +42,27 @@ def _annotations(thing: Mapping[str, Any]) -> dict[str, Any]:
     return thing["metadata"].get("annotations") or {}
 
 
+def hook_events(thing: Object) -> set[str]:
+    """Return the occasions on which Helm creates an object. An ordinary one has none."""
+    return {event.strip() for event in str(_annotations(thing).get(HOOK, "")).split(",")} - {""}
+
+
+def is_temporary(hook: Object) -> bool:
+    """Return whether Helm deletes a hook when it has run."""
+    return "hook-succeeded" in str(_annotations(hook).get(f"{HOOK}-delete-policy"))
+
+
 def placed(thing: Object, resource: Resource | None, namespace: str) -> Object:
     """Return an object with a namespace if its kind has one, and else without. resource: None for an unknown kind."""
-    metadata = {name: value for name, value in thing["metadata"].items() if name != "namespace"}
+    metadata = {name: value for name, value in thing["metadata"].items() if name not in ("namespace", *OF_SERVER)}
     if resource is None or resource.namespaced:
         metadata["namespace"] = thing["metadata"].get("namespace") or namespace
     return {**thing, "metadata": metadata}
 
 
-def steps(things: Iterable[Object], name: str, namespace: str) -> list[list[Object]]:
+def steps(things: Iterable[Object], name: str) -> list[list[Object]]:
     """Return the labelled objects in steps, each of which must be ready before the next. Raises PlainkubeError."""
     listed = [_lasting(thing) if is_job(thing) else thing for thing in things]
-    home = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
-    if objects.key(home) not in map(objects.key, listed):
-        listed.append(home)
     by_rank: dict[tuple[int, int], list[Object]] = {}
     for thing in objects.wanted(listed, PREFIX + name):
         if rank := _rank(thing):
@@ -55,7 +77,7 @@ def _rank(thing: Object) -> tuple[int, int] | None:
     notes = _annotations(thing)
     if HOOK not in notes:
         return 0, 0
-    times = [HOOKS[hook.strip()] for hook in str(notes[HOOK]).split(",") if hook.strip() in HOOKS]
+    times = [HOOKS[event] for event in hook_events(thing) if event in HOOKS]
     try:
         return (min(times), int(notes.get(WEIGHT, 0))) if times else None
     except ValueError:
@@ -65,6 +87,12 @@ def _rank(thing: Object) -> tuple[int, int] | None:
 def is_job(thing: Mapping[str, Any]) -> bool:
     """Return whether this is a Job of Kubernetes, and no custom kind with that name."""
     return objects.key(thing)[:2] == ("batch", "Job")
+
+
+def is_built_in(thing: Object) -> bool:
+    """Return whether this is one of the usual kinds of Kubernetes, whose schema no application changes."""
+    group = objects.key(thing)[0]
+    return "." not in group or group.removesuffix(".k8s.io") in BUILT_IN_GROUPS
 
 
 def _lasting(job: Object) -> Object:
@@ -83,7 +111,12 @@ def _condition(job: Mapping[str, Any], kind: str) -> Mapping[str, Any]:
 def must_run_again(wanted: Object, live: Object) -> bool:
     """Return whether one of our Jobs has failed or changed. A Job cannot be updated, only replaced."""
     digest = _annotations(live).get(DIGEST)
-    return bool(digest) and (digest != _annotations(wanted)[DIGEST] or bool(_condition(live, "Failed")))
+    return bool(digest) and (digest != _annotations(wanted)[DIGEST] or has_failed(live))
+
+
+def has_failed(thing: Object) -> bool:
+    """Return whether this is a Job that has failed."""
+    return is_job(thing) and bool(_condition(thing, "Failed"))
 
 
 def unfinished(job: Object) -> str:
@@ -105,6 +138,12 @@ def is_inherited(thing: Object) -> bool:
     return objects.TWIN_COPY in thing["metadata"]["labels"] and ADOPTED not in thing["metadata"]["labels"]
 
 
+def is_labelled(thing: Object) -> bool:
+    """Return whether a stored object was applied for an application that is no release."""
+    label = str((thing["metadata"].get("labels") or {}).get(objects.PART_OF))
+    return label.startswith(PREFIX) and objects.is_part_of(thing, label)
+
+
 def application_of(thing: Object) -> str:
     """Return the name of the application that has applied an object."""
     return str(thing["metadata"]["labels"][objects.PART_OF]).removeprefix(PREFIX)
@@ -112,7 +151,7 @@ def application_of(thing: Object) -> str:
 
 def reason_to_keep(thing: Object, claims: Mapping[str, Object]) -> str:
     """Return why an object that is no longer wanted is not deleted, or nothing. claims: by their owners."""
-    if thing["kind"] in WITH_DATA:
+    if thing["kind"] in (*WITH_DATA, *objects.SHARED):
         return "it may hold data"
     if _annotations(thing).get(POLICY) == "keep":
         return f"it has the annotation {POLICY}"
@@ -130,3 +169,10 @@ def conflicts(wanted: Mapping[str, Sequence[Object]], live: Iterable[Object]) ->
             if (owner := owners.setdefault(objects.key(thing), name)) != name:
                 found.append(f"{title(thing)} belongs to both {owner} and {name}. Remove it from {name}.")
     return found
+
+
+def predecessors(refusal: str, leaving: Iterable[Object]) -> list[Object]:
+    """Return the objects that are to be deleted, and may have the port or the host name that a refusal is about."""
+    taken = TAKEN.search(refusal)
+    kind = {"allocated": "Service", "defined": "Ingress"}[taken[1]] if taken else ""
+    return [thing for thing in leaving if thing["kind"] == kind]

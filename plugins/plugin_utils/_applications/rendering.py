@@ -5,79 +5,64 @@
 from __future__ import annotations
 
 import contextlib
-import json
-import shutil
-import tempfile
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import decoded
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.applications import is_remote
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.manifests import objects_in
-
-Application = Mapping[str, Any]
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import Document
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, Object, title
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.manifests import (
+    documents_in,
+    line_named,
+    objects_in,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import key, resources_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.releases import summary
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import (
+    SECONDS,
+    Application,
+    Capabilities,
+    Files,
+    about,
+    is_installed,
+)
 
 SUFFIXES = (".json", ".yaml", ".yml")
-SECONDS = 300
-
-
-class Capabilities(NamedTuple):
-    """What a chart may ask about the cluster. apis: group/version, and group/version/Kind."""
-
-    kubernetes: str
-    apis: frozenset[str]
-
-
-class Files(NamedTuple):
-    """The user's files. bases: where relative paths begin, in order. read: returns a file's content, decrypted."""
-
-    bases: Sequence[str]
-    read: Callable[[str], bytes | str]
-
-    def find(self, given: str) -> Path:
-        """Return the path of a file or directory. Raises PlainkubeError."""
-        places = list(dict.fromkeys(Path(base, Path(given).expanduser()).absolute() for base in self.bases))
-        for place in places:
-            if place.exists():
-                return place
-        raise PlainkubeError(f"{' or '.join(map(str, places))} does not exist on the controller")
 
 
 def check(application: Application, files: Files) -> None:
-    """Raise PlainkubeError if a file or program is missing, or a manifest is wrong. Uses no network."""
+    """Raise PlainkubeError if a file or program is missing, or a file is wrong. Uses no network."""
     if application.get("manifests"):
         _of_manifests(application["manifests"], files)
     elif application.get("kustomize"):
         _kustomize(application, files)
     else:
-        _helm(application, files)
-        _values(application, files)
+        Chart(application, files)
 
 
 def rendered(application: Application, files: Files, capabilities: Capabilities) -> list[Object]:
     """Return the objects of an application. Raises PlainkubeError."""
     if application.get("manifests"):
-        things = _of_manifests(application["manifests"], files)
+        things = [document.data for document in _of_manifests(application["manifests"], files)]
     elif application.get("kustomize"):
-        things = _printed_by(_kustomize(application, files))
+        things = _of_kustomization(application, files)
     else:
-        things = _of_chart(application, files, capabilities)
+        with Chart(application, files) as chart:
+            things = _of_chart(chart, capabilities)
     if not things:
         raise PlainkubeError("it has no objects. To remove all of them, remove the application")
     return things
 
 
-def _of_manifests(given: Iterable[str], files: Files) -> list[Object]:
+def _of_manifests(given: Iterable[str], files: Files) -> list[Document]:
     places = [files.find(name) for name in given]
-    things = _read([path for place in places for path in _manifests_at(place)], files)
+    found = documents_in((str(path), files.read(str(path))) for place in places for path in _manifests_at(place))
     for place in places:
-        if not place.is_dir() and not _read([place], files):
+        if not place.is_dir() and str(place) not in {document.source for document in found}:
             raise PlainkubeError(f"{place} has no objects. If that is intended, remove it from manifests")
-    return things
+    return found
 
 
 def _read(paths: Iterable[Path], files: Files) -> list[Object]:
@@ -120,62 +105,77 @@ def _manifests_at(place: Path) -> Iterator[Path]:
     yield from paths
 
 
-def _is_installed(program: str) -> bool:
-    return shutil.which(program, path=commands.search_path()) is not None
-
-
 def _kustomize(application: Application, files: Files) -> list[str]:
     directory = str(files.find(application["kustomize"]))
     for command in (["kustomize", "build"], ["kubectl", "kustomize"]):
-        if _is_installed(command[0]):
+        if is_installed(command[0]):
             return [*command, directory]
     raise PlainkubeError("neither kustomize nor kubectl is installed on the controller")
 
 
-def _helm(application: Application, files: Files) -> list[str]:
-    if not _is_installed("helm"):
-        raise PlainkubeError("helm is not installed on the controller")
-    chart = application["chart"] if is_remote(application) else str(files.find(application["chart"]))
-    options = {"namespace": "namespace", "repo": "repository", "version": "version"}
-    given = [f"--{option}={application[key]}" for option, key in options.items() if key in application]
-    return ["helm", "template", *given, "--include-crds", "--skip-tests", "--", application["name"], chart]
+def _of_kustomization(application: Application, files: Files) -> list[Object]:
+    command = _kustomize(application, files)
+    done = commands.run(command, SECONDS)
+    if done.rc:
+        raise PlainkubeError(f"{command[0]} failed: {' '.join(done.stderr.split())}")
+    return objects_in([(f"the output of {command[0]}", done.stdout)])
 
 
-def _values(application: Application, files: Files) -> list[str]:
-    """Return the texts with a chart's values. Later ones take precedence."""
-    paths = [str(files.find(name)) for name in application.get("values_files", ())]
-    inline = json.dumps(application.get("values", {}), default=str, ensure_ascii=False)
-    return [*(decoded(files.read(path), path) for path in paths), inline]
-
-
-def _of_chart(application: Application, files: Files, capabilities: Capabilities) -> list[Object]:
-    program, verb, *rest = _helm(application, files)
-    options = [f"--kube-version={capabilities.kubernetes}", f"--api-versions={','.join(sorted(capabilities.apis))}"]
-    # Values may be secret, so they are no arguments. Only this user can enter the directory.
-    with tempfile.TemporaryDirectory() as directory:
-        for number, text in enumerate(_values(application, files), start=1):
-            path = Path(directory, f"values-{number}.yaml")
-            path.write_text(text, encoding="utf-8")
-            options.append(f"--values={path}")
-        first, second = (_printed_by([program, verb, *options, *rest]) for _time in range(2))
+def _of_chart(chart: Chart, capabilities: Capabilities) -> list[Object]:
+    first, second = (objects_in([("the output of helm", chart.rendered(capabilities))]) for _time in range(2))
     if changing := [title(thing) for thing in first if thing not in second]:
         raise PlainkubeError(
             f"the chart renders {', '.join(changing)} differently each time, so every run would replace its passwords "
-            "or certificates. Give it fixed ones, or a Secret that exists, in its values"
+            "or certificates. Set helm_release: true, or give it fixed ones in its values"
         )
     return first
 
 
-def _printed_by(command: Sequence[str]) -> list[Object]:
-    done = commands.run(command, SECONDS)
-    if done.rc:
-        raise PlainkubeError(f"{command[0]} failed: {' '.join(done.stderr.split())}")
-    return objects_in([(f"the output of {command[0]}", _without_download(done.stdout))])
+def place_of(application: Application, files: Files, thing: Object, refusal: str) -> str:
+    """Return the file and line that a refusal of the API is about, or nothing if the object has no manifest."""
+    for document in _of_manifests(application.get("manifests") or (), files):
+        group, kind, namespace, name = key(document.data)
+        if key(thing) in ((group, kind, namespace or application["namespace"], name), (group, kind, "", name)):
+            return f"{document.source}: line {line_named(document, refusal)}: "
+    return ""
 
 
-def _without_download(text: str) -> str:
-    """Return Helm's output without the lines with which it reports a download from an OCI registry."""
-    lines = text.splitlines(keepends=True)
-    while lines and lines[0].startswith(("Pulled: ", "Digest: ")):
-        del lines[0]
-    return "".join(lines)
+def apis_defined_by(things: Sequence[Object]) -> set[str]:
+    """Return what these CustomResourceDefinitions add to a chart's capabilities."""
+    return {name for api, kind in resources_of(things) for name in (api, f"{api}/{kind}")}
+
+
+def render_all(applications: Sequence[Application], files: Files, capabilities: Capabilities) -> list[list[Object]]:
+    """Return the objects of each application. A chart knows the kinds that earlier applications define."""
+    found = []
+    for application in applications:
+        with about(application["name"]):
+            found.append(rendered(application, files, capabilities))
+        capabilities = capabilities._replace(apis=capabilities.apis | apis_defined_by(found[-1]))
+    return found
+
+
+def served_apis(api: Api) -> frozenset[str]:
+    """Return the groups and kinds that the API serves, as Helm names them. One request lists those of all groups."""
+    accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
+    found = set()
+    for group in (item for root in ("/api", "/apis") for item in (api.get(root, accept) or {}).get("items", ())):
+        for version in group["versions"]:
+            name = "/".join(filter(None, [group["metadata"].get("name"), version["version"]]))
+            kinds = (resource.get("responseKind", {}).get("kind") for resource in version.get("resources", ()))
+            found |= {name, *(f"{name}/{kind}" for kind in kinds if kind)}
+    return frozenset(found)
+
+
+def foreseen(applications: Sequence[Application], files: Files, kubernetes: str) -> list[Object]:
+    """Return what the applications would create in a cluster that does not exist yet. Raises PlainkubeError."""
+    plain = [one for one in applications if not one.get("chart") or one.get("helm_release") is False]
+    found = [
+        thing for things in render_all(plain, files, Capabilities(kubernetes, frozenset(["v1"]))) for thing in things
+    ]
+    for application in (one for one in applications if one not in plain):
+        # It is not rendered, because it may look something up.
+        with about(application["name"]), Chart(application, files) as chart:
+            chart.fetch()
+        found.append(summary(application["namespace"], application["name"]))
+    return found

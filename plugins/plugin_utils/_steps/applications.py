@@ -4,25 +4,31 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import Outcome
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import rendering
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.deployment import (
     Deployment,
-    about,
-    render_all,
-    served_apis,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import Files, about
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import record
 
 DEFAULTS = {"namespace": "default", "deadline": 300}
+TYPES: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("name", "namespace"), str),
+    **dict.fromkeys(("early", "helm_release", "rollback"), boolean),
+    "deadline": int,
+}
 
 
 def run(
@@ -32,27 +38,34 @@ def run(
     kubernetes_version: str = "",
     kubeconfig: PathName | None = None,
     twin: bool = False,
+    early: bool = False,
 ) -> Result:
-    """Apply the applications. Without a kubeconfig, only check their files."""
+    """Apply the applications, or only those that come early. Without a kubeconfig, only check their files."""
     check = task.check_mode
-    applications = [{**DEFAULTS, **given, "name": str(given["name"])} for given in applications]
+    applications = [one for one in map(_complete, applications) if one.get("early") or not early]
     bases = [task.variables.get("inventory_dir"), task.variables["playbook_dir"], Path.cwd()]
-    files = rendering.Files([str(base) for base in bases if base], lambda path: content_of(task.loader, path, path))
+    files = Files([str(base) for base in bases if base], lambda path: content_of(task.loader, path, path))
     if not kubeconfig:
         for application in applications:
-            with about(application):
+            with about(application["name"]):
                 rendering.check(application, files)
         return {"changed": False}
     with connect(kubeconfig, check, task.login()) as api:
         known = record.read(api) if api else record.Record()
-        if known.state != record.ACTIVE and (known.state or twin):
+        is_held = known.state != record.ACTIVE and bool(known.state or twin)
+        if is_held and not early:
             return {"changed": False, "skipped": True, "msg": "A twin runs no applications until it is activated."}
-        apis = served_apis(api) if api else frozenset(["v1"])
-        contents = render_all(applications, files, rendering.Capabilities(kubernetes_version, apis))
         if api is None:
-            return _result(task, Outcome(created=[thing for things in contents for thing in things]), [])
-        deployment = Deployment(api, files, check)
-        return _result(task, deployment.converge(applications, contents), deployment.kept)
+            return _result(task, Outcome(created=rendering.foreseen(applications, files, kubernetes_version)), [])
+        cluster = Cluster(api, check)
+        Deployment(cluster, kubeconfig, files, kubernetes_version, is_held).converge(applications, early)
+        return _result(task, cluster.outcome, list(dict.fromkeys(cluster.notes)))
+
+
+def _complete(given: dict[str, Any]) -> dict[str, Any]:
+    """Return an application with its defaults, and with values of the right types."""
+    found = {**DEFAULTS, **{key: value for key, value in given.items() if value is not None}}
+    return found | {key: convert(found[key]) for key, convert in TYPES.items() if key in found}
 
 
 def _result(task: Task, outcome: Outcome, warnings: list[str]) -> dict[str, Any]:

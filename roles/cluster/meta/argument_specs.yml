@@ -630,6 +630,14 @@ argument_specs:
           values_files: {type: list, elements: str, description: Files with values for the chart. They can be encrypted with Ansible Vault.}
           values: {type: dict, description: Values for the chart. They take precedence over the files.}
           deadline: {type: int, description: "Seconds to wait for its pods and Jobs, by default 300. V(0) does not wait."}
+          username: {type: str, description: User of a private repository or registry.}
+          password: {type: str, description: That user's password or token.}
+          helm_release:
+            type: bool
+            description: Whether Helm installs the chart, or only renders it. By default it installs it, unless the cluster has it in rendered form.
+          rollback: {type: bool, description: "Whether a release returns to its last revision if an upgrade fails, by default V(false)."}
+          pod_security: {type: str, choices: [privileged, baseline, restricted], description: The Pod Security level of its namespace.}
+          early: {type: bool, description: "Whether to apply it before cluster DNS, as a pod network or a cloud provider needs."}
       plainkube_load_balancer_addresses:
         description:
           - Addresses for Services of the type LoadBalancer, at which the edge hosts answer. See C(docs/load-balancer.md).

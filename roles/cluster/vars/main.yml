@@ -126,3 +126,5 @@ cluster_cipher_suites:
 cluster_admin_kubeconfig: "{{ plainkube_state_dir }}/admin.conf"
 # The folder on etcd hosts for sealed copies of the state folder.
 cluster_sealed_state: "/var/lib/plainkube-state/{{ plainkube_cluster_name }}"
+
+__cluster_has_early_applications: "{{ plainkube_applications | default([]) | map(attribute='early', default=false) | select | map('bool') is any }}"

@@ -9,5 +9,6 @@
     kubernetes_version: "{{ cluster_versions.kubernetes }}"
     kubeconfig: "{{ cluster_admin_kubeconfig }}"
     twin: "{{ plainkube_twin_of | length > 0 }}"
+    early: "{{ __kube_applications_early | default(false) }}"
   run_once: true
   when: plainkube_applications is defined

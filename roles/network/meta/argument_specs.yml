@@ -33,7 +33,7 @@ argument_specs:
         type: int
         description:
           - Seconds to wait until a node is ready with O(network_kind=none).
-          - The default is short without O(network_manifests), because you install your network either before the run or after it.
+          - The default is short without O(network_manifests) and early applications, because you install your network either before the run or after it.
       network_address:
         type: str
         description:

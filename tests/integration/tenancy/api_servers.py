@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -109,6 +110,14 @@ def programs(version: str, folder: Path, *more: str) -> dict[str, Path]:
     for name in ours:
         found[name].chmod(found[name].stat().st_mode | 0o111)
     return {**found, "etcd": extract(found["etcd"], "etcd", folder)}
+
+
+def helm_directory(folder: Path) -> str:
+    """Return the directory of this machine's Helm, or else put that of the catalogue into a folder."""
+    if installed := shutil.which("helm"):
+        return str(Path(installed).parent)
+    [version] = (entry["versions"][0] for entry in load()["artifacts"] if "helm" in entry["names"])
+    return str(extract(artifacts({"helm": version})["helm"], "helm", folder).parent)
 
 
 def read_log(path: Path) -> str:

@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterator
 
 import pytest
 from api_servers import ApiServer, FaultProxy
+from application_runs import Site
+from imitated_node import Node
 
 COUNTER = itertools.count(1)
 
@@ -50,3 +52,18 @@ def fault_proxy(api_server: ApiServer) -> Iterator[FaultProxy]:
     proxy = FaultProxy(api_server)
     yield proxy
     proxy.close()
+
+
+@pytest.fixture(scope="module")
+def imitated_node(tmp_path_factory, with_helm):
+    """A cluster of its own for each file, in which pods seem to run."""
+    with Node(tmp_path_factory.mktemp("api")) as node:
+        yield node
+
+
+@pytest.fixture
+def site(imitated_node, tmp_path):
+    """Applications in that cluster, in a namespace of their own."""
+    found = Site(imitated_node.server, tmp_path, f"app-{next(COUNTER)}")
+    yield found
+    found.forget()

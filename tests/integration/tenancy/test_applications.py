@@ -1,24 +1,21 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The user's applications on a real API server. tests/faults/test_applications.py has Helm, and pods that run."""
+"""Applications from manifests, and what holds for charts too. tests/faults/test_applications.py has real pods."""
 
 from __future__ import annotations
 
 import json
 import os
-from pathlib import Path
+import shlex
+import threading
+import time
 
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.deployment import (
-    Deployment,
-    render_all,
-    served_apis,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.rendering import Capabilities, Files
-from api_servers import ApiServer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.rendering import served_apis
+from application_runs import CLAIM, custom, definition, job, owned_by, thing, workload
+from imitated_node import Webhook
 
 DEFINITION = """
 apiVersion: apiextensions.k8s.io/v1
@@ -32,57 +29,7 @@ spec:
 """
 SHADE = "{apiVersion: apps.plainkube.io/v1, kind: Shade, metadata: {name: blue}}"
 SECRET = "{apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {key: correct-horse}}"
-CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-
-
-def thing(kind, name, **fields):
-    return {"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, **fields}
-
-
-def job(image):
-    pod = {"restartPolicy": "Never", "containers": [{"name": "one", "image": image}]}
-    return {**thing("Job", "migrate", spec={"template": {"spec": pod}}), "apiVersion": "batch/v1"}
-
-
-class Site:
-    """Runs the applications of one namespace."""
-
-    def __init__(self, server, directory, namespace):
-        self.server, self.directory, self.namespace = server, directory, namespace
-
-    def run(self, *applications, check=False, deadline=0):
-        api, files = self.server.api(), Files([str(self.directory)], lambda path: Path(path).read_bytes())
-        complete = [{"namespace": self.namespace, "deadline": deadline, **given} for given in applications]
-        self.deployment = Deployment(api, files, check)
-        return self.deployment.converge(complete, render_all(complete, files, Capabilities("", served_apis(api))))
-
-    def manifests(self, name, *things):
-        texts = [item if isinstance(item, str) else json.dumps(item) for item in things]
-        (self.directory / f"{name}.yml").write_text("---\n" + "\n---\n".join(texts))
-        return {"name": name, "manifests": [f"{name}.yml"]}
-
-    def titles(self, things):
-        return sorted(title(item).replace(f"{self.namespace}/", "") for item in things)
-
-    def kubectl(self, *words):
-        return self.server.kubectl("-n", self.namespace, *words)
-
-
-@pytest.fixture(scope="module")
-def api_server(tmp_path_factory):
-    """A server of its own: without controllers, the namespaces and claims of these tests cannot be deleted."""
-    server = ApiServer(tmp_path_factory.mktemp("api"))
-    yield server
-    server.stop()
-
-
-@pytest.fixture
-def site(api_server, tmp_path, request):
-    yield Site(api_server, tmp_path, f"app-{abs(hash(request.node.name))}")
-    api_server.kubectl("delete", "crd", "shades.apps.plainkube.io", "--ignore-not-found")
-    api_server.kubectl("-n", "kube-system", "delete", "configmap", "plainkube-applications", "--ignore-not-found")
-    for kind in ("persistentvolumeclaims", "configmaps", "jobs"):
-        api_server.kubectl("delete", kind, "-A", "-l", "plainkube.io/part-of", "--wait=false")
+EITHER = pytest.mark.parametrize("source", ["manifests", "chart"])
 
 
 def test_an_application_comes_and_goes_but_its_data_stays(site):
@@ -96,7 +43,7 @@ def test_an_application_comes_and_goes_but_its_data_stays(site):
     assert site.titles(site.run().removed) == ["Secret key", "Shade blue"]
     assert site.kubectl("get", "pvc,secret,shades", "-o", "name").split() == ["persistentvolumeclaim/data"]
     assert not site.run().changed
-    assert ["PersistentVolumeClaim" in line for line in site.deployment.kept] == [True]
+    assert ["PersistentVolumeClaim" in line for line in site.notes] == [True]
 
 
 def test_an_object_that_moves_to_another_application_is_not_deleted(site):
@@ -106,39 +53,32 @@ def test_an_object_that_moves_to_another_application_is_not_deleted(site):
 
 
 def test_the_owner_of_a_claim_stays(site):
-    [owner] = [
-        item for item in site.run(site.manifests("db", thing("ConfigMap", "db"))).created if item["kind"] != "Namespace"
-    ]
-    claim = thing("PersistentVolumeClaim", "data", spec=CLAIM)
-    reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": "db", "uid": owner["metadata"]["uid"]}
-    claim["metadata"] |= {"namespace": site.namespace, "ownerReferences": [reference]}
-    site.server.apply(claim)
+    site.run(site.manifests("db", thing("ConfigMap", "db")))
+    site.server.apply(owned_by(site.get("configmap/db"), thing("PersistentVolumeClaim", "data", spec=CLAIM)))
     assert not site.run().changed
-    assert "the volume claim data would be deleted" in site.deployment.kept[0]
+    assert "the volume claim data would be deleted" in site.notes[0]
 
 
-def test_the_owner_of_the_owner_of_a_claim_stays(site):
-    site.run(site.manifests("db", DEFINITION, SHADE, thing("ConfigMap", "other")))
-    owner = json.loads(site.kubectl("get", "shade", "blue", "-o", "json"))
-    for owned in (thing("Secret", "middle"), thing("PersistentVolumeClaim", "data", spec=CLAIM)):
-        reference = {key: (owner | owner["metadata"])[key] for key in ("apiVersion", "kind", "name", "uid")}
-        owned["metadata"] |= {"namespace": site.namespace, "ownerReferences": [reference]}
-        site.server.apply(owned)
-        owner = json.loads(site.kubectl("get", owned["kind"], owned["metadata"]["name"], "-o", "json"))
-    assert site.titles(site.run().removed) == ["ConfigMap other"]
-    assert ["the volume claim data would be deleted" in line for line in site.deployment.kept] == [True]
+@EITHER
+def test_the_owner_of_the_owner_of_a_claim_stays(site, source):
+    site.run(site.manifests("kinds", DEFINITION), getattr(site, source)("db", SHADE, thing("ConfigMap", "other")))
+    site.server.apply(owned_by(site.get("shade/blue"), thing("Secret", "middle")))
+    site.server.apply(owned_by(site.get("secret/middle"), thing("PersistentVolumeClaim", "data", spec=CLAIM)))
+    assert "ConfigMap other" in site.titles(site.run().removed)
+    assert site.names("shades,configmaps") == ["shade.apps.plainkube.io/blue"]
+    assert ["the volume claim data would be deleted" in line for line in site.notes] == [True]
 
 
 def test_a_former_twin_only_deletes_what_its_own_inventory_has_applied(site):
     site.run(site.manifests("shop", thing("ConfigMap", "old"), thing("ConfigMap", "new")))
     site.kubectl("label", "configmaps", "old", "new", "plainkube.io/twin-copy=digest")
     assert not site.run().changed
-    assert "Application shop: this former twin keeps 2 recovered objects" in site.deployment.kept[0]
+    assert "Application shop: this former twin keeps 2 recovered objects" in site.notes[0]
     outdated = site.manifests("shop", thing("ConfigMap", "old"))
     assert site.run(outdated).removed == []
     assert not site.run(outdated).changed
-    selector = site.deployment.kept[0].rpartition(" ")[2]
-    assert site.kubectl("get", "configmaps", "-o", "name", "-l", selector).split() == ["configmap/new"]
+    command = shlex.split(site.notes[0].rpartition("run: kubectl ")[2])
+    assert site.kubectl(*command, "-o", "name").split() == ["configmap/new"]
     assert site.titles(site.run().removed) == ["ConfigMap old"]
 
 
@@ -167,10 +107,12 @@ def test_two_applications_with_one_object_change_nothing(site):
 
 
 def test_a_job_is_awaited_and_only_replaced_if_it_changes(site):
-    late = site.manifests("late", thing("ConfigMap", "late"))
+    late, slow = site.manifests("late", thing("ConfigMap", "late")), job("a:1")
+    slow["spec"]["parallelism"] = 0
     with pytest.raises(PlainkubeError, match=r"Application early: Job .* has not completed after 1 s"):
-        site.run(site.manifests("early", job("a:1")), late, deadline=1)
+        site.run(site.manifests("early", slow), late, deadline=1)
     assert "late" not in site.kubectl("get", "configmaps")
+    site.run(site.manifests("early", job("a:1")))
     assert not site.run(site.manifests("early", job("a:1"))).changed
     for check in (True, False):
         assert site.titles(site.run(site.manifests("early", job("a:2")), check=check).created) == ["Job migrate"]
@@ -184,3 +126,178 @@ def test_kustomize_renders_a_directory(site, monkeypatch):
         (site.directory / "blog/kustomization.yaml").write_text(yaml.safe_dump(kustomization))
         outcome = site.run({"name": "blog", "kustomize": "blog"})
     assert ([item["data"] for item in outcome.created], len(outcome.removed)) == ([{"text": "second"}], 1)
+
+
+def variables(site):
+    return [
+        one["name"] for one in site.get("deployment/web")["spec"]["template"]["spec"]["containers"][0].get("env", ())
+    ]
+
+
+def web(*names, **spec):
+    return workload("web", container={"env": [{"name": name, "value": str(n)} for n, name in enumerate(names)]}, **spec)
+
+
+@pytest.mark.parametrize(
+    ("wrong", "words"),
+    [
+        (workload("web", replica=2), r"line 7: Deployment .*spec.replica: field not declared"),
+        (workload("web", replicas="2"), r"line 7: Deployment .*spec.replicas: expected numeric"),
+        (workload("web", container={"port": 1}), r"line 18: Deployment .*port: field not declared"),
+        (
+            thing("Secret", "pin", stringData={"a": 73914628, "b": [73914628]}),
+            r"line [78]: .*stringData.a: expected string",
+        ),
+    ],
+)
+def test_a_fault_in_a_manifest_is_named_before_any_application_changes(site, wrong, words):
+    for check in (True, False):
+        with pytest.raises(PlainkubeError, match=rf"Application shop: .*shop.yml: {words}") as error:
+            site.run(site.manifests("first", SECRET), site.manifests("shop", wrong), check=check)
+        assert "73914628" not in str(error.value)
+    assert site.names("secrets") == []
+
+
+def test_manifests_and_their_edits_have_the_same_result_as_with_kubectl_apply(site):
+    schema = {
+        "type": "object",
+        "properties": {"spec": {"type": "object", "properties": {"tuning": {"type": "object"}}}},
+    }
+    kinds, theirs = site.manifests("kinds", definition("Base", schema)), f"{site.namespace}-kubectl"
+    exported = thing("Service", "old", spec={"clusterIP": "None"})
+    exported["metadata"]["uid"] = "5c0e4f0a-0000-4000-8000-000000000000"
+    site.kubectl("create", "namespace", theirs)
+    ports = {"ports": [{"name": name, "containerPort": 80} for name in ("http", "metrics")]}
+    editions = [
+        [
+            web("LEVEL", "LEVEL", "OTHER"),
+            custom("Base", "main", spec={"tuning": None}),
+            exported,
+            workload("two", container=ports),
+        ],
+        [web("OTHER")],
+        [web("OTHER", strategy={"type": "Recreate"})],
+    ]
+    for things in editions:
+        shop = site.manifests("shop", *things)
+        assert [site.run(kinds, shop, check=check).changed for check in (True, False, False)] == [True, True, False]
+        site.kubectl("-n", theirs, "apply", "-f", str(site.directory / "shop.yml"))
+        for name in (f"{one['kind']}/{one['metadata']['name']}" for one in things):
+            assert site.get(name)["spec"] == json.loads(site.kubectl("-n", theirs, "get", name, "-o", "json"))["spec"]
+    assert site.names("deployments") == ["deployment.apps/web"]
+
+
+def test_what_leaves_the_source_leaves_an_object_that_kubectl_has_applied(site):
+    shop = site.manifests("shop", web("SKIP_LOGIN", "LEVEL"))
+    site.kubectl("create", "namespace", site.namespace)
+    site.kubectl("apply", "-f", str(site.directory / "shop.yml"))
+    site.run(shop)
+    site.run(site.manifests("shop", web("LEVEL")))
+    assert variables(site) == ["LEVEL"]
+
+
+@EITHER
+def test_an_edit_is_reverted_but_not_a_restart_a_label_or_a_controller_s_field(site, source):
+    shop = getattr(site, source)("shop", web("LEVEL"))
+    site.run(shop)
+    site.kubectl("rollout", "restart", "deployment/web")
+    site.kubectl("label", "deployment/web", "team=shop")
+    site.kubectl("set", "env", "deployment/web", "INJECTED=1", "--field-manager=operator")
+    assert not site.run(shop).changed
+    site.kubectl("set", "env", "deployment/web", "SKIP_LOGIN=true", "LEVEL=debug")
+    assert site.titles(after for _before, after in site.run(shop, check=True).updated) == ["Deployment web"]
+    assert "SKIP_LOGIN" in variables(site)
+    assert [site.run(shop).changed for _time in range(2)] == [True, False]
+    assert variables(site) == ["LEVEL", "INJECTED"]
+    assert "debug" not in json.dumps(site.get("deployment/web"))
+
+
+def test_two_applications_share_a_namespace(site):
+    def labelling(name, labels, **keys):
+        return site.manifests(name, thing("Namespace", "", metadata={"name": site.namespace, "labels": labels}), **keys)
+
+    level = {"pod-security.kubernetes.io/enforce": "restricted"}
+    first = labelling("first", level)
+    assert [site.run(first, labelling("second", {"team": "shop"})).changed for _time in range(2)] == [True, False]
+    assert site.get(f"namespace/{site.namespace}")["metadata"]["labels"].items() >= {**level, "team": "shop"}.items()
+    with pytest.raises(PlainkubeError, match="two Pod Security levels, restricted and privileged"):
+        site.run(first, labelling("second", {}, pod_security="privileged"))
+
+
+@EITHER
+def test_pod_security_is_named_at_once_and_its_level_goes_with_the_application(site, source):
+    def agent(level, privileged):
+        container = {"securityContext": {"privileged": privileged}}
+        return getattr(site, source)(
+            "agent", workload("agent", kind="DaemonSet", container=container), pod_security=level
+        )
+
+    for _new_and_changed in range(2):
+        with pytest.raises(PlainkubeError, match=r"DaemonSet .* Pod Security refuses .* pod_security: privileged"):
+            site.run(agent("baseline", True))
+        site.run(agent("baseline", False))
+    site.run(agent("privileged", True))
+    site.run()
+    assert "pod-security" not in json.dumps(site.get(f"namespace/{site.namespace}"))
+
+
+@EITHER
+def test_a_wrong_image_is_corrected_although_the_application_s_own_webhook_is_down(site, imitated_node, source):
+    kinds = site.manifests("kinds", definition("Pool"))
+    with Webhook(imitated_node, site.namespace, site.directory, f"127.96.0.{len(source)}") as hook:
+
+        def operator(image, size):
+            things = [workload("webhook", image), hook.service, hook.configuration("example.org", "pools")]
+            return getattr(site, source)("operator", *things, custom("Pool", "main", spec={"size": size}))
+
+        with pytest.raises(PlainkubeError, match=r"Deployment .*/webhook: "):
+            site.run(kinds, operator("fail:1", 1), deadline=2)
+        site.run(kinds, operator("a:1", 2))
+        assert site.get("pool/main")["spec"] == {"size": 2}
+        site.run()
+
+
+@EITHER
+def test_a_stateful_set_and_a_job_that_have_failed_are_corrected(site, source):
+    def store(image):
+        return getattr(site, source)("store", workload("store", image, "StatefulSet"), job(image))
+
+    with pytest.raises(PlainkubeError, match="StatefulSet"):
+        site.run(store("fail:1"), deadline=2)
+    site.run(store("a:1"))
+    assert (site.get("pod/store-0")["status"]["phase"], site.get("job/migrate")["status"]["succeeded"]) == (
+        "Running",
+        1,
+    )
+
+
+@EITHER
+def test_a_renamed_service_gets_the_node_port(site, source):
+    spec = {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30000 + len(source)}]}
+    site.run(getattr(site, source)("shop", thing("Service", "old", spec=spec)))
+    for check in (True, False):
+        outcome = site.run(getattr(site, source)("shop", thing("Service", "new", spec=spec)), check=check)
+        assert (site.titles(outcome.created), site.titles(outcome.removed)) == (["Service new"], ["Service old"])
+    assert site.names("services") == ["service/new"]
+
+
+@EITHER
+def test_an_operator_stays_until_its_finalizers_are_done(site, source):
+    final = custom("Pool", "", metadata={"name": "main", "finalizers": ["example.org/drain"]})
+    site.run(site.manifests("kinds", definition("Pool")), getattr(site, source)("operator", workload("web"), final))
+    removal = threading.Thread(target=site.run)
+    removal.start()
+    site.server.wait_until(lambda: "deletionTimestamp" in site.get("pool/main")["metadata"], "the deletion")
+    time.sleep(1)
+    running = site.names("deployments")
+    site.kubectl("patch", "pool/main", "--type=merge", '--patch={"metadata": {"finalizers": null}}')
+    removal.join()
+    assert (running, site.names("deployments")) == (["deployment.apps/web"], [])
+
+
+def test_an_early_run_neither_waits_nor_prunes(site):
+    site.run(site.manifests("shop", SECRET), site.chart("blog", thing("ConfigMap", "blog")))
+    outcome = site.run(
+        site.chart("network", workload("a", "fail:1")), site.manifests("cloud", workload("b", "fail:1")), early=True
+    )
+    assert (site.titles(outcome.created), outcome.removed) == (["Deployment a", "Deployment b", "Release network"], [])

@@ -1,0 +1,128 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cluster during one run over the applications: reading and applying objects, and what has changed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
+    Api,
+    ApiError,
+    Object,
+    Request,
+    Resource,
+    Unreachable,
+    content,
+    title,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet, refusal
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.fields import without_nulls
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.writing import Write
+
+
+class Refusal(NamedTuple):
+    """An object that the API has not accepted."""
+
+    thing: Object
+    error: ApiError
+
+
+class Refused(PlainkubeError):
+    """The API has not accepted some objects."""
+
+    def __init__(self, refusals: Sequence[Refusal]) -> None:
+        self._refusals = refusals
+        super().__init__(self.located(lambda _thing, _reason: ""))
+
+    def located(self, place: Callable[[Object, str], str]) -> str:
+        """Return the message. place: returns the file and line for an object and its refusal, if it has them."""
+        lines = [place(thing, error.reason) + refusal(thing, error) for thing, error in self._refusals]
+        return "\n".join(line.replace(objects.FIX_THE_SOURCE, "Correct it, and run this again.") for line in lines)
+
+
+class Cluster:
+    """notes: what the user should know about this run."""
+
+    def __init__(self, api: Api, check: bool) -> None:
+        self.api, self.check, self.objects = api, check, ObjectSet(api, "", check)
+        self.outcome = self.objects.outcome
+        self.notes: list[str] = []
+
+    def placed(self, things: Iterable[Object], namespace: str) -> list[Object]:
+        """Return the objects with this namespace where they need one and name none."""
+        return [plan.placed(thing, self.objects.resource(thing), namespace) for thing in things]
+
+    def path(self, thing: Object) -> str:
+        """Return the path of an object, or nothing if the API does not serve its kind."""
+        resource, metadata = self.objects.resource(thing), thing["metadata"]
+        return resource.path(metadata.get("namespace", ""), metadata["name"]) if resource else ""
+
+    def live(self, thing: Object) -> Object | None:
+        """Return an object as it is stored. Raises ApiError."""
+        return self.api.get(path) if (path := self.path(thing)) else None
+
+    def existing(self, things: Iterable[Object]) -> dict[objects.Key, Object]:
+        """Return those of these objects that exist, as they are stored. Raises PlainkubeError."""
+        return {objects.key(live): live for live in self.objects.together(self.live, things) if live}
+
+    def listed(self, resource: Resource, selector: str) -> list[Object]:
+        """Return the metadata of the objects with some labels, none if the API does not serve their kind."""
+        try:
+            return list(self.api.list_metadata(resource.path(), labelSelector=selector))
+        except ApiError as error:
+            if error.status != 404:
+                raise
+        return []
+
+    def objection(self, thing: Object) -> tuple[int, str]:
+        """Return the status and the reason with which the API would refuse an object. Writes nothing."""
+        query = {"fieldManager": objects.FIELD_MANAGER, "force": "true", "dryRun": "All"}
+        path = self.path(thing)
+        status, answer = self.api.ask_once("patch", path, without_nulls(thing), **query) if path else (404, {})
+        return status, str(answer.get("message", "")) if status >= 400 else ""
+
+    def note_change(self, before: Object | None, after: Object) -> None:
+        """Add an object to the outcome."""
+        if before is None:
+            self.outcome.created.append(after)
+        elif content(before) != content(after):
+            self.outcome.updated.append((before, after))
+
+    def apply(self, things: Sequence[Object]) -> None:
+        """Apply objects in parallel. Raises PlainkubeError."""
+        if refusals := self.offer(things):
+            raise Refused(refusals)
+
+    def offer(self, things: Sequence[Object]) -> list[Refusal]:
+        """Apply objects in parallel, and return those that the API refuses. Raises PlainkubeError if it is silent."""
+        refusals = []
+        for thing, answer in zip(things, self.api.at_the_same_time(self._apply_one, things), strict=True):
+            if isinstance(answer, Unreachable):
+                raise PlainkubeError(refusal(thing, answer))
+            if isinstance(answer, ApiError):
+                refusals.append(Refusal(thing, answer))
+            else:
+                self.note_change(*answer)
+                self.objects.wait_for_definitions([answer[1]])
+        return refusals
+
+    def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
+        path, before = self.path(thing), self.live(thing)
+        # The kubelet registers a Node.
+        if objects.only_has_to_exist(thing) if before else thing["kind"] == "Node":
+            return before or thing, before or thing
+        try:
+            if not path:
+                reason = f"the API does not know the kind {thing['kind']} of {thing['apiVersion']}"
+                raise ApiError(Request("patch", title(thing)), reason, 404)
+            return before, Write(self.api, path, objects.FIELD_MANAGER, self.check).make(thing, before)
+        except ApiError as error:
+            # In check mode, its namespace or kind may not exist yet.
+            if self.check and error.status == 404:
+                return None, thing
+            raise

@@ -1,0 +1,70 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Deletes objects that have left their application, unless that could lose data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Object, title
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.owners import claims_by_owner
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
+
+FINALIZER_SECONDS = 300
+
+
+def reasons_to_keep(cluster: Cluster, things: Sequence[Object]) -> dict[objects.Key, str]:
+    """Return why some of these stored objects must not be deleted."""
+
+    def owner(reference: Object, namespace: str) -> Object | None:
+        return cluster.live({**reference, "metadata": {"namespace": namespace, "name": reference["name"]}})
+
+    listed = cluster.api.list_metadata(RESOURCES["PersistentVolumeClaim"].path()) if things else ()
+    claims = claims_by_owner(listed, owner)
+    return {objects.key(thing): reason for thing in things if (reason := plan.reason_to_keep(thing, claims))}
+
+
+def deletable(cluster: Cluster, things: Sequence[Object]) -> list[Object]:
+    """Return those of these stored objects that may be deleted, and note why the others stay."""
+    reasons = reasons_to_keep(cluster, things)
+    cluster.notes += [
+        f"{title(thing)} is in no application, but stays: {reasons[objects.key(thing)]}. Delete it with kubectl."
+        for thing in things
+        if objects.key(thing) in reasons and thing["kind"] not in objects.SHARED
+    ]
+    return [thing for thing in things if objects.key(thing) not in reasons]
+
+
+def delete_custom(cluster: Cluster, things: Sequence[Object]) -> None:
+    """Delete the custom resources among these, and wait for their finalizers, which need their operator."""
+    custom = [thing for thing in things if not plan.is_built_in(thing)]
+    _delete(cluster, custom)
+    if not cluster.check and (left := wait_for(lambda: _left(cluster, custom), FINALIZER_SECONDS, POLL_SECONDS)):
+        raise PlainkubeError(
+            f"{title(left[0])} still waits for {', '.join(left[0]['metadata'].get('finalizers', ()))} after "
+            f"{FINALIZER_SECONDS} s, so nothing more was deleted. Look at the log of its operator, and run this again."
+        )
+
+
+def _left(cluster: Cluster, things: Sequence[Object]) -> list[Object]:
+    return [live for live in cluster.existing(things).values() if "deletionTimestamp" in live["metadata"]]
+
+
+def delete(cluster: Cluster, things: Sequence[Object]) -> None:
+    """Delete stored objects, each before what it needs. Raises PlainkubeError."""
+    delete_custom(cluster, things)
+    for phase in reversed(objects.in_phases(filter(plan.is_built_in, things))):
+        _delete(cluster, phase)
+
+
+def _delete(cluster: Cluster, things: Iterable[Object]) -> None:
+    done = {thing["metadata"].get("uid") for thing in cluster.outcome.removed}
+    for thing in things:
+        if "deletionTimestamp" not in thing["metadata"] and thing["metadata"]["uid"] not in done:
+            cluster.api.delete(objects.identity(thing), cluster.check, path=cluster.path(thing))
+            cluster.outcome.removed.append(thing)
