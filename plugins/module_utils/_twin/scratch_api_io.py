@@ -16,13 +16,14 @@ import socket
 import struct
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.scratch_io import (
     ScratchServer,
@@ -33,6 +34,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.scratch_io
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import (
     Get,
+    Listing,
     Object,
     everything,
     pages,
@@ -60,11 +62,30 @@ def contents(snapshot: str, folder: str, encryption: str, service_cidrs: str) ->
         etcd.restore(snapshot, "run site.yml")
         with etcd, _api_server(etcd, encryption, service_cidrs) as get:
             kubelets = {node["status"]["nodeInfo"]["kubeletVersion"] for node in pages(get, "/api/v1/nodes")}
-            return {**everything(get)._asdict(), "kubelets": sorted(filter(None, kubelets))}
+            return {
+                **_with_old_versions(everything(get), snapshot)._asdict(),
+                "kubelets": sorted(filter(None, kubelets)),
+            }
 
     # A network namespace belongs to one thread and its children.
     with ThreadPoolExecutor(1) as thread:
         return thread.submit(work).result()
+
+
+def _with_old_versions(found: Listing, snapshot: str) -> Listing:
+    """Add the custom resources that the API cannot list without a conversion webhook, each as it is stored."""
+    unreadable = set(found.unreadable)
+    for spec in [thing["spec"] for thing in found.things if thing["kind"] == "CustomResourceDefinition"]:
+        kind, prefix = spec["names"]["kind"], f"/registry/{spec['group']}/{spec['names']['plural']}/"
+        is_listed = any(
+            one["kind"] == kind and one["apiVersion"].startswith(f"{spec['group']}/") for one in found.things
+        )
+        if kind in unreadable and "webhook" in spec["conversion"] and not is_listed:
+            # Encrypted ones are no JSON, and stay unreadable.
+            with open_database(snapshot, complete=False) as database, suppress(ValueError):
+                found.things.extend([json.loads(key.value) for key in database.keys(prefix.encode())])
+                found.unreadable.pop(kind, None)
+    return found
 
 
 def _leave_network() -> None:

@@ -25,7 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, procedures, record
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import outlook, plan, portable, procedures, record
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
 
 # They are not task arguments, since callbacks could show them.
@@ -130,6 +130,7 @@ def _copy(
         f"The twin is a copy of {new.words}. Its workloads are held.",
         f"Objects: {counts['new']} new, {counts['changed']} changed, {counts['removed']} removed.",
         *kept,
+        *outlook.obstacles(portable.selected(listed.things, exclude), outlook.means_of(api)),
     ]
     changes = [{"what": name, "reasons": [word]} for name, word in writer.changes]
     return {"changed": bool(changes), "changes": changes, "report": list(map(printable, report))}

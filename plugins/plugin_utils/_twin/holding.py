@@ -9,12 +9,13 @@ other cluster has done. One that the activation creates waits for its next.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import (
     NAMESPACE,
+    defined_by,
     digest,
     is_a,
     is_workload,
@@ -43,9 +44,26 @@ def rank(thing: Object) -> int:
     return 3 if is_a(thing, ADMISSION, "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration") else 0
 
 
-def held(thing: Object) -> Object:
+def unconverted(things: Mapping[Key, Object]) -> set[Key]:
+    """Return the custom resources that are stored in an old version. Only a running webhook can convert them."""
+    current = {
+        defined_by(thing): f"{thing['spec']['group']}/{version['name']}"
+        for thing in things.values()
+        if has_converter(thing)
+        for version in thing["spec"]["versions"]
+        if version["storage"]
+    }
+    return {name for name, thing in things.items() if current.get(name[:2], thing["apiVersion"]) != thing["apiVersion"]}
+
+
+def has_converter(thing: Object) -> bool:
+    """Return whether this is a CustomResourceDefinition with a conversion webhook."""
+    return bool(thing["kind"] == "CustomResourceDefinition") and "webhook" in thing["spec"].get("conversion", {})
+
+
+def held(thing: Object, is_unconverted: bool = False) -> Object:
     """Return what a twin has in place of an object. That is the object itself if it does nothing."""
-    if rank(thing):
+    if rank(thing) or is_unconverted:
         name = f"{thing['kind'].lower()}-{digest(thing)}"
         metadata = {"namespace": NAMESPACE, "name": name, "labels": {HELD: thing["kind"]}}
         return {
@@ -54,7 +72,7 @@ def held(thing: Object) -> Object:
             "metadata": {**metadata, "annotations": {HELD: title(thing)}},
             "data": {"object.json": json.dumps(thing, sort_keys=True)},
         }
-    if thing["kind"] == "CustomResourceDefinition" and "webhook" in thing["spec"].get("conversion", {}):
+    if has_converter(thing):
         notes = {**thing["metadata"].get("annotations", {}), CONVERSION: json.dumps(thing["spec"]["conversion"])}
         spec = {**thing["spec"], "conversion": {"strategy": "None"}}
         return {**thing, "metadata": {**thing["metadata"], "annotations": notes}, "spec": spec}
@@ -89,6 +107,17 @@ def as_if_active(things: Iterable[Object]) -> list[Object]:
 def may_run(namespace: str, running: Sequence[str]) -> bool:
     """Return whether the policy admits pods in a namespace."""
     return namespace in (SYSTEM_NAMESPACE, *running) or namespace.startswith(OWN_PREFIX)
+
+
+def opened(policy: Object, workloads: Iterable[Object]) -> Object:
+    """Return the policy of gate(), so that it also admits the pods of these workloads."""
+    exempt = ["false"]
+    for thing in workloads:
+        own = json.dumps(labels(thing["spec"]["template"]))
+        same = f"{own}.all(name, object.metadata.?labels[?name].orValue('') == {own}[name])"
+        exempt.append(f"(request.namespace == {json.dumps(key(thing)[2])} && {same})")
+    condition = {"name": "serves-no-webhook", "expression": f"!({' || '.join(exempt)})"}
+    return {**gate()[0], "spec": {**policy["spec"], "matchConditions": [condition]}}
 
 
 def gate(running: Sequence[str] = ()) -> list[Object]:

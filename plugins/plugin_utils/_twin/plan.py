@@ -32,6 +32,8 @@ class Plan:
 
     steps: list[list[Object]] = field(default_factory=list)
     unwanted: list[Object] = field(default_factory=list)
+    # Deleted last, when they own nothing any more.
+    now_held: list[Object] = field(default_factory=list)
     kept: list[str] = field(default_factory=list)
 
 
@@ -53,6 +55,12 @@ def has_data(thing: Object) -> bool:
 def plan(wanted: dict[Key, Object], things: Sequence[Object], unknown: Collection[str] = ()) -> Plan:
     """Return how a twin with these objects becomes a copy. unknown: kinds that the backup may have too."""
     live = {key(thing): thing for thing in things}
+    unconverted = holding.unconverted(wanted)
+    releases = {_release_of(thing) for thing in things if not is_copy(thing)} - {None}
+    # Helm would take revisions of the other cluster for those of the twin's own release, such as its pod network.
+    wanted = {
+        name: _free_of(unconverted, thing) for name, thing in wanted.items() if _release_of(thing) not in releases
+    }
     own = {name for name in wanted if name in live and not may_replace(live[name])}
     found = Plan()
     found.kept = [
@@ -60,7 +68,7 @@ def plan(wanted: dict[Key, Object], things: Sequence[Object], unknown: Collectio
         for name in sorted(own)
         if without_managers(cleaned(live[name])) != without_managers(wanted[name])
     ]
-    copies = {name: holding.held(thing) for name, thing in wanted.items() if name not in own}
+    copies = {name: holding.held(thing, name in unconverted) for name, thing in wanted.items() if name not in own}
     steps: dict[tuple[bool, bool, int], list[Object]] = {}
     for name, thing in {key(HOME): HOME, **copies}.items():
         if key(thing) not in live or not _is_current(live[key(thing)], thing):
@@ -75,15 +83,29 @@ def plan(wanted: dict[Key, Object], things: Sequence[Object], unknown: Collectio
         if is_copy(thing) and name not in needed and "deletionTimestamp" not in thing["metadata"]
         if holding.released(thing)["kind"] not in unknown and not portable.matches(title(thing), NEVER_DELETED)
     }
-    staying = [live[name] for name in portable.selected(things) if name not in gone or has_data(live[name])]
+    staying = [live[name] for name in portable.selected(things) if name not in gone] + list(filter(has_data, things))
     by_uid = {thing["metadata"]["uid"]: thing for thing in things}
     claims = claims_by_owner(filter(has_data, things), lambda reference, _namespace: by_uid.get(reference["uid"]))
     for thing in gone.values():
         if reason := _reason_to_keep(thing, staying, claims):
             found.kept.append(f"{title(thing)} is not in the backup, but stays: {reason}.")
         else:
-            found.unwanted.append(thing)
+            (found.now_held if key(thing) in unconverted else found.unwanted).append(thing)
     return found
+
+
+def _release_of(thing: Object) -> tuple[str, str] | None:
+    is_revision = portable.is_a(thing, "", "Secret") and portable.labels(thing).get("owner") == "helm"
+    return (key(thing)[2], portable.labels(thing).get("name", "")) if is_revision else None
+
+
+def _free_of(absent: Collection[Key], thing: Object) -> Object:
+    """Return an object without its references to these owners."""
+    names = {(kind, name) for _group, kind, namespace, name in absent if namespace in ("", key(thing)[2])}
+    metadata = dict(thing["metadata"])
+    if owners := [one for one in metadata.pop("ownerReferences", ()) if (one["kind"], one["name"]) not in names]:
+        metadata["ownerReferences"] = owners
+    return {**thing, "metadata": metadata}
 
 
 def _is_current(live: Object, wanted: Object) -> bool:

@@ -42,6 +42,8 @@ OWN_LABELS = {DEFAULT_RIGHTS, "kube-aggregator.kubernetes.io/automanaged", grant
 MANAGED_BY = ("endpoints.kubernetes.io/managed-by", "endpointslice.kubernetes.io/managed-by")
 CONTROLLERS = ("endpoint-controller", "endpointslice-controller.k8s.io", "endpointslicemirroring-controller.k8s.io")
 TOKEN = "kubernetes.io/service-account-token"
+FINISHED = ("complete", "completed", "succeeded")
+END_TIMES = ("completionTime", "completionTimestamp", "finishedAt")
 # Labels and annotations that controllers write.
 LOCAL_NOTES = (
     COPY,
@@ -122,6 +124,21 @@ def _is_local(thing: Object) -> bool:
         or (thing["metadata"].get("annotations") or {}).get("apf.kubernetes.io/autoupdate-spec") == "true"
         or (is_a(thing, "", "Secret") and thing.get("type") == "bootstrap.kubernetes.io/token")
         or objects.cluster_set(thing)
+        or _is_claim_of_operator(thing)
+    )
+
+
+def _is_claim_of_operator(thing: Object) -> bool:
+    """An operator would take an empty copy for a volume that it has filled. Without one, it starts or recovers."""
+    references = thing["metadata"].get("ownerReferences") or ()
+    return is_a(thing, "", "PersistentVolumeClaim") and any(owner.get("controller") for owner in references)
+
+
+def _has_finished(thing: Object) -> bool:
+    """Return whether this is a task that is over, such as a restore. Without its status, it would run again."""
+    status = thing.get("status")
+    return isinstance(status, dict) and (
+        str(status.get("phase")).lower() in FINISHED or any(map(status.get, END_TIMES))
     )
 
 
@@ -151,7 +168,9 @@ def cleaned(thing: Object) -> Object:
         metadata["ownerReferences"] = [_without(owner, "uid") for owner in given.get("ownerReferences") or ()]
     result = copy.deepcopy(_without(thing, "status", "metadata"))
     result["metadata"] = {name: value for name, value in metadata.items() if value}
-    if is_a(thing, "", "Service"):
+    if _has_finished(thing):
+        result["status"] = thing["status"]
+    elif is_a(thing, "", "Service"):
         _drop_addresses(result)
     elif is_a(thing, "", "PersistentVolumeClaim") and not _was_set(result, "volumeName"):
         result["spec"].pop("volumeName", None)

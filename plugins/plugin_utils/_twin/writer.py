@@ -73,6 +73,9 @@ class Writer:
             status, answer = self._update(live, wanted) if live else self._create(wanted)
             if status != 409:
                 break
+        if status in (200, 201) and portable.cleaned(answer).get("status") != thing.get("status"):
+            body = {**answer, "status": thing.get("status")}
+            status, answer = self._api.ask("update", f"{path}/status", body, fieldManager=MANAGER)
         if status not in (200, 201):
             raise _refusal(thing, answer)
         version = self._restore_managers(thing, answer)["metadata"]["resourceVersion"]

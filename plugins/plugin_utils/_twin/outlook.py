@@ -1,0 +1,79 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What would not come up if a twin were activated now."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, title
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, portable, webhooks
+
+DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class"
+NO_PROVISIONER = "kubernetes.io/no-provisioner"
+
+
+class Means(NamedTuple):
+    """What the twin has."""
+
+    classes: list[Object]
+    volumes: list[Object]
+    nodes: list[Object]
+
+
+def means_of(api: Api) -> Means:
+    """Read them. Raises ApiError."""
+    return Means(*(list(api.list(RESOURCES[kind].path())) for kind in ("StorageClass", "PersistentVolume", "Node")))
+
+
+def obstacles(copied: Mapping[Key, Object], means: Means) -> Iterator[str]:
+    """Yield a sentence for each object that would not work."""
+    unconverted = holding.unconverted(copied)
+    for name, thing in copied.items():
+        reasons = list(_of_callers(thing, copied))
+        if portable.is_a(thing, "", "PersistentVolumeClaim"):
+            reasons += _of_claim(thing["spec"], means)
+        if objects.has_pods(thing) and thing["kind"] != "DaemonSet" and thing["spec"].get("replicas", 1):
+            reasons += _of_workload(thing["spec"], means)
+        if name in unconverted and thing["apiVersion"] not in _served(name, copied):
+            reasons.append(
+                f"it is stored as {thing['apiVersion']}, which is no longer served. Write it again in production"
+            )
+        yield from (f"{title(thing)} would not come up: {reason}." for reason in reasons)
+
+
+def _of_claim(spec: Object, means: Means) -> Iterator[str]:
+    if name := spec.get("volumeName"):
+        if name not in [volume["metadata"]["name"] for volume in means.volumes]:
+            yield f"volumes are not copied. Create the PersistentVolume {name} in the twin"
+        return
+    defaults = [one for one in means.classes if one["metadata"].get("annotations", {}).get(DEFAULT_CLASS) == "true"]
+    wanted = spec.get("storageClassName", defaults[0]["metadata"]["name"] if defaults else "")
+    offered = [one["metadata"]["name"] for one in means.classes if one["provisioner"] != NO_PROVISIONER]
+    if wanted not in [*offered, *(volume["spec"].get("storageClassName", "") for volume in means.volumes)]:
+        yield f"the twin has no storage for claims {f'of the class {wanted}' if wanted else 'without a class'}"
+
+
+def _of_workload(spec: Object, means: Means) -> Iterator[str]:
+    selector = spec["template"]["spec"].get("nodeSelector")
+    if selector and not any(selector.items() <= portable.labels(node).items() for node in means.nodes):
+        yield f"no node of the twin has the labels {','.join(f'{name}={value}' for name, value in selector.items())}"
+    for claim in spec.get("volumeClaimTemplates", ()):
+        yield from _of_claim(claim["spec"], means)
+
+
+def _of_callers(thing: Object, copied: Mapping[Key, Object]) -> Iterator[str]:
+    for namespace, name in sorted(webhooks.called_by(thing)):
+        service = copied.get(("", "Service", namespace, name))
+        if not service or (service["spec"].get("selector") and not webhooks.behind(service, copied.values())):
+            yield f"no workload that is copied serves the Service {namespace}/{name}"
+
+
+def _served(name: Key, copied: Mapping[Key, Object]) -> list[str]:
+    [spec] = [
+        one["spec"] for one in copied.values() if holding.has_converter(one) and portable.defined_by(one) == name[:2]
+    ]
+    return [f"{spec['group']}/{version['name']}" for version in spec["versions"] if version["served"]]
