@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From empty hosts to an application from a Helm chart, with a volume and an address. Needs helm on this machine."""
+"""From empty hosts to an application from a Helm chart, with a volume and an address."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from http.client import HTTPConnection
 import pytest
 from faults_lab import api_at, wait_for
 
+pytestmark = pytest.mark.usefixtures("with_helm")
 INVENTORY = "faults-applications"
 NEEDED_IMAGES = ("local-path-provisioner", "busybox")
 ADDRESS, SECOND = "10.89.94.101", "10.89.94.102"
@@ -88,12 +89,13 @@ def test_data_survives_the_deletion_of_its_pods(lab):
     assert "# Copyright" in "".join(lab.each(["alpha", "beta"], seen).values())
 
 
-def test_a_dry_run_shows_a_change_without_the_secret_and_a_random_password_is_refused(lab):
+def test_a_dry_run_shows_a_change_without_the_secret_and_rendering_refuses_a_random_password(lab):
     run = lab.converge("--check", "--diff", extra=shop(lab, password="another-secret", edition="9"))
     assert "edition: '9'" in run.output
     assert "(secret, changed)" in run.output
     assert [word for word in (PASSWORD, "another-secret") if word in run.output] == []
-    refused = lab.site(extra=shop(lab, password=""))
+    [chart] = shop(lab, password="")["plainkube_applications"]
+    refused = lab.site(extra={"plainkube_applications": [{**chart, "helm_release": False}]})
     assert refused.code
     assert "renders Secret shop differently each time" in refused.output
 

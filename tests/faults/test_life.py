@@ -14,12 +14,13 @@ import sys
 import threading
 import time
 from contextlib import contextmanager
+from types import SimpleNamespace
 
 import pytest
 from all_options import OFF, REMOVED, shows_demo
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
 from drift import cause_drift
-from etcd_faults import hashes, names, put, restore
+from etcd_faults import STORE_ACCESS, backup_store, hashes, names, put, restore
 from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, is_ready, wait_for
 from plainkube_lab import podman
 from plainkube_lab.access import lab_folder
@@ -59,7 +60,7 @@ DOWNLOADS = {f"/opt/plainkube/{name}" for name in (*IMAGES, "gateway-api")}
 
 
 @pytest.fixture(scope="module")
-def lab():
+def lab(with_helm):
     """Return empty stock hosts."""
     fill = [sys.executable, "tools/artifacts", "fill", *(f"--only={name}" for name in IMAGES)]
     subprocess.run(fill, cwd=CHECKOUT, check=True)
@@ -104,6 +105,17 @@ def keeper(lab):
     return pod.metadata.name
 
 
+def till(lab):
+    """Return the password with which the chart's server answers, whether the webhook has seen it, and its hooks."""
+    host = lab.members("control_plane")[0]
+    listed = api_at(lab, host).list_namespaced_pod("till", label_selector="app=till").items
+    [pod] = [pod for pod in listed if not pod.metadata.deletion_timestamp]
+    answer = lab.ssh(host, f"{KUBECTL} get --raw /api/v1/namespaces/till/services/till:8080/proxy/")
+    hooks = lab.ssh(host, f"{KUBECTL} -n till get jobs -o jsonpath={{.items[*].metadata.name}}").split()
+    assert len(answer) == 16
+    return answer, "added-label" in pod.metadata.labels, hooks
+
+
 def nodes(lab):
     return api_at(lab, "control-1").list_node().items
 
@@ -118,12 +130,12 @@ def test_the_dry_run_passes(lab):
 
 
 def test_the_first_run_ends_with_pages_at_the_edge(lab):
-    said(lab.converge(extra={"plainkube_kubernetes_version": OLD}))
+    said(lab.converge(extra={"plainkube_kubernetes_version": OLD, "till_edition": 1}))
     pages_answer()
 
 
 def test_the_second_run_changes_nothing(lab):
-    assert lab.converge().changed == set()
+    assert lab.converge(extra={"till_edition": 1}).changed == set()
 
 
 def test_the_list_of_certificates_has_every_host(lab, tmp_path):
@@ -134,24 +146,25 @@ def test_the_list_of_certificates_has_every_host(lab, tmp_path):
 
 
 def test_kubernetes_is_upgraded_and_the_other_components_follow(lab):
-    wanted = {"plainkube_kubernetes_version": NEW}
+    wanted, password = {"plainkube_kubernetes_version": NEW}, till(lab)[0]
     with served(lab, "upgrade"):
         run = lab.converge(extra={**wanted, "upgrade_soak_seconds": 20}, playbook="playbooks/upgrade_cluster.yml")
         assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(run)
         said(lab.converge(extra=wanted))
     assert {node.status.node_info.kubelet_version for node in nodes(lab)} == {f"v{NEW}"}
     assert cordoned(lab) == {}
+    assert till(lab) == (password, True, ["post-install-1", "pre-upgrade-2"])
 
 
 def test_a_rotation_names_an_application_and_does_not_restart_it(lab):
     pod, authority = keeper(lab), lab_folder("faults-options") / "state/pki/cluster.crt"
-    old = authority.read_text()
+    old, chart = authority.read_text(), till(lab)
     with served(lab, "rotation"):
         run = lab.converge(
             extra={**ROTATION, "rotate_keys_accept_dependents": True}, playbook="playbooks/rotate_keys.yml"
         )
     assert f"Pod demo/{pod} may use the API" in said(run)
-    assert keeper(lab) == pod
+    assert (keeper(lab), till(lab)) == (pod, chart)
     assert {*lab.each([*lab.nodes], "cat /etc/plainkube/metrics/ca.crt").values()} == {authority.read_text()} != {old}
     pages_answer()
 
@@ -218,12 +231,47 @@ def test_a_backup_is_restored_without_a_restart_of_the_application(lab):
     pages_answer()
 
 
-def test_the_cluster_comes_back_by_itself_after_all_hosts_have_lost_power(lab):
-    put(lab, "before-the-power-cut")
-    podman.podman("kill", *(node.container for node in lab.nodes.values()))
+@pytest.fixture(scope="module")
+def disaster(lab, tmp_path_factory):
+    """Store a backup outside the cluster, and cut the power of all hosts. The twin's host is still empty."""
+    twin = Lab(FOLDER / "inventories/faults-twin")
+    twin.renew()
+    with backup_store(twin, tmp_path_factory.mktemp("store")) as repository:
+        store = {"repository": repository, "environment": STORE_ACCESS, "password": "only-for-this-lab"}
+        own, theirs = (
+            {f"plainkube_{side}_{name}": value for name, value in store.items()} for side in ("backup", "twin")
+        )
+        lab.converge(extra=own)
+        lab.converge(extra=own, playbook="playbooks/backup_etcd.yml")
+        put(lab, "before-the-power-cut")
+        password = till(lab)[0]
+        podman.podman("kill", *(node.container for node in lab.nodes.values()))
+        yield SimpleNamespace(twin=twin, own=own, theirs=theirs, password=password)
+
+
+def test_a_twin_answers_with_the_same_password_and_loses_nothing_in_its_next_run(lab, disaster):
+    twin, (_demo, chart) = disaster.twin, lab.groups["_meta"]["hostvars"]["control-1"]["plainkube_applications"]
+    extra = {
+        **disaster.theirs,
+        "plainkube_twin_of": "faults-options",
+        "twin_state_dir": str(lab_folder("faults-options") / "state"),
+        "plainkube_applications": [chart],
+    }
+    twin.converge(extra=extra)
+    assert "would not come up" not in said(twin.converge(extra=extra, playbook="playbooks/refresh_twin.yml"))
+    twin.converge(extra={**extra, "confirm": "faults-twin"}, playbook="playbooks/activate_twin.yml")
+    assert till(twin) == (disaster.password, True, [])
+    run = twin.converge(extra=extra)
+    assert (run.changed, "Application demo: this former twin keeps" in said(run)) == (set(), True)
+    assert till(twin) == (disaster.password, True, [])
+
+
+def test_the_cluster_comes_back_by_itself_after_all_hosts_have_lost_power(lab, disaster):
+    # The store needs the twin's network, but the machine has no room for its cluster.
+    podman.podman("pause", disaster.twin.nodes["spare"].container)
     lab.lab("create")
     print(wait_for("the pages at the edge", lambda: shows_demo(SHARED) and shows_demo(OF_POOL), 300))
-    assert lab.converge().changed == set()
+    assert lab.converge(extra=disaster.own).changed == set()
     assert "before-the-power-cut" in names(lab)
 
 

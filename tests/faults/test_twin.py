@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Production is lost, and its twin takes over. The tests run in order. Needs helm on this machine."""
+"""Production is lost, and its twin takes over. The tests run in order."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def versions(core):
 
 
 @pytest.fixture(scope="module")
-def labs(tmp_path_factory):
+def labs(tmp_path_factory, with_helm):
     fill = [sys.executable, "tools/artifacts", "fill", "--only=local-path-provisioner", "--only=busybox"]
     subprocess.run(fill, cwd=CHECKOUT, check=True)
     production, twin = (Lab(FOLDER / "inventories" / name) for name in ("faults-production", "faults-twin"))
@@ -101,7 +101,11 @@ def test_the_twin_runs_no_cronjob_and_no_workload(labs):
         == client.BatchV1Api(core.api_client).list_namespaced_job("shop").items
         == []
     )
-    assert {secret.metadata.name for secret in core.list_namespaced_secret("shop").items} == {"shop", "till"}
+    assert {secret.metadata.name for secret in core.list_namespaced_secret("shop").items} == {
+        "shop",
+        "till",
+        "sh.helm.release.v1.shop.v1",
+    }
 
 
 def test_the_comparison_names_a_planted_difference_and_no_other(labs):
@@ -152,12 +156,10 @@ def test_production_s_kubeconfig_is_refused(labs):
         client.CoreV1Api(client.ApiClient(settings)).list_namespace()
 
 
-def test_an_active_twin_is_not_refreshed_and_applies_its_applications(labs):
+def test_an_active_twin_is_not_refreshed_and_does_not_install_its_release_again(labs):
     core = api_at(labs.twin, "spare")
     before, run = versions(core), refresh(labs)
     assert (run.code, run.changed) == (2, set())
     assert "faults-twin was activated" in run.output
     assert versions(core) == before
-    labs.grown.converge(extra=labs.theirs)
-    assert client.BatchV1Api(core.api_client).read_namespaced_job("migrate", "shop").status.succeeded == 1
     assert labs.grown.converge(extra=labs.theirs).changed == set()

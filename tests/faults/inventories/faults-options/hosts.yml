@@ -16,6 +16,12 @@ all:
     plainkube_log_server: syslog+tcp://10.89.97.41:6514
     plainkube_applications:
       - {name: demo, manifests: [../../../../docs/examples/demo.yml, ../../manifests/keeper.yml]}
+      - name: till
+        namespace: till
+        chart: tests/faults/charts/till
+        values:
+          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          edition: "{{ till_edition | default(2) }}"
   children:
     etcd:
       hosts:
