@@ -371,10 +371,6 @@ never:
   It needs a server on the Internet:
     - ansible-galaxy collection install awx.awx
     - curl -L https://dl.k8s.io/v1.37.9/bin/linux/amd64/kubelet.sha256
-    - >-
-      helm template cilium cilium/cilium --namespace kube-system --set ipam.mode=kubernetes
-      --set kubeProxyReplacement=false --set k8sServiceHost=127.0.0.1 --set k8sServicePort=6443
-      > manifests/cilium.yaml
     - make sanity
   The lab's hosts do not have the program:
     - setsebool -P haproxy_connect_any 1
