@@ -11,5 +11,4 @@ scenario:
     - side_effect ../shared/promises.yml
     - side_effect ../shared/unchanged.yml
     - verify
-    - side_effect keys.yml
     - destroy

@@ -9,6 +9,14 @@ all:
     plainkube_network_backend: vxlan
     plainkube_hardening: true
     scenario_artifacts: [flannel]
+    # The scenario default runs all tests. These depend on the number of hosts, the network or the distribution.
+    scenario_tests:
+      - test_api.py::test_every_node_is_ready
+      - test_api.py::test_name_servers_are_on_different_hosts
+      - test_api.py::test_etcd_has_every_member_and_they_hold_the_same_data
+      - test_handover.py
+      - test_hosts.py
+      - test_network.py
   children:
     etcd:
       hosts:
