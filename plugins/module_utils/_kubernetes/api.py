@@ -22,6 +22,12 @@ from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.answers import (
+    UNTYPED,
+    decoded,
+    plain,
+    schema_faults,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.client_settings import (
     credentials,
     load_kubeconfig,
@@ -75,12 +81,6 @@ CONNECT_SECONDS = 10.0
 ANSWER_SECONDS = 60.0
 PROBE_SECONDS = 5.0
 BUSY = frozenset({429, 500, 502, 503, 504})
-# Server-side apply answers an object that does not fit its schema with this, and with the status 500.
-UNTYPED = "failed to create typed patch object"
-SCHEMA_FAULT = re.compile(
-    r"(?m)(?:\): |^  )\.(\S+: (?:field not declared in schema|duplicate entries for key \S+|expected [a-z ()]+|"
-    r"element \d+: [a-z ]+))"
-)
 APPLY = "application/apply-patch+yaml"
 JSON = "application/json"
 ANONYMOUS = "system:anonymous"
@@ -475,7 +475,7 @@ class Api:
         try:
             self.pool.request("GET", f"{self._host}/readyz", retries=False, timeout=timeout)
         except urllib3.exceptions.HTTPError as error:
-            return "timed out" if "timed out" in str(error) else _plain(error)
+            return "timed out" if "timed out" in str(error) else plain(error)
         return ""
 
     def get_text(self, path: str) -> str:
@@ -514,17 +514,17 @@ class Api:
                     retries=False,
                     timeout=urllib3.Timeout(connect=CONNECT_SECONDS, read=ANSWER_SECONDS),
                 )
-                if answer.status == 500 and UNTYPED in (message := _decoded(answer.data).get("message", "")):
-                    return 400, {"message": _schema_faults(message)}
+                if answer.status == 500 and UNTYPED in (message := decoded(answer.data).get("message", "")):
+                    return 400, {"message": schema_faults(message)}
                 if answer.status not in busy:
-                    return answer.status, _decoded(answer.data, accept == TEXT)
+                    return answer.status, decoded(answer.data, accept == TEXT)
                 retry_after = answer.headers.get("Retry-After")
-                trouble = f"the API answered {answer.status} {_decoded(answer.data).get('message', '')}".rstrip()
+                trouble = f"the API answered {answer.status} {decoded(answer.data).get('message', '')}".rstrip()
                 # The server works, and so do requests that the webhook does not see.
                 if "failed calling webhook" in trouble and attempt + 1 == TRIES:
-                    return answer.status, _decoded(answer.data)
+                    return answer.status, decoded(answer.data)
             except urllib3.exceptions.HTTPError as error:
-                trouble = f"no answer from {self._host}: {_plain(error)}"
+                trouble = f"no answer from {self._host}: {plain(error)}"
             except json.JSONDecodeError as error:
                 trouble = f"incomplete answer from {self._host}: {error}"
             if attempt + 1 < TRIES:
@@ -546,28 +546,6 @@ def _error(request: Request, status: int, body: Mapping[str, Any]) -> ApiError:
     if status == 401:
         return ApiError(request, "authentication failed: the token or certificate is invalid or has expired", 401)
     return ApiError(request, message, status)
-
-
-def _schema_faults(message: str) -> str:
-    """Return the fields that do not fit a schema, without their values, which may be secret."""
-    return "; ".join(SCHEMA_FAULT.findall(message)) or "it does not fit the schema of its kind"
-
-
-def _decoded(data: bytes, whole: bool = False) -> Object:
-    """Return a JSON answer. Plain text becomes a message: all of it with whole, otherwise the first words.
-
-    Raises JSONDecodeError for incomplete JSON.
-    """
-    if not data.lstrip().startswith(b"{"):
-        text = data.decode(errors="replace").strip()
-        return {"message": text if whole else text[:300]}
-    decoded: Object = json.loads(data)
-    return decoded
-
-
-def _plain(error: BaseException) -> str:
-    """Return an error of urllib3 without the address of its connection pool."""
-    return re.sub(r"^.*?object at 0x[0-9a-f]+>: |^HTTPS?ConnectionPool\([^)]*\): ", "", str(error))
 
 
 def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
