@@ -15,8 +15,6 @@ import argparse
 import http.client
 import json
 import os
-import re
-import socket
 import sys
 import threading
 import time
@@ -44,40 +42,18 @@ from edge_servers import (
     shown,
     strangers,
 )
+from edge_socket import RefusedError, Socket, reload_fault
 
 CONFIGURATION = "/etc/plainkube/edge/backends.json"
-# The digest of haproxy's configuration, both in the file and in the answer to "show info".
-DESCRIPTION = re.compile(r"^ *description:? (\w+)$", re.MULTILINE)
 RETRY_SECONDS = 2.0
 # Interval for comparing the slots, because haproxy may have restarted, and connections may have ended.
 COMPARE_SECONDS = 2.0
-HAPROXY_SECONDS = 5.0
 # An unchanged message is repeated only after this time.
 REPEAT_SECONDS = 600.0
 
 
-class RefusedError(Exception):
-    """haproxy does not accept a command."""
-
-
-class HAProxy:
-    """haproxy's socket."""
-
-    def __init__(self, path: str) -> None:
-        self.path = path
-
-    def ask(self, command: str) -> str:
-        """Return the answer to a command. Raises OSError, and RefusedError for more than one command."""
-        if ";" in command or "\n" in command:
-            raise RefusedError(f"{command!r} is more than one command")
-        with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as channel:
-            channel.settimeout(HAPROXY_SECONDS)
-            channel.connect(self.path)
-            channel.sendall(command.encode() + b"\n")
-            answer = b""
-            while part := channel.recv(65536):
-                answer += part
-        return answer.decode("utf-8", "replace").strip()
+class HAProxy(Socket):
+    """haproxy's servers."""
 
     def slots(self) -> dict[str, list[Slot]]:
         return read_slots(self.ask("show servers state"), self.ask("show stat -1 4 -1"))
@@ -299,16 +275,6 @@ def write(path: str, text: str, mode: int = 0o600) -> None:
         stream.flush()
         os.fsync(stream.fileno())
     Path(temporary).rename(path)
-
-
-def reload_fault(haproxy: HAProxy, path: str) -> str:
-    """Return why haproxy does not run with this configuration file, or an empty string if it does."""
-    wanted = DESCRIPTION.findall(Path(path).read_text(encoding="utf-8"))
-    try:
-        running = DESCRIPTION.findall(haproxy.ask("show info"))
-    except OSError as error:
-        return f"haproxy does not answer: {error}"
-    return "" if running == wanted else f"haproxy runs with an older version of {path}: its last reload failed"
 
 
 def main() -> None:

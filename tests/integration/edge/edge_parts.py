@@ -211,11 +211,18 @@ class Edge:
         program = self.folder / "edge-backends"
         shutil.copy(ROLE / "files" / "edge_backends.py", program)
         shutil.copy(ROLE / "files" / "edge_servers.py", self.folder)
+        shutil.copy(ROLE / "files" / "edge_socket.py", self.folder)
         shutil.copy(ROLE.parent / "cluster" / "files" / "api_watch.py", self.folder)
         return [sys.executable, "-u", str(program), f"--configuration={self.folder / 'backends.json'}", *options]
 
     def ask(self, *options: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(self.program(*options), capture_output=True, text=True, check=False)
+
+    def may_have_the_address(self) -> bool:
+        """Return the result of keepalived's check."""
+        known = json.loads((self.folder / "backends.json").read_text(encoding="utf-8"))
+        command = [sys.executable, "-IS", ROLE / "files" / "edge_socket.py", known["socket"], known["haproxy_file"]]
+        return subprocess.run(command, check=False).returncode == 0
 
     def status(self) -> dict[str, Any]:
         path = self.folder / "status.json"

@@ -245,7 +245,9 @@ def test_haproxy_is_asked_whether_it_passes_traffic_on(shop: Shop) -> None:
     shop.start()
     wait_until(lambda: shop.edge.ask("--ask").returncode == 0, "haproxy answers")
     assert shop.edge.haproxy
+    assert shop.edge.may_have_the_address()
     shop.edge.haproxy.end()
+    assert not shop.edge.may_have_the_address()
     asked = shop.edge.ask("--ask")
     assert asked.returncode == 1
     assert asked.stdout.startswith("haproxy does not answer: ")

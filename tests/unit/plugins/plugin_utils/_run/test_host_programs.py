@@ -45,6 +45,7 @@ def test_programs_share_their_files_and_other_items_stay():
         ("cni_configuration.py", "0755"),
         ("0", "0755"),
         ("edge_servers.py", "0644"),
+        ("edge_socket.py", "0755"),
         ("1", "0755"),
         ("/a", "0600"),
     ]

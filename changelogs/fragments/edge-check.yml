@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - The check for the shared address needs less processor time on edge hosts.
