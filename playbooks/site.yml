@@ -45,7 +45,7 @@
     - name: Compare the host with all its components
       plainkube.cluster._step:
         do: find_work
-        complete: "{{ __preflight_facts.complete }}"
+        complete: "{{ __preflight_facts['_has_packages'] }}"
         found: "{{ __cluster_found }}"
       # Either the host is prepared, or the next play prepares it.
       register: __cluster_prepared

@@ -141,6 +141,8 @@ class ActionModule(BaseAction):
             "inspected": known,
             **({"ansible_facts": known} if arguments["set_facts"] else {}),
             "complete": is_complete(arguments, known),
+            # The artifacts are those of the default versions, if the inventory names none. A cluster keeps its own.
+            "_has_packages": is_complete({**arguments, "artifacts": []}, known),
         }
 
     def _described(self, items: list[dict[str, str]], task_vars: dict[str, Any]) -> list[dict[str, Any]]:

@@ -15,12 +15,12 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 
 
 def run(task: Task, *, complete: bool, found: dict[str, Any]) -> Result:
-    """Compare the host. complete: it has all packages, users and artifacts; found: its optional components."""
+    """Compare the host. complete: it has all packages and users; found: its optional components."""
     # A playbook that imports site.yml may have changed the host since it was last read.
     facts_cache.forget(task.host)
     idle_plays.forget(task.host)
     if not complete:
-        return {"changed": False, "work": {"all plays": "packages, users or artifacts are missing"}}
+        return {"changed": False, "work": {"all plays": "packages or users are missing"}}
     comparer, renderer = Comparer(task.action, task.variables), Renderer(task.templar, task.variables)
     reasons = dict(reasons_by_play(comparer, renderer, found))
     idle_plays.keep(task.host, [play for play, reason in reasons.items() if not reason])
