@@ -174,7 +174,7 @@ class Deployment:
         keys = self._keys()
         unwanted = [one for one in self._applied_for(name) if key(one) not in keys and not plan.is_inherited(one)]
         kept = pruning.reasons_to_keep(self._cluster, unwanted)
-        return [thing for thing in unwanted if key(thing) not in kept]
+        return [thing for thing in self._cluster.existing(unwanted).values() if key(thing) not in kept]
 
     def _doubts(self, applications: Sequence[Application]) -> Iterator[str]:
         for application in applications:

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Node
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import decoded
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.yaml_nodes import YamlReader
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, Object
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
@@ -21,6 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.so
 
 # The first that can take objects over.
 OLDEST = (3, 17)
+SOURCE = "the output of helm"
 # The API quotes a patch that it refuses, with the contents of a Secret.
 PATCH = re.compile(r'Invalid value: "?\{.*\}"?')
 SEPARATOR = re.compile(r"(?m)^---(?:[ \t].*)?\r?\n")
@@ -85,7 +87,7 @@ class _Reader(YamlReader):
 
 
 def _read(text: str) -> Iterator[Object]:
-    for data in (node.plain() for node in _Reader(text, "the output of helm", names=False).documents()):
+    for data in (node.plain() for node in _Reader(decoded(text, SOURCE), SOURCE, names=False).documents()):
         for thing in data["items"] or () if objects.is_list(data) else [data]:
             # A hook can have only a generateName. Helm reports whatever else is no object.
             if objects.is_object(thing):

@@ -172,7 +172,13 @@ def conflicts(wanted: Mapping[str, Sequence[Object]], live: Iterable[Object]) ->
 
 
 def predecessors(refusal: str, leaving: Iterable[Object]) -> list[Object]:
-    """Return the objects that are to be deleted, and may have the port or the host name that a refusal is about."""
-    taken = TAKEN.search(refusal)
-    kind = {"allocated": "Service", "defined": "Ingress"}[taken[1]] if taken else ""
-    return [thing for thing in leaving if thing["kind"] == kind]
+    """Return the objects that are to be deleted, and have the port, address or host name that a refusal is about."""
+    words = {word.strip(".:") for word in re.findall(r"[\w.:*-]+", refusal)} if TAKEN.search(refusal) else set()
+    return [thing for thing in leaving if words & _occupied(thing)]
+
+
+def _occupied(thing: Object) -> set[str]:
+    spec = thing["spec"] if is_built_in(thing) and thing["kind"] in ("Service", "Ingress") else {}
+    ports = [spec.get("healthCheckNodePort"), *(port.get("nodePort") for port in spec.get("ports", ()))]
+    hosts = [rule.get("host") for rule in spec.get("rules", ())]
+    return {str(value) for value in (*ports, *hosts, *spec.get("clusterIPs", ())) if value}

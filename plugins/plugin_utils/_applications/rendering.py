@@ -18,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.manifests i
     objects_in,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import key, resources_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import helm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.releases import summary
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import (
@@ -122,7 +123,7 @@ def _of_kustomization(application: Application, files: Files) -> list[Object]:
 
 
 def _of_chart(chart: Chart, capabilities: Capabilities) -> list[Object]:
-    first, second = (objects_in([("the output of helm", chart.rendered(capabilities))]) for _time in range(2))
+    first, second = (objects_in([(helm.SOURCE, chart.rendered(capabilities))]) for _time in range(2))
     if changing := [title(thing) for thing in first if thing not in second]:
         raise PlainkubeError(
             f"the chart renders {', '.join(changing)} differently each time, so every run would replace its passwords "

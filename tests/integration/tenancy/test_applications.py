@@ -280,6 +280,12 @@ def test_a_renamed_service_gets_the_node_port(site, source):
         assert (site.titles(outcome.created), site.titles(outcome.removed)) == (["Service new"], ["Service old"])
     assert site.names("services") == ["service/new"]
 
+    spec["ports"][0]["nodePort"] += 20
+    site.kubectl("create", "-f", "-", stdin=json.dumps(thing("Service", "theirs", spec=spec)))
+    with pytest.raises(PlainkubeError, match="already allocated"):
+        site.run(getattr(site, source)("shop", thing("Service", "newer", spec=spec)))
+    assert site.names("services") == ["service/new", "service/theirs"]
+
 
 @EITHER
 def test_an_operator_stays_until_its_finalizers_are_done(site, source):

@@ -202,7 +202,10 @@ def test_a_private_repository_is_only_asked_for_a_change(site):
 
 
 def test_values_files_are_read_like_manifests(site):
-    shop, values = site.chart("shop", GENERATED, values_files=["values.yml"]), site.directory / "values.yml"
+    shop, values = (
+        site.chart("shop", GENERATED.replace("\n", "\r\n"), values_files=["values.yml"]),
+        site.directory / "values.yml",
+    )
     values.write_text("given: 12:30\n")
     site.run(shop)
     assert base64.b64decode(site.get("secret/login")["data"]["given"]) == b"12:30"

@@ -76,7 +76,7 @@ def world(tmp_path_factory, with_helm):
             backup = backup_of(production.server, tmp_path_factory.mktemp("backup"))
         hook.node = stack.enter_context(Node(tmp_path_factory.mktemp("api")))
         yield SimpleNamespace(
-            backup=backup, node=hook.node, api=hook.node.api, site=Site(hook.node.server, folder, "shop")
+            backup=backup, hook=hook, node=hook.node, api=hook.node.api, site=Site(hook.node.server, folder, "shop")
         )
 
 
@@ -133,3 +133,21 @@ def test_an_inventory_with_other_and_older_applications_deletes_nothing(world):
     assert not site.run(own, shop(site)).changed
     assert "configmap/recent" in site.names("configmaps")
     assert sorted(world.node.pods("shop")) == ["blog", "web", "webhook"]
+
+
+def test_a_webhook_that_does_not_start_blocks_nothing_and_the_next_activation_registers_it(world, tmp_path):
+    [served] = (
+        one for one in world.backup.things if (one["kind"], one["metadata"]["name"]) == ("Deployment", "webhook")
+    )
+    served["spec"]["template"]["spec"]["containers"][0]["image"] = "fail:1"
+    with Node(tmp_path) as world.hook.node:
+        node = world.hook.node
+        other, site = SimpleNamespace(backup=world.backup, api=node.api), Site(node.server, tmp_path, "shop")
+        refresh(other)
+        said = " ".join(activate(other, 1))
+        for words in ("Peer shop/old is still held", "Configuration shop is still held", "Pods have started before"):
+            assert words in said
+        node.server.wait_until(lambda: "web" in node.pods("shop"), "the start of the others")
+        site.kubectl("set", "image", "deployment/webhook", "one=a:1")
+        assert activate(other, 120) == []
+        assert len(site.names("mutatingwebhookconfigurations,peers")) == 3
