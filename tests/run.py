@@ -3,7 +3,7 @@
 """Runs everything that CI runs, in stages. Prints the command of each stage, which you can also run yourself.
 
     make check                     the stages in CHECK, which need neither root nor Go
-    make test                      all stages except for those in ON_DEMAND
+    make test                      all stages except for those in ON_DEMAND, without the long integration tests
     make faults                    fault tests: killed runs, lost hosts
     make molecule SCENARIO=ha      a single scenario (tests/run.py --only molecule:ha)
 
@@ -103,6 +103,9 @@ def plan(only: list[str], fault_tests: list[str]) -> dict[str, list[str]]:
     chosen = {stage: known[stage] for stage in only or known if only or stage not in ON_DEMAND}
     if "quick" in chosen and "repo" in chosen:
         chosen["repo"] += [f"--deselect={test}" for test in QUICK]
+    if not only:
+        # Of two such options, the last one counts.
+        chosen["integration"] += ["-m", "not old_etcd and not long"]
     if "faults" in chosen:
         chosen["faults"] += fault_tests
     first = {stage: chosen[stage] for stage in CHECK if stage in chosen}

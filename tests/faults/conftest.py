@@ -22,11 +22,6 @@ from kubernetes import client
 from plainkube_lab.access import installing
 
 
-def pytest_configure(config: pytest.Config) -> None:
-    """Register the marker."""
-    config.addinivalue_line("markers", "long: only with FAULTS=all")
-
-
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect long tests unless FAULTS=all is set."""
     if ALL:

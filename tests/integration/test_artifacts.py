@@ -202,6 +202,7 @@ def test_a_host_without_another_way_out_downloads_through_the_proxy(tmp_path: Pa
     assert project.in_use() == INSTALLED
 
 
+@pytest.mark.long
 def test_going_back_is_a_link_change_that_needs_no_source(project: Project, web: Any) -> None:
     project.serve(web)
     project.run({"suite": "1.0"})
@@ -214,6 +215,7 @@ def test_going_back_is_a_link_change_that_needs_no_source(project: Project, web:
 
 @pytest.mark.parametrize("source", ["push", "file", "http"])
 @pytest.mark.parametrize("built", [False, True])
+@pytest.mark.long
 def test_a_mirror_in_each_of_its_forms(project: Project, web: Any, source: str, built: bool) -> None:
     project.fill_mirror(built)
     for path in project.mirror.rglob("*"):
@@ -298,6 +300,7 @@ def test_all_faulty_items_are_said_at_once(project: Project, web: Any) -> None:
     assert project.in_use() == INSTALLED
 
 
+@pytest.mark.long
 def test_a_connection_that_breaks_off(project: Project, web: Any) -> None:
     project.serve(web)
     web.ranges = False
@@ -336,6 +339,7 @@ def test_a_source_that_does_not_answer(project: Project, web: Any) -> None:
         ),
     ],
 )
+@pytest.mark.long
 def test_wrong_input(project: Project, items: dict[str, str], arguments: dict[str, Any], said: list[str]) -> None:
     faults = project.faults(items, **arguments)
     assert len(faults) == len(said)
@@ -401,6 +405,7 @@ def test_a_run_whose_controller_was_killed_is_finished_by_the_next(project: Proj
 
 
 @pytest.mark.parametrize("source", ["upstream", "http", "file", "push"])
+@pytest.mark.long
 def test_what_cannot_be_had_is_said_before_anything_is_installed(project: Project, web: Any, source: str) -> None:
     place = {"http": web.url + "/mirror", "file": f"file://{project.mirror}"}.get(source, source)
     arguments = {"source": place, "folder": str(project.mirror), "state": "available"}

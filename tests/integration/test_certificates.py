@@ -249,6 +249,7 @@ def test_chains_verify_for_their_purpose_and_keys_stay_where_they_were_made(read
     assert not keys(ready.host) & keys(ready.state)
 
 
+@pytest.mark.long
 def test_only_the_certificate_that_differs_is_issued_anew(ready: Lab) -> None:
     ready.run(with_authorities=False)
     before = ready.files()
@@ -261,6 +262,7 @@ def test_only_the_certificate_that_differs_is_issued_anew(ready: Lab) -> None:
     assert ready.changes(with_authorities=False) == {}
 
 
+@pytest.mark.long
 def test_lifetime_of_minutes_is_renewed_in_time(ready: Lab) -> None:
     ready.items = [
         ready.item("short", "etcd", ["client"], minutes=1),
@@ -326,6 +328,7 @@ def test_what_a_kill_leaves_is_healed(ready: Lab) -> None:
     assert ready.changes(with_authorities=False) == {}
 
 
+@pytest.mark.long
 def test_attributes_are_corrected_without_a_new_certificate(ready: Lab) -> None:
     ready.run(with_authorities=False)
     before = ready.files()
@@ -398,6 +401,7 @@ def test_the_lookup_joins_files(template: Lab) -> None:
         ({"authorities_arguments": {"authorities": [], "wrong": 1}}, "wrong. Supported parameters include"),
     ],
 )
+@pytest.mark.long
 def test_a_wrong_task_fails_with_one_message(lab: Lab, variables: dict[str, Any], message: str) -> None:
     ended = lab.start(**variables)
     assert ended.returncode != 0
@@ -406,6 +410,7 @@ def test_a_wrong_task_fails_with_one_message(lab: Lab, variables: dict[str, Any]
     assert not lab.host.exists()
 
 
+@pytest.mark.long
 def test_a_missing_owner_is_named(ready: Lab) -> None:
     ready.items[0]["owner"] = "nobody-here"
     ended = ready.start(with_authorities=False)

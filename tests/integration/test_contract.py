@@ -105,6 +105,7 @@ def test_everything_wrong_is_said_at_once(site: Site, arguments: tuple[str, ...]
     assert len(faults) == len(beginnings), faults
 
 
+@pytest.mark.long
 def test_awx_shows_each_fault_on_a_line_of_its_own(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     """AWX 24.6.1 prints results as JSON, whatever ansible.cfg says."""
     monkeypatch.setenv("ANSIBLE_CALLBACK_RESULT_FORMAT", "json")
@@ -117,12 +118,14 @@ def test_awx_shows_each_fault_on_a_line_of_its_own(site: Site, monkeypatch: pyte
     assert "\\n" not in said
 
 
+@pytest.mark.long
 def test_a_version_outside_the_matrix_is_said(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     (fault,) = faults_in(site.run(groups, {"plainkube_versions": {"etcd": "3.1.0"}}))
     assert "etcd 3.1.0 is not compatible with Kubernetes" in fault
 
 
+@pytest.mark.long
 def test_a_patch_release_is_added_by_its_checksums(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     shared = {"plainkube_kubernetes_version": "1.37.99"}
@@ -188,6 +191,7 @@ def test_everything_wrong_with_an_ingress_and_an_edge_is_said_at_once(site: Site
     assert len(faults) == len(beginnings), faults
 
 
+@pytest.mark.long
 def test_an_old_certificate_keeps_nobody_from_looking_at_a_cluster(site: Site) -> None:
     groups = {**{name: hosts(11) for name in ("etcd", "control_plane", "workers")}, "edge": hosts(20)}
     pairs = [{"certificate": "none", "key": "none"}]
@@ -198,6 +202,7 @@ def test_an_old_certificate_keeps_nobody_from_looking_at_a_cluster(site: Site) -
     assert site.mark.exists()
 
 
+@pytest.mark.long
 def test_a_host_that_does_not_exist_cannot_be_explained(site: Site) -> None:
     groups = {**{group: hosts(11) for group in ("etcd", "control_plane", "workers")}, "edge": hosts(20)}
     said = " ".join(site.play("explain_host", groups, {}, "-e", "host=nowhere").split())
@@ -208,18 +213,21 @@ def test_a_host_that_does_not_exist_cannot_be_explained(site: Site) -> None:
     assert site.mark.exists()
 
 
+@pytest.mark.long
 def test_variables_from_the_command_line_count(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     faults = faults_in(site.run(groups, {}, "-e", '{"plainkube_api_port": 80}', "-e", "plainkube_apiport=6443"))
     assert [fault.split(":")[1].strip() for fault in faults] == ["plainkube_apiport", "plainkube_api_port"]
 
 
+@pytest.mark.long
 def test_the_local_proxy_cannot_be_moved_away_from_its_clients(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     (fault,) = faults_in(site.run(groups, {"api_proxy_port": 7443}))
     assert "api_proxy_port: differs from its successor plainkube_api_port. Set only plainkube_api_port." in fault
 
 
+@pytest.mark.long
 def test_numbers_and_truth_in_quotes_are_named(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     faults = faults_in(site.run(groups, {"plainkube_pod_mtu": "1400", "verify_workload": "false"}))
@@ -232,6 +240,7 @@ def test_numbers_and_truth_in_quotes_are_named(site: Site) -> None:
     ]
 
 
+@pytest.mark.long
 def test_the_advice_for_an_ini_inventory_works_and_a_changed_number_is_found(tmp_path: Path) -> None:
     host = """a ansible_host=192.0.2.1 plainkube_dns_servers='["192.0.2.53"]' plainkube_zone="'1.10'" """
     shared = 'plainkube_node_dns=False\nplainkube_api_names=["a.example.org", "b.example.org"]\n'
@@ -264,6 +273,7 @@ def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None
 
 
 @pytest.mark.parametrize(("limit", "sound"), [("node-11,node-12,node-13", True), ("node-11,node-12", False)])
+@pytest.mark.long
 def test_a_member_of_a_quorum_can_be_demanded(tmp_path: Path, limit: str, sound: bool) -> None:
     groups = {"etcd": hosts(11, 12, 13), "control_plane": hosts(11), "workers": hosts(11, 14)}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
@@ -310,6 +320,7 @@ def test_later_plays_and_standalone_roles_get_the_same_facts(tmp_path: Path) -> 
 @pytest.mark.parametrize(
     ("options", "left_out"), [((), ()), (("--check", "--limit", "all:!node-11:!node-13"), ("node-11", "node-13"))]
 )
+@pytest.mark.long
 def test_plays_run_on_the_hosts_of_their_group(
     tmp_path: Path, options: tuple[str, ...], left_out: tuple[str, ...]
 ) -> None:
@@ -352,6 +363,7 @@ def test_plays_run_on_the_hosts_of_their_group(
         ([], [], "https://192.0.2.11:6443"),
     ],
 )
+@pytest.mark.long
 def test_runs_ask_the_api_where_it_is_before_there_is_an_edge(
     tmp_path: Path, services: list[Any], names: list[str], server: str
 ) -> None:
@@ -375,14 +387,17 @@ def test_runs_ask_the_api_where_it_is_before_there_is_an_edge(
 
 
 def test_an_input_of_a_role_that_cannot_be_rendered_is_named(site):
-    shared = {
-        "kube_monitoring_receivers": [{"name": "chat", "slack_configs": [{"title": "{{ .CommonLabels.alertname }}"}]}],
-        "node_maximum_pods": "{{ our_pods }}",
-        "node_system_reserved": "{{ node_kube_reserved }}",
-    }
-    said = site.run({"etcd": hosts(11), "control_plane": hosts(11), "workers": hosts(11)}, shared)
-    [fault] = faults_in(said)
+    groups = {"etcd": hosts(11), "control_plane": hosts(11), "workers": hosts(11)}
+    receivers = [{"name": "chat", "slack_configs": [{"title": "{{ .CommonLabels.alertname }}"}]}]
+    [fault] = faults_in(site.run(groups, {"kube_monitoring_receivers": receivers}))
     assert "kube_monitoring_receivers: is not a valid template" in fault
     assert "!unsafe" in fault
+
+    (site.folder / "inventory/group_vars/workers.yml").write_text(
+        "edge_router_password: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  3030\n"
+    )
+    shared = {"node_maximum_pods": "{{ our_pods }}", "node_system_reserved": "{{ node_kube_reserved }}"}
+    said = site.play("verify_cluster", groups, shared)
     assert "node_maximum_pods refers to our_pods" in said
+    assert "edge_router_password cannot be decrypted" in said
     assert "node_system_reserved" not in said

@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+pytestmark = pytest.mark.long
+
 ROOT = Path(__file__).resolve().parents[2]
 # Only the hosts know the names of their groups. The others sort first, and use names that the collection knows too.
 INVENTORY = """

@@ -20,6 +20,8 @@ from backup_host import ROLE, Host, laid_out
 from etcd_servers import V3_7, EtcdServers, cluster
 from quick_python import quick_python
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def program(tmp_path_factory: pytest.TempPathFactory) -> Path:

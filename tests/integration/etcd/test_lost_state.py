@@ -18,6 +18,8 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from private_etc import CHECKOUT, PrivateEtc
 
+pytestmark = pytest.mark.long
+
 CONTROL_PLANE = CHECKOUT / "roles/control_plane"
 NAMES = ["n1", "n2", "n3"]
 CONTRACT = {"ansible.builtin.import_role": {"name": "plainkube.cluster.cluster", "tasks_from": "contract"}}

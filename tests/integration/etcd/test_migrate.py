@@ -541,6 +541,7 @@ class TestPlaybook:
             assert again.returncode == 0, again.stdout + again.stderr
             assert set(re.findall(r"changed=(\d+)", again.stdout)) == {"0"}
 
+    @pytest.mark.long
     def test_what_fails_puts_the_old_cluster_back(self, one: OldCluster) -> None:
         (one.services["m0"].folder / "start-new").write_text("#!/bin/sh\nexit 1\n")
         done = play(one, deadline=10, confirm="old")
@@ -548,6 +549,7 @@ class TestPlaybook:
         assert "The old cluster is running as before" in done.stdout
         require_untouched(one, listed(KEYS))
 
+    @pytest.mark.long
     def test_a_run_that_was_killed_after_the_switch_is_finished(self, one: OldCluster) -> None:
         member = one.servers.member(0)
         common = one.arguments(work_dir=str(member.folder / "work"))

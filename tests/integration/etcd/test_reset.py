@@ -20,6 +20,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from etcd_servers import V3_7, EtcdServers, Pki, cluster
 from private_etc import CHECKOUT, PrivateEtc
 
+pytestmark = pytest.mark.long
+
 NAMES = ["m0", "m1", "m2"]
 GOES_ON = "Here everything would be removed"
 

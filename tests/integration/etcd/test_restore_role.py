@@ -15,6 +15,8 @@ from backup_host import Host, laid_out
 from etcd_servers import V3_7, binaries, cluster, wait_until
 from restore_hosts import RestoreHosts
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def hosts(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RestoreHosts]:

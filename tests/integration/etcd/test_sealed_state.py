@@ -15,6 +15,8 @@ from typing import Any
 import pytest
 from private_etc import PrivateEtc
 
+pytestmark = pytest.mark.long
+
 PASSPHRASE = "7f0c2b9e5d1a4c3886e7f2a1b0d9c8e77f0c2b9e5d1a4c3886e7f2a1b0d9c8e7"
 CHANGED = "0a9b8c7d6e5f40312233445566778899aabbccdd0a9b8c7d6e5f403122334455"
 NAMES = ["n1", "n2", "n3"]

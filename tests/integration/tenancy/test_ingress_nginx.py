@@ -239,6 +239,7 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     changes_nothing(cluster.run(instance()))
 
 
+@pytest.mark.long
 def test_a_setting_that_was_changed_with_kubectl_is_set_back(cluster: Cluster) -> None:
     cluster.run(instance())
     wanted = cluster.config()
@@ -249,6 +250,7 @@ def test_a_setting_that_was_changed_with_kubectl_is_set_back(cluster: Cluster) -
     assert cluster.config() == wanted
 
 
+@pytest.mark.long
 def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) -> None:
     blocks = {"tls.crt": "CERTIFICATE", "tls.key": "PRIVATE KEY"}
     clean = {name: f"-----BEGIN {label}-----\nbm9ib2R5\n-----END {label}-----" for name, label in blocks.items()}
@@ -297,6 +299,7 @@ def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) ->
     assert cluster.names("/apis/rbac.authorization.k8s.io/v1/rolebindings") == ["shop"]
 
 
+@pytest.mark.long
 def test_check_mode_writes_nothing_and_needs_nothing_to_be_there(cluster: Cluster) -> None:
     wanted = instance(namespaces=["not-there-yet"])
     assert "changed=0" not in cluster.run(wanted, check=True)
@@ -306,6 +309,7 @@ def test_check_mode_writes_nothing_and_needs_nothing_to_be_there(cluster: Cluste
     changes_nothing(cluster.run(wanted, check=True))
 
 
+@pytest.mark.long
 def test_labels_of_a_namespace_that_it_serves_are_somebody_else_s(cluster: Cluster) -> None:
     labelled = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "labelled", "labels": {"team": "shop"}}}
     cluster.api.apply(labelled, "plainkube")
@@ -313,6 +317,7 @@ def test_labels_of_a_namespace_that_it_serves_are_somebody_else_s(cluster: Clust
     assert cluster.get("/api/v1/namespaces/labelled")["metadata"]["labels"]["team"] == "shop"
 
 
+@pytest.mark.long
 def test_ingresses_of_its_classes_lead_to_the_service_s_address(cluster: Cluster) -> None:
     """The API server adds the annotation that avoids reloads, unless the user has already set it."""
     cluster.run(instance())
@@ -330,6 +335,7 @@ def test_ingresses_of_its_classes_lead_to_the_service_s_address(cluster: Cluster
         time.sleep(0.5)
 
 
+@pytest.mark.long
 def test_an_instance_that_is_wanted_no_more_leaves_nothing(cluster: Cluster) -> None:
     cluster.run(instance("first"), instance("second", default=False, namespaces=["shop-a"], http_port=81))
     cluster.run(instance("first"))
@@ -351,6 +357,7 @@ def test_an_instance_that_is_wanted_no_more_leaves_nothing(cluster: Cluster) -> 
     changes_nothing(cluster.run())
 
 
+@pytest.mark.long
 def test_f5_s_own_kinds_are_defined_when_they_are_to_be_served(cluster: Cluster) -> None:
     cluster.run(instance())
     assert cluster.api.get(DEFINITIONS) is None

@@ -31,6 +31,8 @@ from plainkube_load.teller import Teller, serve
 from server_ports import free_port
 from traefik_process import Traefik, get, until
 
+pytestmark = pytest.mark.long
+
 
 def old_controller(server: ApiServer, addresses: dict[str, str], folder: Path) -> IngressNginx:
     """Start nginx in place of ingress-nginx, with the Ingresses of an API server."""

@@ -24,6 +24,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import com
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.writer import listing
 from api_servers import CHECKOUT, ApiServer, artifacts, extract, programs
 
+pytestmark = pytest.mark.long
+
 KEY = base64.b64encode(b"k" * 32).decode()
 PASSWORD = "password of 'production'"
 SECRETS = (KEY, PASSWORD, "correct-horse", base64.b64encode(b"correct-horse").decode())

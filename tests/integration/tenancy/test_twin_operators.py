@@ -135,6 +135,7 @@ def test_an_inventory_with_other_and_older_applications_deletes_nothing(world):
     assert sorted(world.node.pods("shop")) == ["blog", "web", "webhook"]
 
 
+@pytest.mark.long
 def test_a_webhook_that_does_not_start_blocks_nothing_and_the_next_activation_registers_it(world, tmp_path):
     [served] = (
         one for one in world.backup.things if (one["kind"], one["metadata"]["name"]) == ("Deployment", "webhook")
