@@ -23,8 +23,9 @@ from typing import Any
 
 # All are installed next to this program.
 from api_watch import Api, Objects, notify
-from edge_backends import COMPARE_SECONDS, Collection, HAProxy, RefusedError, say, write
+from edge_backends import COMPARE_SECONDS, Collection, HAProxy, say, write
 from edge_servers import ClusterAnswerError, Places, Target, make_changes, node_port_targets, pod_targets, read_slots
+from edge_socket import RefusedError
 from node_routes import ROUTE_PROTOCOL, node_parts, pod_networks, present_routes, route_commands
 from service_addresses import (
     TABLE,

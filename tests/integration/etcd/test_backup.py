@@ -123,7 +123,6 @@ def test_hosts_that_come_at_once_store_one_snapshot(host: Host, servers: EtcdSer
     assert sorted(re.match(r"\w+", line)[0] for line in ends) == ["stored", "unchanged", "unchanged"], ends
 
 
-@pytest.mark.long
 def test_the_turn_of_a_host_that_died_ends_by_itself(host: Host, servers: EtcdServers) -> None:
     servers.put("/registry/a", "after a death")
     lease = str(lease_id(NAME))
@@ -137,7 +136,6 @@ def test_the_turn_of_a_host_that_died_ends_by_itself(host: Host, servers: EtcdSe
     assert "leases" not in servers.member(0).call("lease/leases")
 
 
-@pytest.mark.long
 def test_without_quorum_a_member_is_backed_up_all_the_same(program: Path, new_repository: Path, tmp_path: Path) -> None:
     with cluster(V3_7, tls=True, folder=tmp_path) as servers:
         revision = servers.put("/registry/a", "1")
@@ -151,7 +149,6 @@ def test_without_quorum_a_member_is_backed_up_all_the_same(program: Path, new_re
         assert host.listed()[0]["proven"]
 
 
-@pytest.mark.long
 def test_files_of_a_host_are_stored_beside_it_when_they_change(host: Host, tmp_path: Path) -> None:
     pki = tmp_path / "pki"
     pki.mkdir()
@@ -190,7 +187,6 @@ def test_retention_counts_proven_snapshots_alone_and_keeps_the_newest(host: Host
     assert host.good("backup").startswith("unchanged: nothing to do")
 
 
-@pytest.mark.long
 def test_a_clock_that_was_ahead_costs_no_snapshot(host: Host, servers: EtcdServers) -> None:
     """A snapshot dated in the future would count as the newest, and retention would remove the others."""
     host.good("backup")
@@ -296,7 +292,6 @@ def test_an_existing_repository_is_not_made_again(host: Host) -> None:
     assert "wrong password" in host.bad("init")
 
 
-@pytest.mark.long
 def test_a_disk_that_is_not_mounted_gets_no_new_repository(host: Host) -> None:
     """The mount point is then empty, or contains an older repository that the mount was hiding."""
     identity = host.good("repository").strip()
@@ -328,7 +323,6 @@ def test_a_disk_that_is_not_mounted_gets_no_new_repository(host: Host) -> None:
     assert host.metrics("backup")["repository_ok"] == 1
 
 
-@pytest.mark.long
 def test_a_lock_of_a_dead_process_holds_nobody_up(host: Host, servers: EtcdServers) -> None:
     host.settings["keep"] = {"daily": 1}
     host.good("backup")
@@ -376,7 +370,6 @@ def test_a_rehearsal_restores_compares_and_leaves_nothing(host: Host, servers: E
     assert str(host.folder) not in processes
 
 
-@pytest.mark.long
 def test_a_rehearsal_finds_a_repository_that_lost_a_bit(host: Host) -> None:
     host.good("backup", "--now")
     host.good("check")
@@ -391,7 +384,6 @@ def test_a_rehearsal_finds_a_repository_that_lost_a_bit(host: Host) -> None:
     assert host.metrics("check")["last_run_ok"] == 0
 
 
-@pytest.mark.long
 def test_a_rehearsal_finds_a_snapshot_that_was_stored_wrong(host: Host) -> None:
     host.settings["verify"] = "restore"
     host.good("backup", "--now")
@@ -417,7 +409,6 @@ def test_a_rehearsal_finds_a_snapshot_that_was_stored_wrong(host: Host) -> None:
     assert "is damaged" in host.bad("rehearse")
 
 
-@pytest.mark.long
 def test_a_snapshot_is_fetched_by_time_by_id_or_as_the_newest(host: Host, servers: EtcdServers, tmp_path: Path) -> None:
     revisions = []
     for number in range(2):
@@ -530,7 +521,6 @@ def rest(tmp_path: Path) -> Iterator[dict[str, Any]]:
         }
 
 
-@pytest.mark.long
 def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
     program: Path, servers: EtcdServers, tmp_path: Path, rest: dict[str, Any]
 ) -> None:
@@ -591,7 +581,6 @@ def sftp(tmp_path: Path) -> Iterator[dict[str, Any]]:
         process.wait()
 
 
-@pytest.mark.long
 def test_sftp_takes_backups_and_refuses_a_server_that_is_not_known(
     program: Path, servers: EtcdServers, tmp_path: Path, sftp: dict[str, Any]
 ) -> None:
