@@ -521,6 +521,7 @@ def rest(tmp_path: Path) -> Iterator[dict[str, Any]]:
         }
 
 
+@pytest.mark.long
 def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
     program: Path, servers: EtcdServers, tmp_path: Path, rest: dict[str, Any]
 ) -> None:
@@ -581,6 +582,7 @@ def sftp(tmp_path: Path) -> Iterator[dict[str, Any]]:
         process.wait()
 
 
+@pytest.mark.long
 def test_sftp_takes_backups_and_refuses_a_server_that_is_not_known(
     program: Path, servers: EtcdServers, tmp_path: Path, sftp: dict[str, Any]
 ) -> None:
