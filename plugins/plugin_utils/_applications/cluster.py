@@ -113,9 +113,11 @@ class Cluster:
 
     def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
         path, before = self.path(thing), self.live(thing)
-        # The kubelet registers a Node.
-        if objects.only_has_to_exist(thing) if before else thing["kind"] == "Node":
-            return before or thing, before or thing
+        if before and objects.only_has_to_exist(thing):
+            return before, before
+        if not before and thing["kind"] == "Node":
+            # The kubelet registers it.
+            return thing, thing
         try:
             if not path:
                 reason = f"the API does not know the kind {thing['kind']} of {thing['apiVersion']}"

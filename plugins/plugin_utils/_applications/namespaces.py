@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
+    Api,
     Conflict,
     Object,
     title,
@@ -49,6 +50,11 @@ def shared(things: Iterable[Object]) -> dict[objects.Key, Object]:
 
 def _level(namespace: Object) -> str:
     return str((namespace["metadata"].get("labels") or {}).get(LEVEL, ""))
+
+
+def level_in(api: Api, name: str) -> str:
+    """Return the level that a namespace has now, or nothing if it has the cluster's default."""
+    return _level(api.get(RESOURCES["Namespace"].path(name=name)) or named(name))
 
 
 def set_level(cluster: Cluster, name: str, level: str) -> None:

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting im
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, title
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, plan
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, namespaces, plan
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
 
 VIOLATES = "violates PodSecurity"
@@ -104,7 +104,9 @@ def _require_admission(api: Api, workload: Object) -> None:
     metadata = {**template.get("metadata", {}), "name": "plainkube-dry-run"}
     pod = {"metadata": metadata, "spec": {**spec, "volumes": [*spec.get("volumes", ()), *claims]}}
     _status, answer = api.ask_once("create", RESOURCES["Pod"].path(namespace), pod, dryRun="All")
-    if reason := str(answer.get("message")).partition(VIOLATES)[2]:
+    reason = str(answer.get("message")).partition(VIOLATES)[2]
+    # The admission plugin learns of a new level a moment late.
+    if reason and reason.startswith(f' "{namespaces.level_in(api, namespace)}'):
         raise PlainkubeError(
             f"{title(workload)}: Pod Security refuses its pods at the level{reason}. If they need this, give the "
             "application a namespace of its own, and pod_security: privileged."

@@ -203,6 +203,7 @@ def test_an_edit_is_reverted_but_not_a_restart_a_label_or_a_controller_s_field(s
     site.kubectl("rollout", "restart", "deployment/web")
     site.kubectl("label", "deployment/web", "team=shop")
     site.kubectl("set", "env", "deployment/web", "INJECTED=1", "--field-manager=operator")
+    site.kubectl("rollout", "status", "deployment/web")
     assert not site.run(shop).changed
     site.kubectl("set", "env", "deployment/web", "SKIP_LOGIN=true", "LEVEL=debug")
     assert site.titles(after for _before, after in site.run(shop, check=True).updated) == ["Deployment web"]
