@@ -14,6 +14,8 @@ import pytest
 import yaml
 from awx_extravars import extravars
 
+pytestmark = pytest.mark.long
+
 ROOT = Path(__file__).resolve().parents[2]
 PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
 

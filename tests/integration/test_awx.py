@@ -70,6 +70,7 @@ def way(awx: Awx, workflow: str) -> list[str]:
         (number,) = after[number]
 
 
+@pytest.mark.long
 def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path) -> None:
     awx = Awx({str(path.relative_to(ROOT)) for path in playbooks(ROOT)})
     # Somebody has created this one by hand.

@@ -23,6 +23,8 @@ from backup_host import NAME, PASSWORD, Host, another, laid_out
 from backup_places import Watcher, damage_packs, deletion_status, listens, moment_text, storage
 from etcd_servers import V3_7, EtcdServers, binaries, cluster, free_ports, wait_until
 
+pytestmark = pytest.mark.long
+
 S3_KEY, S3_SECRET = "the-key-of-the-store", "the-secret-of-the-store"
 REST_PASSWORD = "the-password-of-the-server"
 
@@ -521,7 +523,6 @@ def rest(tmp_path: Path) -> Iterator[dict[str, Any]]:
         }
 
 
-@pytest.mark.long
 def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
     program: Path, servers: EtcdServers, tmp_path: Path, rest: dict[str, Any]
 ) -> None:
@@ -582,7 +583,6 @@ def sftp(tmp_path: Path) -> Iterator[dict[str, Any]]:
         process.wait()
 
 
-@pytest.mark.long
 def test_sftp_takes_backups_and_refuses_a_server_that_is_not_known(
     program: Path, servers: EtcdServers, tmp_path: Path, sftp: dict[str, Any]
 ) -> None:

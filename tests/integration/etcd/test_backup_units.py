@@ -9,10 +9,13 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 from backup_host import NAME, ROLE
 from etcd_servers import promtool
 from role_templates import plain_jinja
+
+pytestmark = pytest.mark.long
 
 
 def rendered(name: str) -> str:

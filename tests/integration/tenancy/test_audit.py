@@ -534,6 +534,7 @@ def test_times_of_the_window(api_server: ApiServer, namespace: str, audit: Audit
 # --- The playbook -----------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_the_playbook_audits_any_cluster_and_fails_as_it_is_told(
     api_server: ApiServer, namespace: str, tmp_path: Path
 ) -> None:

@@ -18,6 +18,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data 
 from audit_examples import ROOT, examples, whole
 from module_runs import run_module
 
+pytestmark = pytest.mark.long
+
 OWN = {"title": "t", "why": "w", "fix": "f", "severity": "low"}
 # Rules that report the values of fields with defaults.
 DEFAULTS = {

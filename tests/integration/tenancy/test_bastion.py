@@ -23,6 +23,8 @@ from api_servers import CHECKOUT, ApiServer
 from network_namespaces import MARK, inside, ip, namespaces
 from server_ports import free_port
 
+pytestmark = pytest.mark.long
+
 CONTROLLER = f"{MARK}controller"
 USER_ID = 60000 + os.getpid() % 4000
 # One login, with a user and files that only this sshd sees. It runs in the network of the API server.

@@ -327,6 +327,7 @@ def test_a_run_killed_between_two_writes_is_finished_by_the_next(no_rails: ApiSe
         assert (again["changed"], again["unchanged"]) == (False, left)
 
 
+@pytest.mark.long
 def test_the_playbook_changes_nothing_the_second_time(api_server: ApiServer) -> None:
     variables = {
         "ansible_connection": "local",

@@ -356,6 +356,7 @@ def test_an_api_that_answers_badly_now_and_then(
 # --- The playbook -----------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_the_playbook_audits_any_cluster(classes: ApiServer, namespace: str, tmp_path: Path) -> None:
     make(classes, [service(namespace), ingress(namespace, limit_rps="5")])
     variables = {

@@ -18,6 +18,8 @@ from api_servers import CHECKOUT, ApiServer
 from server_ports import free_port
 from tls_servers import made, pem, proxy, serving, tls, with_key
 
+pytestmark = pytest.mark.long
+
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False}
 
 

@@ -359,6 +359,7 @@ def any_ingress(chance: random.Random, name: str, host: str) -> Object:
 
 
 @pytest.mark.parametrize("seed", [1, 2])
+@pytest.mark.long
 def test_the_model_answers_as_traefik_does(tmp_path: Path, seed: int) -> None:
     chance = random.Random(seed)
     things = [any_ingress(chance, f"all-{number}", "") for number in range(2 * (seed % 2))]

@@ -20,6 +20,8 @@ from openid_provider import OpenIdProvider
 from permissions import becomes, creating, listing
 from quota_runs import FULL_PROFILE, apply, counts, document
 
+pytestmark = pytest.mark.long
+
 # Without controllers, the built-in role view has no rules. It would get them from this one.
 VIEW = "system:aggregate-to-view"
 USERS = {

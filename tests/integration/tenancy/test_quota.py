@@ -493,6 +493,7 @@ def test_reports_have_a_row_for_each_object(server: ApiServer, tmp_path: Path) -
     assert "6 in use, but the new limit is 3" in str(failure.get("message"))
 
 
+@pytest.mark.long
 def test_the_playbook_takes_the_inventory_s_document_and_changes_nothing_twice(
     server: ApiServer, tmp_path: Path
 ) -> None:
