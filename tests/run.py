@@ -3,7 +3,7 @@
 """Runs everything that CI runs, in stages. Prints the command of each stage, which you can also run yourself.
 
     make check                     the stages in CHECK, which need neither root nor Go
-    make test                      all stages except for those in ON_DEMAND, without the long integration tests
+    make test                      all stages except for those in ON_DEMAND, without the tests that are marked long
     make faults                    fault tests: killed runs, lost hosts
     make molecule SCENARIO=ha      a single scenario (tests/run.py --only molecule:ha)
 
@@ -106,6 +106,8 @@ def plan(only: list[str], fault_tests: list[str]) -> dict[str, list[str]]:
     if not only:
         # Of two such options, the last one counts.
         chosen["integration"] += ["-m", "not old_etcd and not long"]
+        for stage in [name for name in chosen if name.startswith("molecule:")]:
+            chosen[stage] = ["env", "PYTEST_ADDOPTS=-m 'not long'", *chosen[stage]]
     if "faults" in chosen:
         chosen["faults"] += fault_tests
     first = {stage: chosen[stage] for stage in CHECK if stage in chosen}

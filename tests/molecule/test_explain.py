@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 import subprocess
 
+import pytest
 from lab_cluster import CHECKOUT, inventory, members
 
 
@@ -20,6 +21,7 @@ def explained(playbook: str, *extra: str) -> str:
     return done.stdout
 
 
+@pytest.mark.long
 def test_the_way_to_the_name_server_is_told_and_every_node_agrees() -> None:
     told = explained("explain_service", "service=kube-system/kube-dns")
     first = members("control_plane")[0]
@@ -33,6 +35,7 @@ def test_the_way_to_the_name_server_is_told_and_every_node_agrees() -> None:
         assert f"{name} agrees with the API: 3 entry points" in told
 
 
+@pytest.mark.long
 def test_a_host_is_explained_and_nothing_of_ours_is_unknown_or_missing() -> None:
     name = members("nodes")[-1]
     told = explained("explain_host", f"host={name}")

@@ -62,6 +62,7 @@ def listening(name: str) -> Iterator[None]:
         host.run(f"systemctl stop {UNIT}.socket {UNIT}.service")
 
 
+@pytest.mark.long
 def test_the_cluster_works_behind_the_documented_firewall(cluster: dict[str, Any]) -> None:
     if inventory().parent.name != "default":
         pytest.skip("the scenario default tests this: it has both address families and an edge host")

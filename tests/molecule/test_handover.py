@@ -113,6 +113,7 @@ def site(namespace: str, name: str, replaces: str = "", command: str = "netexec"
 
 
 @pytest.mark.skipif(len(members("nodes")) < 3, reason="node by node means little with fewer than three nodes")
+@pytest.mark.long
 def test_host_ports_change_over_node_by_node_and_back_if_a_pod_does_not_start(
     api: client.ApiClient, trusted: str
 ) -> None:

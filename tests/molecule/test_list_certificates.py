@@ -8,9 +8,11 @@ import json
 import subprocess
 from pathlib import Path
 
+import pytest
 from lab_cluster import CHECKOUT, inventory, members
 
 
+@pytest.mark.long
 def test_a_healthy_cluster_passes_and_its_ports_serve_their_files(tmp_path: Path) -> None:
     report = tmp_path / "certificates.json"
     command = ["ansible-playbook", "-i", str(inventory()), "playbooks/list_certificates.yml"]

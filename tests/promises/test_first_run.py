@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import re
 
+import pytest
 from faults_lab import Lab, printed_keys
 from plainkube_lab.access import lab_folder
 
@@ -42,6 +43,7 @@ def test_check_mode_writes_nothing_on_empty_hosts(lab: Lab) -> None:
     assert printed_keys(run) == []
 
 
+@pytest.mark.long
 def test_the_diff_of_a_first_run_shows_configuration_and_fits_into_awx(lab: Lab) -> None:
     output = lab.converge("--check", "--diff").output
     assert "--authorization-mode=" in output

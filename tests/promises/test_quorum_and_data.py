@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from etcd_faults import destroy, hashes, names, put, restore, save_snapshot
 from faults_lab import Lab, at_once, restarted
 from procedures import RESTARTING
@@ -22,6 +23,7 @@ def test_etcd_members_and_api_servers_restart_one_at_a_time(lab: Lab) -> None:
         assert at_once(members.values()) == [], unit
 
 
+@pytest.mark.long
 def test_the_restore_playbook_recovers_from_the_loss_of_two_members(lab: Lab, tmp_path: Path) -> None:
     survivor, *lost = lab.members("etcd")
     put(lab, "before-the-snapshot")
