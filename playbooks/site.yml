@@ -67,7 +67,7 @@
   tasks:
     - name: Skip this play unless hardening is turned on
       ansible.builtin.meta: end_play
-      when: not plainkube_hardening
+      when: not plainkube_hardening | bool
     - name: Harden the operating system
       ansible.builtin.import_role: {name: plainkube.cluster.host_hardening, rolespec_validate: false, public: true}
 
@@ -116,7 +116,7 @@
     # Before the kubelet configures pods to use it.
     - name: Install the node-local DNS cache
       ansible.builtin.import_role: {name: plainkube.cluster.node_dns, rolespec_validate: false, public: true}
-      when: plainkube_node_dns
+      when: plainkube_node_dns | bool
     - name: Run the kubelet
       ansible.builtin.import_role: {name: plainkube.cluster.node, rolespec_validate: false, public: true}
     - name: Run kube-proxy

@@ -48,4 +48,4 @@
     - name: Close the ports of the removed components
       ansible.builtin.include_role: {name: plainkube.cluster.host_firewall, rolespec_validate: false}
       vars: {__cluster_removed: "{{ __leaving }}"}
-      when: plainkube_firewall and __leaving | length > 0
+      when: plainkube_firewall | bool and __leaving | length > 0

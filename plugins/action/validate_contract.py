@@ -49,6 +49,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     role_input_faults,
     unknown_inputs,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import with_booleans
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection, unrendered
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import meaning_faults
@@ -227,6 +228,8 @@ class ActionModule(ActionBase):
         old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
         edge_hosts = task_vars["groups"].get(str(own.get("plainkube_edge_group")), [])
         specification |= old_names.options(specification)
+        typed = {**specification, **old_names.options(self._inputs("cluster"))}
+        values = {host: with_booleans(found, typed) for host, found in values.items()}
         spellings = Spellings(lambda: self._variable_texts(task_vars))
         faults = [
             *meaning_faults(self._inputs("cluster"), hosts, spellings.place),
@@ -327,7 +330,7 @@ class ActionModule(ActionBase):
                         "Use only variables that are known before the first task.",
                     )
                 )
-        return rendered
+        return with_booleans(rendered, specification)
 
 
 def _contract_names(names: Iterable[str]) -> list[str]:

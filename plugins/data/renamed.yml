@@ -82,7 +82,7 @@ converted:
   cluster_node_extras:
     successor: plainkube_node_dns, plainkube_network and cluster_facts.runs_kube_router
     value: >-
-      {{ (['dns_cache'] if plainkube_node_dns else []) + (['flannel'] if plainkube_network == 'flannel' else [])
+      {{ (['dns_cache'] if plainkube_node_dns | bool else []) + (['flannel'] if plainkube_network == 'flannel' else [])
          + (['kube_router'] if cluster_facts.runs_kube_router else []) }}
   cluster_artifacts:
     successor: cluster_versions

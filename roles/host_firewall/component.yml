@@ -2,7 +2,7 @@
 firewall:
   purpose: the host firewall
   hosts: and_edge
-  when: "{{ plainkube_firewall }}"
+  when: "{{ plainkube_firewall | bool }}"
   option: "`plainkube_firewall`"
   when_off: remove
   verify: [firewall]

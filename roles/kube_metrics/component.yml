@@ -2,7 +2,7 @@
 metrics-proxy:
   purpose: serves the metrics of this host and its pods to the collector
   hosts: and_edge
-  when: "{{ plainkube_metrics }}"
+  when: "{{ plainkube_metrics | bool }}"
   option: "`plainkube_metrics`"
   when_off: remove
   verify: [metrics-proxy]
@@ -48,7 +48,7 @@ metrics-proxy:
 pod-targets:
   purpose: tells the collector which pods of this node have metrics
   hosts: nodes
-  when: "{{ plainkube_metrics }}"
+  when: "{{ plainkube_metrics | bool }}"
   option: "`plainkube_metrics`"
   when_off: remove
   verify: [pod-targets]
@@ -71,7 +71,7 @@ pod-targets:
 node-exporter:
   purpose: metrics of this host, its backups and its certificates
   hosts: and_edge
-  when: "{{ plainkube_metrics and kube_metrics_node_exporter }}"
+  when: "{{ plainkube_metrics | bool and kube_metrics_node_exporter | bool }}"
   option: "`plainkube_metrics` and `kube_metrics_node_exporter`"
   when_off: remove
   verify: [node-exporter]
@@ -96,7 +96,7 @@ node-exporter:
 metrics-server:
   purpose: the CPU and memory usage of nodes and pods, for kubectl top and autoscaling
   hosts: nodes
-  when: "{{ plainkube_metrics and kube_metrics_server }}"
+  when: "{{ plainkube_metrics | bool and kube_metrics_server | bool }}"
   option: "`plainkube_metrics` and `kube_metrics_server`"
   when_off: remove
   images:
@@ -107,7 +107,7 @@ metrics-server:
 kube-state-metrics:
   purpose: metrics about the objects in the API
   hosts: nodes
-  when: "{{ plainkube_metrics and kube_metrics_state }}"
+  when: "{{ plainkube_metrics | bool and kube_metrics_state | bool }}"
   option: "`plainkube_metrics` and `kube_metrics_state`"
   when_off: remove
   images:

@@ -2,7 +2,7 @@
 prometheus:
   purpose: collects metrics, and evaluates the alerting rules
   hosts: monitoring
-  when: "{{ plainkube_monitoring }}"
+  when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove
   data: [/var/lib/plainkube-prometheus]
@@ -46,7 +46,7 @@ prometheus:
 alertmanager:
   purpose: sends alerts to their receivers
   hosts: monitoring
-  when: "{{ plainkube_monitoring }}"
+  when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove
   data: [/var/lib/plainkube-alertmanager]
@@ -74,7 +74,7 @@ alertmanager:
 blackbox-exporter:
   purpose: asks whether registries and your URLs answer
   hosts: monitoring
-  when: "{{ plainkube_monitoring }}"
+  when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove
   verify: [blackbox-exporter]
@@ -100,7 +100,7 @@ blackbox-exporter:
 monitoring-note:
   purpose: notes that the cluster has monitoring hosts
   hosts: control_plane
-  when: "{{ plainkube_monitoring }}"
+  when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove
   files:

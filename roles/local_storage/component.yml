@@ -2,7 +2,7 @@
 local-storage:
   purpose: creates volumes on the nodes' own disks
   hosts: nodes
-  when: "{{ plainkube_storage }}"
+  when: "{{ plainkube_storage | bool }}"
   option: "`plainkube_storage`"
   when_off: keep
   kept_for: existing volumes, which only it deletes
@@ -18,7 +18,7 @@ local-storage:
 nfs-clients:
   purpose: lets the kubelet mount NFS volumes
   hosts: nodes
-  when: "{{ plainkube_nfs_clients }}"
+  when: "{{ plainkube_nfs_clients | bool }}"
   option: "`plainkube_nfs_clients`"
   when_off: remove
   packages: {Debian: [nfs-common], RedHat: [nfs-utils]}

@@ -2,7 +2,7 @@
 node-dns:
   purpose: node-local DNS cache
   hosts: nodes
-  when: "{{ plainkube_node_dns }}"
+  when: "{{ plainkube_node_dns | bool }}"
   option: "`plainkube_node_dns`"
   when_off: keep
   kept_for: pods that were started with it as their name server

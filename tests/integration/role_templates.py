@@ -19,6 +19,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 def plain_jinja(**options: Any) -> jinja2.Environment:
     """Return Jinja with the collection's internal filters, for templates that need nothing else of Ansible."""
     environment = jinja2.Environment(trim_blocks=True, **options)
+    environment.filters["bool"] = bool
     for path in (CHECKOUT / "plugins/filter").glob("_*.py"):
         filters = (
             import_module(f"ansible_collections.plainkube.cluster.plugins.filter.{path.stem}").FilterModule().filters()

@@ -228,15 +228,11 @@ def test_the_local_proxy_cannot_be_moved_away_from_its_clients(site: Site) -> No
 
 
 @pytest.mark.long
-def test_numbers_and_truth_in_quotes_are_named(site: Site) -> None:
+def test_a_number_in_quotes_is_named_and_a_boolean_is_understood(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     faults = faults_in(site.run(groups, {"plainkube_pod_mtu": "1400", "verify_workload": "false"}))
     assert [fault.split(". ")[:2] for fault in faults] == [
         ['node-11: plainkube_pod_mtu: "1400" is text, not a whole number', "Write 1400 without quotes"],
-        [
-            'node-11: verify_workload: "false" is text, not a boolean (true or false)',
-            "Write false without quotes",
-        ],
     ]
 
 
@@ -267,8 +263,7 @@ def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None
     faults = faults_in(site.run(groups, shared, "-e", "verify_workload=never"))
     assert faults == [
         'node-11: kube_proxy_mode: "ipvs" is not one of nftables, iptables. Choose one of them.',
-        'node-11: verify_workload: "never" is not a boolean (true or false). '
-        "Write true or false. In an INI file, write True or False.",
+        'node-11: verify_workload: "never" is not a boolean (true or false). Write true or false.',
     ]
 
 

@@ -19,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topolo
     node_labels,
     topology,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 
 LOOPBACK = ("localhost", "127.0.0.0/8", "::1")
 
@@ -54,14 +55,14 @@ def _addresses(shared: Variables) -> dict[str, Any]:
     pods = list(filter(None, [shared["plainkube_pod_cidr"], shared["plainkube_pod_cidr_ipv6"]]))
     services = list(filter(None, [shared["plainkube_service_cidr"], shared["plainkube_service_cidr_ipv6"]]))
     dns = address_in(shared["plainkube_service_cidr"], 10)
-    cache = [shared["plainkube_node_dns_address"]] if shared["plainkube_node_dns"] else []
+    cache = [shared["plainkube_node_dns_address"]] if is_true(shared["plainkube_node_dns"]) else []
     domains = [".svc", f".{shared['plainkube_cluster_domain']}"]
     return {
         "pod_cidrs": pods,
         "service_cidrs": services,
         "api_service_ip": address_in(shared["plainkube_service_cidr"], 1),
         "dns_service_ip": dns,
-        "dns_addresses": [*cache, dns] if shared["plainkube_node_dns_fallback"] or not cache else cache,
+        "dns_addresses": [*cache, dns] if is_true(shared["plainkube_node_dns_fallback"]) or not cache else cache,
         # Without the hosts' addresses: otherwise each new host would restart containerd on all others.
         "no_proxy": [*LOOPBACK, *pods, *services, *domains, *shared["plainkube_no_proxy"]],
     }
@@ -70,7 +71,7 @@ def _addresses(shared: Variables) -> dict[str, Any]:
 def _pod_network(shared: Variables) -> dict[str, Any]:
     kind, dual_stack = shared["plainkube_network"], bool(shared["plainkube_pod_cidr_ipv6"])
     network = network_traits(kind, shared["plainkube_network_backend"], dual_stack)
-    policies = bool(shared["plainkube_network_policy"]) and kind != "none"
+    policies = is_true(shared["plainkube_network_policy"]) and kind != "none"
     firewall = [UNITS["kube_router"][0]] if policies and kind != "kube_router" else []
     return {
         "dual_stack": dual_stack,

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
     shown,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_dns_name
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 
 GROUP_VARIABLES = {
     "etcd": "plainkube_etcd_group",
@@ -51,7 +52,9 @@ def group_variables(variables: Variables) -> dict[str, str]:
 
     Many inventories have a group "monitoring" of other hosts, so it only counts if monitoring is turned on.
     """
-    return {**GROUP_VARIABLES, "monitoring": MONITORING_GROUP} if variables.get(MONITORING) is True else GROUP_VARIABLES
+    return (
+        {**GROUP_VARIABLES, "monitoring": MONITORING_GROUP} if is_true(variables.get(MONITORING)) else GROUP_VARIABLES
+    )
 
 
 def zone_warnings(hosts: Mapping[str, Variables], etcd_members: Sequence[str]) -> list[str]:

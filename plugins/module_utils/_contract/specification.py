@@ -20,6 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
     shown,
     together,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import FALSE, TRUE
 
 # Variables whose values must not appear in messages.
 SECRET_VARIABLES = frozenset(
@@ -50,8 +51,6 @@ TYPES: dict[str, tuple[tuple[type, ...], str]] = {
 }
 # Numbers and booleans in quotes or from an INI file. Templates would treat them as text.
 AS_TEXT = {"int": r"-?[0-9]+", "float": r"-?[0-9]+(\.[0-9]+)?"}
-TRUE = frozenset({"true", "yes", "on"})
-FALSE = frozenset({"false", "no", "off"})
 EXTRA_VARIABLES = (
     "If it comes from -e or an AWX survey, enable the callback plainkube.cluster.answers (see docs/awx.md)."
 )
@@ -206,8 +205,7 @@ def _advice_for_text(text: str, option: Mapping[str, Any]) -> str:
     """Return how to write what a text clearly means, in YAML and in INI. Empty if that is not clear."""
     wanted = option.get("type", "str")
     if wanted == "bool" and text.lower() in TRUE | FALSE:
-        truth = text.lower() in TRUE
-        return f"Write {str(truth).lower()} without quotes. In an INI file, write {truth} with a capital letter."
+        return f"Write {str(text.lower() in TRUE).lower()} without quotes."
     if re.fullmatch(AS_TEXT.get(wanted, "(?!)"), text):
         return f"Write {re.sub(r'^0+(?=[0-9])', '', text)} without quotes."
     if wanted == "list" and option.get("elements") in ("str", "path") and not option.get("no_log"):
@@ -225,5 +223,5 @@ def _advice_for_type(path: str, value: Any, wanted: str) -> str:
     if wanted in ("list", "dict") and isinstance(value, str):
         return "Write it in YAML, in a file in group_vars or host_vars."
     if wanted == "bool":
-        return "Write true or false. In an INI file, write True or False."
+        return "Write true or false."
     return "Correct it."

@@ -13,10 +13,12 @@ from typing import Any
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import FALSE, TRUE
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import FALSE, TRUE
 
 # AWX marks all text that users have typed.
 UNSAFE = "!unsafe"
+# Lists whose items have a space.
+OBJECT_PATTERNS = ("compare_clusters_ignore", "twin_exclude")
 
 Option = Mapping[str, Any]
 
@@ -60,7 +62,7 @@ def changes(
             continue
         text = typed.get(name)
         # A later -e may have replaced the value that was typed.
-        new = _as_wanted(text if text is not None and _read(text) == value else value, option)
+        new = _as_wanted(text if text is not None and _read(text) == value else value, option, name in OBJECT_PATTERNS)
         if new is None or new != value:
             changed[name] = new
     return changed
@@ -76,7 +78,7 @@ def _read(text: Any) -> Any:
         return text
 
 
-def _as_wanted(value: Any, option: Option) -> Any:
+def _as_wanted(value: Any, option: Option, has_spaces: bool) -> Any:
     """Return a value converted to the type of its input if possible, or None for an empty answer."""
     if not isinstance(value, str) or "{{" in value or "{%" in value:
         return value
@@ -93,10 +95,9 @@ def _as_wanted(value: Any, option: Option) -> Any:
         read = _read(text)
         if isinstance(read, {"list": list, "dict": dict}[wanted]):
             return read
-        if wanted == "list" and option.get("elements") == "str":
+        if wanted == "list" and option.get("elements") == "str" and not has_spaces:
             # One item per line, or separated by commas.
             return [item for item in re.split(r"[\s,]+", text) if item]
-        if wanted == "list" and option.get("elements") == "path":
-            # A path may have spaces.
+        if wanted == "list" and option.get("elements") in ("str", "path"):
             return [item.strip() for item in re.split(r"[\n,]", text) if item.strip()]
     return value

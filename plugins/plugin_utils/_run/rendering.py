@@ -21,7 +21,7 @@ COMMON = ("cluster_", "__cluster_")
 CODE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
 # The variables of roles have an underscore, unlike Jinja's own words. Attributes and quoted names do not count.
 NAME = re.compile(r"(?<![\w.'\"])[a-z0-9]*_\w+")
-REFERENCE = re.compile(r"\{\{ ([a-z]*_[a-z0-9_]+)((?:\.[a-z][a-z0-9_]*|\['[a-z0-9-]+'\])*) \}\}")
+REFERENCE = re.compile(r"\{\{ ([a-z]*_[a-z0-9_]+)((?:\.[a-z][a-z0-9_]*|\['[a-z0-9-]+'\])*)( \| bool)? \}\}")
 KEY = re.compile(r"[a-z0-9_-]+")
 
 
@@ -103,7 +103,7 @@ class Renderer:
         for key in KEY.findall(reference[2]):
             # For Jinja, a_b.items is the method.
             found = found.get(key) if isinstance(found, dict) and not hasattr(found, key) else None
-        return found if isinstance(found, str | int | float | list | dict) else text
+        return found if isinstance(found, bool if reference[3] else str | int | float | list | dict) else text
 
 
 def _is_template(value: Any) -> bool:

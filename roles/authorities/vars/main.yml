@@ -7,6 +7,6 @@ __authorities_has_all_secrets: "{{ authorities_state_dir | plainkube.cluster._co
 
 __authorities_wanted:
   - {name: etcd, common_name: "{{ authorities_cluster_name }} etcd", days: "{{ authorities_days }}"}
-  - {name: cluster, common_name: "{{ authorities_cluster_name }} cluster", days: "{{ authorities_days }}", parent: "{{ plainkube_parent_ca }}"}
+  - {name: cluster, common_name: "{{ authorities_cluster_name }} cluster", days: "{{ authorities_days }}", parent: "{{ plainkube_parent_ca | bool }}"}
   - {name: front-proxy, common_name: "{{ authorities_cluster_name }} front-proxy", days: "{{ authorities_days }}"}
 __authorities_wanted_signer: {common_name: "{{ authorities_cluster_name }} signer", days: "{{ authorities_signer_days }}"}

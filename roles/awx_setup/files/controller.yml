@@ -408,4 +408,4 @@ controller_schedules:
   - name: "{{ awx_setup_name }}: refresh of the twin, hourly"
     unified_job_template: "{{ awx_setup_name }}: refresh the twin"
     rrule: DTSTART:20260101T003000Z RRULE:FREQ=HOURLY;INTERVAL=1
-    enabled: "{{ awx_setup_is_twin }}"
+    enabled: "{{ awx_setup_is_twin | bool }}"

@@ -6,7 +6,7 @@ __etcd_backup_cache: /var/cache/etcd-backup
 # The ID of the repository as each etcd host reports it. Check mode does not ask.
 __etcd_backup_hosts: "{{ cluster_facts.topology.etcd | map(attribute='name') | list }}"
 __etcd_backup_repositories: "{{ __etcd_backup_found.results | map(attribute='stdout', default='') | select | list }}"
-__etcd_backup_replaced: "{{ ['--replaced'] if etcd_backup_new_repository else [] }}"
+__etcd_backup_replaced: "{{ ['--replaced'] if etcd_backup_new_repository | bool else [] }}"
 
 __etcd_backup_program_files:
   - {path: "{{ __etcd_backup_program }}", entry_point: plugins/module_utils/_etcd/backup_command.py}

@@ -37,7 +37,7 @@ __etcd_restore_path: "{{ etcd_restore_snapshot if __etcd_restore_source == 'host
 __etcd_restore_local: "{{ etcd_restore_snapshot | expanduser | realpath }}"
 __etcd_restore_fetched: "{{ etcd_restore_controller_folder }}/{{ __etcd_restore_next.token }}/snapshot.db"
 # The restore whose kept data the first decision needs.
-__etcd_restore_kept: "{{ '' if __etcd_restore_next is defined and __etcd_restore_giver else 'latest' if etcd_restore_undo
+__etcd_restore_kept: "{{ '' if __etcd_restore_next is defined and __etcd_restore_giver else 'latest' if etcd_restore_undo | bool
   else etcd_restore_snapshot if etcd_restore_from == 'kept' else '' }}"
 # A snapshot ends with a digest of 32 bytes, which is missing in a copy of a broken member's database. Files from other sources must have it.
 __etcd_restore_raw: "{{ __etcd_restore_giver != '' and (__etcd_restore_file.stat.size | default(32)) % 512 == 0 }}"

@@ -4,7 +4,7 @@
 
 - name: Check that the cluster serves metrics
   ansible.builtin.assert:
-    that: plainkube_metrics
+    that: plainkube_metrics | bool
     fail_msg: "This cluster serves no metrics. Set plainkube_metrics: true in the inventory, and run site.yml."
     quiet: true
   run_once: true

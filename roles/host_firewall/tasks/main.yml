@@ -4,11 +4,11 @@
 
 - name: Prepare the host if this role runs alone
   ansible.builtin.include_role: {name: plainkube.cluster.host, tasks_from: _alone, rolespec_validate: false}
-  when: plainkube_firewall and __cluster_prepared is undefined
+  when: plainkube_firewall | bool and __cluster_prepared is undefined
 
 - name: Find out what still runs on the host
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _find_components, rolespec_validate: false, public: true}
-  when: plainkube_firewall
+  when: plainkube_firewall | bool
 
 - name: Load or remove the firewall's rules, one host first
   plainkube.cluster.component:

@@ -3,7 +3,7 @@ __ingress_nginx_labels:
   app.kubernetes.io/name: nginx-ingress
   app.kubernetes.io/managed-by: plainkube
 
-__ingress_nginx_has_definitions: "{{ ingress_nginx_custom_resources and ingress_nginx_instances | length > 0 }}"
+__ingress_nginx_has_definitions: "{{ ingress_nginx_custom_resources | bool and ingress_nginx_instances | length > 0 }}"
 __ingress_nginx_store: /opt/plainkube
 __ingress_nginx_artifacts:
   - {name: nginx-ingress, version: "{{ ingress_nginx_version }}"}
@@ -12,7 +12,7 @@ __ingress_nginx_definitions: "{{ __ingress_nginx_store }}/nginx-ingress/{{ ingre
 # The first minor release of Kubernetes whose API has mutating admission policies.
 __ingress_nginx_has_policies: "{{ cluster_versions.kubernetes is version('1.36', '>=') }}"
 __ingress_nginx_policy: ingress-nginx.plainkube.io
-__ingress_nginx_cluster_ip: "{{ ingress_nginx_cluster_ip and __ingress_nginx_has_policies and ingress_nginx_instances | length > 0 }}"
+__ingress_nginx_cluster_ip: "{{ ingress_nginx_cluster_ip | bool and __ingress_nginx_has_policies and ingress_nginx_instances | length > 0 }}"
 
 # As in upstream's manifests. A file capability of the program allows it to bind low ports.
 __ingress_nginx_security_context:
@@ -61,4 +61,4 @@ __ingress_nginx_config:
   location-snippets: "{{ __ingress_nginx_location_snippets }}"
   log-format-escaping: json
   log-format: "{{ __ingress_nginx_log_format }}"
-  access-log-off: "{{ 'False' if ingress_nginx_access_log else 'True' }}"
+  access-log-off: "{{ 'False' if ingress_nginx_access_log | bool else 'True' }}"

@@ -4,7 +4,7 @@
 
 - name: Prepare the host if this role runs alone
   ansible.builtin.include_role: {name: plainkube.cluster.host, tasks_from: _alone, rolespec_validate: false}
-  when: plainkube_metrics and __cluster_prepared is undefined
+  when: plainkube_metrics | bool and __cluster_prepared is undefined
 
 - name: Apply or remove the collector's rights, metrics-server and kube-state-metrics
   plainkube.cluster.objects:

@@ -5,7 +5,7 @@
 - name: Note that the cluster has monitoring hosts
   plainkube.cluster.component:
     name: monitoring-note
-  when: plainkube_monitoring and cluster_is_control_plane
+  when: plainkube_monitoring | bool and cluster_is_control_plane
 
 - name: Run or remove Prometheus and Alertmanager, one host at a time
   plainkube.cluster.component:

@@ -10,7 +10,7 @@ kube_router_closed_until_known: false
 kube_router_sync_seconds: 60
 # With routes, these come from the role network. Without them, pods would lose their network.
 kube_router_start_commands: >-
-  {{ undef('here kube-router is the pod network, so run the role network instead of kube_router') if kube_router_routes else [] }}
+  {{ undef('here kube-router is the pod network, so run the role network instead of kube_router') if kube_router_routes | bool else [] }}
 kube_router_start_files: []
 kube_router_memory_limit: 512M
 kube_router_cpu_limit: 100%

@@ -10,7 +10,7 @@ __network_node_protocol: >-
      else 'udp dport ' ~ cluster_ports.flannel.vxlan if (network_kind, network_backend) == ('flannel', 'vxlan') else '' }}
 
 # Only vxlan has the option DirectRouting.
-__network_flannel_backend: "{{ {'Type': network_backend} | combine({'DirectRouting': network_direct_routing} if network_backend == 'vxlan' else {}) }}"
+__network_flannel_backend: "{{ {'Type': network_backend} | combine({'DirectRouting': network_direct_routing | bool} if network_backend == 'vxlan' else {}) }}"
 
 __network_kube_router_start_files:
   - /etc/plainkube/kube-router.conflist

@@ -5,11 +5,11 @@
 - name: Enforce NetworkPolicies
   ansible.builtin.import_role: {name: plainkube.cluster.kube_router, rolespec_validate: false, public: true}
   when:
-    - network_policy_enabled
+    - network_policy_enabled | bool
     - plainkube_network != 'kube_router'
 
 - name: Stop enforcing NetworkPolicies
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/absent.yml"
-  when: not network_policy_enabled
+  when: not network_policy_enabled | bool
   # The condition is the same on all hosts. Skipping the task once saves a process for each of the others.
   run_once: "{{ network_policy_enabled }}"

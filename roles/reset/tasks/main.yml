@@ -40,7 +40,7 @@
   register: __reset_set_aside
   when:
     - cluster_is_etcd
-    - not reset_remove_snapshots
+    - not reset_remove_snapshots | bool
 
 - name: Show where the snapshots are
   ansible.builtin.debug:

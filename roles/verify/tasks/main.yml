@@ -11,6 +11,6 @@
 - name: Run the smoke test workload
   ansible.builtin.import_tasks: workload.yml
   when:
-    - verify_workload
+    - verify_workload | bool
     - __verify_health.healthy
     - not ansible_check_mode

@@ -96,9 +96,9 @@ def test_network_policies_cannot_be_disabled_on_a_single_host() -> None:
 @pytest.mark.parametrize(
     ("name", "value", "advice"),
     [
-        ("plainkube_node_dns", "no", "In an INI file, write False with"),
-        ("plainkube_node_dns", "TRUE", "In an INI file, write True with"),
-        ("plainkube_node_dns", 0, "In an INI file, write True or False"),
+        ("plainkube_node_dns", "no ", "Write false without quotes"),
+        ("plainkube_node_dns", " TRUE", "Write true without quotes"),
+        ("plainkube_node_dns", 0, "Write true or false"),
         ("plainkube_api_port", "06443", "Write 6443 without"),
         ("plainkube_api_names", "a.example.org, b.example.org", 'Write ["a.example.org", "b.example.org"].'),
         ("plainkube_api_names", "[a.example.org]", 'Write ["a.example.org"].'),
