@@ -6,7 +6,7 @@ images:
 dependencies:
   # ansible-core 2.20 and newer need Python 3.12.
   python_interpreter: {package_system: python3.12, python_path: /usr/bin/python3.12}
-  ansible_core: {package_pip: "ansible-core>=2.19,<2.22"}
+  ansible_core: {package_pip: "ansible-core>=2.19.1,<2.22"}
   ansible_runner: {package_pip: ansible-runner}
   galaxy: collections/requirements.yml
   python: meta/ee-requirements.txt

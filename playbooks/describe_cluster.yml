@@ -7,6 +7,9 @@
   strategy: linear
   gather_facts: false
   tasks:
+    - name: Check the version of ansible-core
+      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_ansible', 'included/tasks/none.yml') }}"
+
     - name: Compute the cluster's facts and versions
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: facts, public: true}
 

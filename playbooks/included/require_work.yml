@@ -4,4 +4,6 @@
 - name: Check that there are hosts and tasks
   hosts: "{{ query('plainkube.cluster._require_work', __cluster_needed_group | default('all')) }}"
   gather_facts: false
-  tasks: []
+  tasks:
+    - name: Check the version of ansible-core
+      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_ansible', 'tasks/none.yml') }}"

@@ -52,6 +52,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import with_booleans
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection, unrendered
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.ansible_release import refuse_old_ansible
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import meaning_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings, variable_files
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
@@ -65,8 +66,6 @@ ARGUMENTS = {
     "require_complete": {"type": "bool", "default": False},
     "certificates": {"type": "bool", "default": False},
 }
-# The same as in meta/runtime.yml, for which Ansible only prints a warning.
-OLDEST_ANSIBLE = (2, 19)
 # With these, hosts do not wait for each other, and run_once has no effect.
 UNORDERED_STRATEGIES = ("free", "host_pinned")
 
@@ -76,16 +75,6 @@ with contextlib.suppress(ImportError):
     from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.preloading import preload
 
     preload()
-
-
-def refuse_old_ansible(version: str) -> None:
-    """Raise AnsibleError if ansible-core is too old. It would fail later with an obscure message."""
-    if tuple(map(int, version.split(".")[:2])) < OLDEST_ANSIBLE:
-        oldest = ".".join(map(str, OLDEST_ANSIBLE))
-        raise AnsibleError(
-            f"plainkube.cluster needs ansible-core {oldest} or newer, but this is {version}. "
-            "In AWX, choose an execution environment with a newer version: docs/awx.md."
-        )
 
 
 def refuse_strategy(strategy: str) -> None:

@@ -12,9 +12,9 @@ from ansible_collections.plainkube.cluster.plugins.action.validate_contract impo
 
 
 def test_an_old_ansible_is_named_before_anything_else_fails() -> None:
-    with pytest.raises(AnsibleError, match=r"needs ansible-core 2.19 or newer, but this is 2.16.3. In AWX"):
-        refuse_old_ansible("2.16.3")
-    for version in ("2.19.0", "2.22.0rc1", "3.0.0"):
+    with pytest.raises(AnsibleError, match=r"needs ansible-core 2.19.1 or newer, but this is 2.19.0."):
+        refuse_old_ansible("2.19.0")
+    for version in ("2.19.1", "2.22.0rc1", "3.0.0"):
         refuse_old_ansible(version)
 
 
