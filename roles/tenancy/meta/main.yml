@@ -2,7 +2,4 @@
 galaxy_info:
   standalone: false
   description: The old name of quota
-argument_specs:
-  main:
-    short_description: The old name of quota
-    description: Runs the role quota, with a warning.
+# No argument specification: it would refuse the role's parameters.
