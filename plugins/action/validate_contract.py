@@ -32,7 +32,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contra
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.firewall import firewall_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.firewall import (
+    firewall_faults,
+    firewall_warnings,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
     GROUP_VARIABLES,
     Inventory,
@@ -73,6 +76,7 @@ UNORDERED_STRATEGIES = ("free", "host_pinned")
 # With an ansible-core that is too old, the import fails, and the task explains why.
 with contextlib.suppress(ImportError):
     from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.preloading import preload
+    from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.read_inputs import ReadInputs
 
     preload()
 
@@ -163,6 +167,8 @@ class ActionModule(ActionBase):
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
         result["changed"] = False
         if faults:
+            for warning in warnings:
+                self._display.warning(warning)
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
         inside = members_of(Inventory(groups, hosts, set_names), own, "etcd", "control_plane", "workers")
         warnings += zone_warnings({name: hosts[name] for name in inside}, groups[str(own["plainkube_etcd_group"])])
@@ -231,9 +237,16 @@ class ActionModule(ActionBase):
             *log_server_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
-        # The other checks would take a value that cannot be rendered for one that is not set.
-        return unrendered.faults(errors) or faults, [
-            *unrendered.warnings(errors, {*specification, *task_vars}),
+        # These checks take a value that cannot be rendered for one that is not set.
+        faults = [
+            fault
+            for fault in faults
+            if not any(name in f"{fault.variable} {fault.problem}".split() for _host, name in errors)
+        ]
+        failing, warnings = self._unrendered(errors, {*specification, *task_vars}, task_vars, own)
+        return failing + faults, [
+            *warnings,
+            *firewall_warnings(values, own, task_vars["groups"]),
             *old_names.warnings(old),
             *foreign.capital_warnings({str(name) for some in given.values() for name in some}, self._inputs("cluster")),
             *foreign.group_warnings({name: own.get(name) for name in GROUP_VARIABLES.values()}, task_vars["groups"]),
@@ -241,6 +254,13 @@ class ActionModule(ActionBase):
             *foreign.mirror_warnings(defaults, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
         ]
+
+    def _unrendered(
+        self, errors: unrendered.Errors, known: set[str], task_vars: Mapping[str, Any], own: Mapping[str, Any]
+    ) -> tuple[list[Fault], list[str]]:
+        """Return faults and warnings about the inputs of roles that cannot be rendered."""
+        is_read = ReadInputs(self._loader, self._templar, task_vars).is_read
+        return unrendered.judged(errors, known, str(own.get("plainkube_state_dir")), is_read)
 
     def _variable_texts(self, task_vars: Mapping[str, Any]) -> Iterator[tuple[Path, str]]:
         """Yield the files with the inventory's variables, as far as this run can read them."""

@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import WITH_PORTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each, together
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import group_variables
 
 PORTS = "host_firewall_ports"
 
@@ -42,3 +43,17 @@ def _entry_faults(entry: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         yield "from is empty", "List who may connect, or remove the entry."
     elif "port" not in entry and "from" not in entry:
         yield "has neither port nor from, so it would open all ports to all clients", "Add one of them."
+
+
+def firewall_warnings(inputs: Mapping[str, Variables], contract: Variables, groups: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the sources that stand for no host, so that their entries open nothing."""
+    filled = [kind for kind, variable in group_variables(contract).items() if groups.get(str(contract.get(variable)))]
+    for _hosts, entries in each(inputs, PORTS) if contract.get("plainkube_firewall") is True else ():
+        for number, entry in enumerate(entries if isinstance(entries, list) else ()):
+            sources = entry.get("from") if isinstance(entry, Mapping) else None
+            for kind in ("ingress", "edge", "monitoring") if isinstance(sources, list) else ():
+                if kind in (sources or ()) and kind not in filled:
+                    yield (
+                        f"{PORTS}[{number}] admits nobody from {kind}, because the cluster has no such host. Its group "
+                        "is empty, or its option is off. List addresses instead."
+                    )

@@ -7,6 +7,7 @@ from __future__ import annotations
 import functools
 import re
 from collections.abc import Callable, Iterator, Mapping
+from datetime import datetime
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -32,8 +33,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable
 DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
 # The inputs under these headings have no syntax.
 UNCHECKED = ("free", "checked_elsewhere")
-# Takes the path of a number and the number. Returns the file and line that spell it in another way, such as 010.
-Spelling = Callable[[str, int], str | None]
+# Takes the path of a number, the number, and whether its place allows numbers.
+# Returns the file and line that spell it in another way, such as 010.
+Spelling = Callable[[str, int, bool], str | None]
 
 
 class Rule(NamedTuple):
@@ -87,9 +89,12 @@ def _faults(variable: str, value: Any, option: Mapping[str, Any], spelling: Spel
                 declared.setdefault(path, (part, rule))
     texts = dict(_texts(variable, value, option))
     texts |= {path: part for path, (part, rule) in declared.items() if not RANGE.fullmatch(rule.syntax)}
-    for path, part in texts.items():
-        if isinstance(part, int) and not isinstance(part, bool) and (place := spelling(path, part)):
+    for path, part in (dict(_untyped(variable, value, option)) | texts).items():
+        if isinstance(part, int) and not isinstance(part, bool) and (place := spelling(path, part, path not in texts)):
             yield path, "", f"YAML reads it as a number, and loses what you wrote ({place})", "Put it in quotes."
+            declared.pop(path, None)
+        elif isinstance(part, datetime) and not path.endswith(".until"):
+            yield path, "", "YAML reads it as a time, and loses what you wrote", "Put it in quotes."
             declared.pop(path, None)
     for path, (part, rule) in declared.items():
         if words := _wrong(part, rule):
@@ -125,6 +130,18 @@ def _texts(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tuple[s
         for key, inner in option.get("options", {}).items():
             if key in value:
                 yield from _texts(f"{path}.{key}", value[key], inner)
+
+
+def _untyped(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    """Yield the parts of a value for which its specification has no type, such as the values of a chart."""
+    if isinstance(value, Mapping):
+        for key, item in value.items():
+            yield from _untyped(f"{path}.{key}", item, option.get("options", {}).get(key, {}))
+    elif isinstance(value, (list, tuple)):
+        for number, item in enumerate(value):
+            yield from _untyped(f"{path}[{number}]", item, option if "elements" in option else {})
+    elif not option:
+        yield path, value
 
 
 def _wrong(value: Any, rule: Rule) -> tuple[str, str, str] | None:

@@ -27,6 +27,7 @@ class Step(NamedTuple):
     action: str
     ours: bool
     selected: bool
+    role: str = ""
 
 
 def tasks_of(blocks: Iterable[Any]) -> Iterator[Any]:
@@ -55,7 +56,8 @@ def steps_of_run(loader: Any, tags: Collection[str], skipped: Collection[str]) -
             for task in tasks_of(play.compile()):
                 selected = task.evaluate_tags(tags, skipped, known)
                 action = task.args.get("do", "") if task.action == f"{COLLECTION}_step" else task.action
-                steps.append(Step(action.rpartition(".")[2], shipped or is_ours(task), selected))
+                role = task.get_name().partition(" : ")[0].partition(COLLECTION)[2]
+                steps.append(Step(action.rpartition(".")[2], shipped or is_ours(task), selected, role))
     return steps
 
 

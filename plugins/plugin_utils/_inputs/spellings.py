@@ -22,6 +22,8 @@ CHANGED = r"(?![1-9][0-9]{0,2}(?:_[0-9]{3})+\b)(?:0[0-7_]+|0x[0-9a-fA-F]+|0b[01]
 VALUE = re.compile(rf"""(?:([\w-]+)["']?:\s+|^\s*-\s+|[\[,]\s*)({CHANGED})(?=\s*(?:[,\]}}]|$))""")
 # A larger number that is equal to one in a file is no coincidence, even under another key.
 LARGEST_FILE_MODE = 0o7777
+# Keys and values that are usual for numbers: the modes of files, and sets of bits.
+MEANT_AS_NUMBER = re.compile(r"(?i)\S*(mode|mask|perm)\S* 0[0-7]+|\S* (0[xb]\w{1,8}|\+[0-9]{1,4})")
 SUFFIXES = ("", ".yml", ".yaml")
 
 
@@ -42,22 +44,24 @@ class Spellings:
         self.files = files
 
     @functools.cached_property
-    def _numbers(self) -> list[tuple[str, int, str]]:
+    def _numbers(self) -> list[tuple[str, str, int, str]]:
         return [found for path, text in self.files() for found in _changed_numbers(path, text)]
 
-    def place(self, path: str, number: int) -> str | None:
+    def place(self, path: str, number: int, may_be_number: bool) -> str | None:
         """Return the file and line that spell a number in another way. path: of its input, such as a[0].b."""
-        for key, value, place in self._numbers:
+        for key, spelled, value, place in self._numbers:
+            if may_be_number and MEANT_AS_NUMBER.fullmatch(f"{key} {spelled}"):
+                continue
             same_key = path.rpartition(".")[2].partition("[")[0] == key if key else path.endswith("]")
             if value == number and (same_key or number > LARGEST_FILE_MODE):
                 return place
         return None
 
 
-def _changed_numbers(path: Path, text: str) -> Iterator[tuple[str, int, str]]:
-    """Yield the key, the value and the place of each such number. Items of lists have no key."""
+def _changed_numbers(path: Path, text: str) -> Iterator[tuple[str, str, int, str]]:
+    """Yield the key, the spelling, the value and the place of each such number. Items of lists have no key."""
     for number, line in enumerate(text.splitlines(), start=1):
         for key, spelled in VALUE.findall(re.sub(r"(^|\s)#.*", "", line)):
             with contextlib.suppress(ValueError):
                 if isinstance(value := yaml.safe_load(spelled), int):
-                    yield key, value, f"{path}, line {number}"
+                    yield key, spelled, value, f"{path}, line {number}"

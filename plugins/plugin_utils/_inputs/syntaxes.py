@@ -68,7 +68,13 @@ def _is_cidr(text: str) -> bool:
 
 
 def _is_network(text: str) -> bool:
-    return "%" not in text and (names.is_address(text) or _is_cidr(text))
+    return "%" not in text and (names.is_address(text) or (_is_cidr(text) and not _has_lost_a_digit(text)))
+
+
+def _has_lost_a_digit(text: str) -> bool:
+    """Return whether this is like 198.51.100.7/2: an address in a network larger than any site's."""
+    given = ipaddress.ip_interface(text)
+    return given.ip != given.network.network_address and given.network.prefixlen < {4: 8, 6: 16}[given.version]
 
 
 def _is_port_range(text: str) -> bool:
@@ -169,10 +175,14 @@ SYNTAXES = {
     "controller_path": Syntax(_like("/.*"), "is not an absolute path", "Write the whole path on the controller."),
     "url": Syntax(_like(r"https?://[^/\s]+\S*"), "is not a URL", "Begin it with https:// or http://."),
     "address": Syntax(names.is_address, "is not an IP address", "Write only the address, without port or prefix."),
-    "network": Syntax(_is_network, "is not an IP address or network", "Write it like 192.0.2.7 or 192.0.2.0/24."),
+    "network": Syntax(
+        _is_network,
+        "is not an IP address or network, or its prefix has lost a digit",
+        "Write it like 192.0.2.7 or 192.0.2.0/24.",
+    ),
     "firewall_source": Syntax(
         lambda text: text in FIREWALL_SOURCES or _is_network(text),
-        f"is neither an IP address or network nor one of {', '.join(FIREWALL_SOURCES)}",
+        f"is neither an IP address or network nor one of {', '.join(FIREWALL_SOURCES)}, or its prefix has lost a digit",
         "A firewall cannot use DNS names.",
     ),
     "hardening_switch": Syntax(

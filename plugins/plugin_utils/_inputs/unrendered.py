@@ -5,32 +5,48 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Mapping
 
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault
 
 # By host and variable.
 Errors = Mapping[tuple[str, str], AnsibleError]
+# Takes a host and a variable.
+IsRead = Callable[[str, str], bool]
+UNSAFE = "If its braces are meant for another program, write !unsafe before that text."
 SYNTAX = "Syntax error in template"
-UNDEFINED = re.compile(r"'(\w+)' is undefined")
+UNDEFINED = re.compile(r"'(\w+)' is undefined|'HostVarsVars' has no attribute '(\w+)'")
 # These get their values during the run.
 LATER = ("ansible_", "cluster_", "plainkube_", "role_", "_")
 
 
-def faults(errors: Errors) -> list[Fault]:
-    """Return a fault for each value that no role could render."""
-    remedy = "If its braces are meant for another program, write !unsafe before that text."
-    return [
-        Fault(*place, "", "is not a valid template", remedy) for place, error in errors.items() if SYNTAX in str(error)
-    ]
+def judged(errors: Errors, known: Collection[str], state_dir: str, is_read: IsRead) -> tuple[list[Fault], list[str]]:
+    """Return faults for the values that would fail in this run, and warnings for those that would in another.
+
+    known: the variables that roles have. A restore must not need the vault with the receivers of alerts.
+    """
+    failing: dict[tuple[str, str, str], list[str]] = {}
+    warnings = []
+    for (host, name), error in errors.items():
+        # A first run creates the files of the state directory.
+        if state_dir not in str(error) and (words := _words(str(error), known)):
+            if SYNTAX in str(error) or is_read(host, name):
+                failing.setdefault((name, *words), []).append(host)
+            else:
+                warnings.append(f"{name} {words[0]}. A role that reads it will fail.")
+    faults = [Fault(", ".join(sorted(hosts)), name, "", *rest) for (name, *rest), hosts in failing.items()]
+    return faults, list(dict.fromkeys(warnings))
 
 
-def warnings(errors: Errors, known: Collection[str]) -> Iterator[str]:
-    """Yield the values that fail if a role needs them. A playbook that does not must still run. known: variables."""
-    for name, text in {name: str(error) for (_host, name), error in errors.items()}.items():
-        missing = UNDEFINED.search(text)
-        if missing and missing[1] not in known and not missing[1].startswith(LATER):
-            yield f"{name} refers to {missing[1]}, which is not defined. The role that reads it will fail."
-        elif "undecryptable" in text:
-            yield f"{name} cannot be decrypted. Without its vault's password, the role that reads it will fail."
+def _words(error: str, known: Collection[str]) -> tuple[str, str] | None:
+    """Return the problem and what to do, or None if the value only needs something that the run defines later."""
+    if SYNTAX in error:
+        return "is not a valid template", UNSAFE
+    if "undecryptable" in error:
+        return "cannot be decrypted", "Give the password of its vault, for example with --ask-vault-pass."
+    if missing := UNDEFINED.search(error):
+        name = missing[1] or missing[2]
+        is_later = name in known or name.startswith(LATER)
+        return None if is_later else (f"refers to {name}, which is not defined", f"Define it. {UNSAFE}")
+    return f"cannot be rendered ({' '.join(error.split())})", "Correct its template."

@@ -15,7 +15,7 @@ __load_balancer_configuration:
   listeners_file: /var/lib/plainkube-load-balancer/listeners.json
   ports: "{{ __load_balancer_ports }}"
   pool: "{{ __cluster_address_pool }}"
-  reserved: "{{ load_balancer_reserved }}"
+  reserved: "{{ load_balancer_reserved | plainkube.cluster._compute('text_values') }}"
   shared_address: "{{ plainkube_edge_address }}"
   reach: "{{ load_balancer_reach }}"
   # Data from the cluster is validated against these.

@@ -17,6 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import meanings
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import changes
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import SYNTAXES
 
@@ -71,7 +72,8 @@ def test_the_defaults_are_valid() -> None:
         "plainkube_zone: 8\nother: 010  # plainkube_zone: 010",
         "plainkube_zone: '010'",
         "plainkube_backup_environment: {GOMAXPROCS: 2, AWS_ACCESS_KEY_ID: 123456}",
-        "node_extra_config: {mode: 0644}",
+        "node_extra_config: {mode: 0644, mark: 0x4000, day: 2027-03-31}",
+        "host_firewall_client_networks: [203.0.113.7/24, 0.0.0.0/0, 128.0.0.0/1]",
     ],
 )
 def test_what_a_program_reads_as_it_is_meant_is_accepted(text: str) -> None:
@@ -116,6 +118,11 @@ def test_what_a_program_reads_as_it_is_meant_is_accepted(text: str) -> None:
         ("plainkube_zone: 1_2 # a rack", "Put it in quotes"),
         ("node_extra_arguments:\n  a: 12:30", "(all.yml, line 2)"),
         ("plainkube_ingress_instances:\n- name: a\n  namespaces:\n  - 007", "namespaces[0]: YAML reads it as a number"),
+        ("plainkube_applications: [{name: a, values: {at: 12:30}}]", "[0].values.at: YAML reads it as a number"),
+        ("plainkube_applications: [{name: a, values: {ports: [2222:22]}}]", "values.ports[0]: YAML reads it"),
+        ("plainkube_applications: [{name: a, values: {since: 2027-03-31T10:00:00Z}}]", "as a time"),
+        ("host_firewall_ports: [{port: 1, from: [198.51.100.7/2]}]", "lost a digit"),
+        ("host_firewall_admin_networks: ['2001:db8::1/12']", "lost a digit"),
         ("vault_id: 0123456\nplainkube_backup_environment: {A: 42798}", "(all.yml, line 1)"),
     ],
 )
@@ -129,3 +136,23 @@ def test_incomplete_versions_get_their_own_advice() -> None:
     assert "add the patch number" in version_faults("1.37")[0]
     ((_value, problem, remedy),) = checksum_faults(shipped_catalogue(), {"kubelet": {"v1.37.3": {}}})
     assert (problem, remedy) == ("must be written without the v", 'Write "1.37.3".')
+
+
+FREE_FORM = [
+    name
+    for name, option in INPUTS.items()
+    if "dict" in (option.get("type"), option.get("elements")) and "options" not in option
+]
+
+
+@pytest.mark.parametrize("name", FREE_FORM)
+def test_no_free_form_input_changes_a_password_of_digits(name: str) -> None:
+    value = "{a: [{key: 01234567}]}"
+    found = faults(f"{name}: {value}" if INPUTS[name]["type"] == "dict" else f"{name}: [{value}]")
+    assert [fault for fault in found if ".a[0].key: YAML reads it as a number" in fault]
+    assert str(0o1234567) not in str(found)
+
+
+def test_lists_of_objects_are_not_split_at_their_spaces() -> None:
+    for name in (rule.variable for rule in meanings.rules() if rule.syntax == "object_pattern"):
+        assert changes({name: "Namespace ci, Secret a/b"}, {}, INPUTS.get) == {name: ["Namespace ci", "Secret a/b"]}
