@@ -52,7 +52,7 @@ FUNCTIONS = {
     "has_all_secrets": "plugin_utils._pki.state_folder.has_all_secrets",
     "locked_out": "plugin_utils._pki.kubelet_certificate.locked_out",
     "oidc_authenticators": "module_utils._contract.oidc.authenticators",
-    "oidc_groups_by_role": "module_utils._contract.oidc.groups_by_role",
+    "oidc_subjects_by_role": "module_utils._contract.oidc.subjects_by_role",
     "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
     "text_values": "plugin_utils._text.yaml_text.text_values",
     "wrong_signer": "plugin_utils._pki.kubelet_certificate.wrong_signer",

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
@@ -28,6 +29,7 @@ DEFAULTS: dict[str, Any] = {
     "groups_prefix": "oidc:",
     "required_claims": {},
     "cluster_roles": {},
+    "user_cluster_roles": {},
 }
 # The users and groups of Kubernetes itself, and those of this collection.
 RESERVED = ("system:", "plainkube:")
@@ -38,6 +40,10 @@ ISSUER = re.compile(
     re.ASCII,
 )
 DISCOVERY = "/.well-known/openid-configuration"
+# A URL, as some providers name their claims, is no path.
+NESTED_CLAIM = re.compile(r"[\w-]+(\.[\w-]+)+", re.ASCII)
+# The keys that give ClusterRoles, each with the kind of its subjects and the key of their prefix.
+BINDINGS = {"cluster_roles": ("Group", "groups_prefix"), "user_cluster_roles": ("User", "username_prefix")}
 ROLE_NAME = re.compile(r"[^\s/%]*[^\s/%.][^\s/%]*")
 
 Provider = Mapping[str, Any]
@@ -63,6 +69,8 @@ def _authenticator(provider: Provider) -> dict[str, Any]:
         for part in ("username", "groups")
         if provider[f"{part}_claim"] != ""
     }
+    if NESTED_CLAIM.fullmatch(str(provider["groups_claim"])):
+        mappings["groups"] = {"expression": _nested_groups(**mappings["groups"])}
     required = sorted(provider["required_claims"].items())
     return {
         "issuer": issuer,
@@ -79,15 +87,22 @@ def _authenticator(provider: Provider) -> dict[str, Any]:
     }
 
 
-def groups_by_role(providers: Sequence[Provider]) -> dict[str, list[str]]:
-    """Return the groups of each ClusterRole, as the API server names them."""
-    found: dict[str, set[str]] = {}
-    for given in providers:
+def _nested_groups(claim: str, prefix: str) -> str:
+    """Return CEL for the groups in a claim with dots in its name, or else at this path. It has a list or one text."""
+    nested = "".join(f'[?"{key}"]' for key in claim.split("."))
+    found = f'dyn(claims[?"{claim}"].or(claims{nested}).orValue([]))'
+    return f"dyn(type({found}) == string ? [{found}] : {found}).map(g, {json.dumps(prefix, ensure_ascii=False)} + g)"
+
+
+def subjects_by_role(providers: Sequence[Provider]) -> dict[str, list[list[str]]]:
+    """Return the kind and the name of those who have each ClusterRole, as the API server names them."""
+    found: dict[str, set[tuple[str, str]]] = {}
+    for given, (key, (kind, prefix)) in itertools.product(providers, BINDINGS.items()):
         provider = {**DEFAULTS, **given}
-        for role, groups in provider["cluster_roles"].items():
-            for group in groups:
-                found.setdefault(str(role), set()).add(f"{provider['groups_prefix']}{group}")
-    return {role: sorted(groups) for role, groups in sorted(found.items())}
+        for role, members in provider[key].items():
+            for member in members:
+                found.setdefault(str(role), set()).add((kind, f"{provider[prefix]}{member}"))
+    return {role: sorted(map(list, subjects)) for role, subjects in sorted(found.items())}
 
 
 def provider_faults(given: Sequence[Provider], cluster_domain: str) -> Iterator[Fault]:
@@ -161,16 +176,23 @@ def _claim_faults(provider: Provider) -> Iterator[Words]:
 def _role_faults(provider: Provider) -> Iterator[Words]:
     if provider["cluster_roles"] and provider["groups_claim"] == "":
         yield "groups_claim", "", "empty, but cluster_roles needs groups", "Name the claim that lists a user's groups."
-    for role, groups in provider["cluster_roles"].items():
-        if not _is_name(role) or not ROLE_NAME.fullmatch(role):
-            yield "cluster_roles", shown(role), "is not the name of a ClusterRole", "Use one such as view."
-        if not isinstance(groups, (list, tuple)) or not all(map(_is_name, groups)):
-            remedy = "Write it like [developers], with numbers in quotes."
-            yield f"cluster_roles.{role}", shown(groups), "is not a list of groups", remedy
-            continue
-        for group in groups:
-            if f"{provider['groups_prefix']}{group}".startswith(RESERVED):
-                yield f"cluster_roles.{role}", shown(group), "is reserved for the cluster itself", "Remove it."
+    for key, (kind, prefix) in BINDINGS.items():
+        for role, members in provider[key].items():
+            if not _is_name(role) or not ROLE_NAME.fullmatch(role):
+                yield key, shown(role), "is not the name of a ClusterRole", "Use one such as view."
+            yield from _member_faults(f"{key}.{role}", members, kind, str(provider[prefix]))
+
+
+def _member_faults(key: str, members: Any, kind: str, prefix: str) -> Iterator[Words]:
+    if not isinstance(members, (list, tuple)) or not all(map(_is_name, members)):
+        remedy = "Write it like [developers], with numbers in quotes."
+        yield key, shown(members), f"is not a list of {kind.lower()}s", remedy
+        return
+    for member in members:
+        if f"{prefix}{member}".startswith(RESERVED):
+            yield key, shown(member), "is reserved for the cluster itself", "Remove it."
+        elif prefix.endswith(":") and member.startswith(prefix):
+            yield key, shown(member), f"would become {prefix}{member}", "Leave out the prefix: the cluster adds it."
 
 
 def _overlaps(provider: Provider, other: Provider, place: int) -> Iterator[Words]:

@@ -45,7 +45,8 @@ def run(
     with connect(kubeconfig, False, task.login()) as connection:
         api = present(connection)
         found = grants_io.read(api)
-        named = [grant for grant in found.grants.values() if end and grant.is_called(end)]
+        names = end.replace(",", " ").split()
+        named = [grant for grant in found.grants.values() if any(map(grant.is_called, names))]
         expired = [grant for grant in found.grants.values() if grant.expires <= grants.time_text(now)]
         ending = dict.fromkeys(expired, "removed after its expiry") | dict.fromkeys(named, "ended")
         staying = {name: grant for name, grant in found.grants.items() if grant not in ending}
@@ -70,8 +71,11 @@ def run(
     if target:
         report["kubeconfig"] = str(target.path)
     report["grants"] = [printable(staying[name].words) for name in sorted(staying)]
-    unknown = f"No grant or person is called {end!r}, so none was ended. Compare it with the list."
-    return {"changed": bool(changes), "report": report, "warnings": [unknown] if end and not named else []}
+    unknown = [name for name in names if not any(grant.is_called(name) for grant in named)]
+    warnings = [
+        f"No grant or person is called {name!r}, so none was ended. Compare it with the list." for name in unknown
+    ]
+    return {"changed": bool(changes), "report": report, "warnings": warnings}
 
 
 def _check(api: Api, file: GrantFile, terms: Terms, valid: dict[str, Grant]) -> None:

@@ -169,7 +169,7 @@ argument_specs:
             description: Text that the cluster puts before the name of a user. V(oidc:) by default. Each provider needs its own.
             type: str
           groups_claim:
-            description: Claim with the groups of the user. V(groups) by default. If empty, users have no groups.
+            description: Claim with the groups of the user. V(groups) by default. Dots lead into a nested claim. If empty, users have no groups.
             type: str
           groups_prefix:
             description: Text that the cluster puts before the name of a group. V(oidc:) by default. Each provider needs its own.
@@ -179,6 +179,9 @@ argument_specs:
             type: dict
           cluster_roles:
             description: ClusterRoles, each with a list of the provider's groups that have it in the whole cluster. Write groups without the prefix.
+            type: dict
+          user_cluster_roles:
+            description: The same for single users, each with the value of C(username_claim), for a provider that sends no groups.
             type: dict
       plainkube_artifact_source:
         description:

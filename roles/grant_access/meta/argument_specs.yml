@@ -40,7 +40,7 @@ argument_specs:
         default: ""
       grant_access_end:
         type: str
-        description: Grant to end, or person whose grants all end. If empty, none is ended.
+        description: Grants to end, or people whose grants all end, separated by commas. If empty, none is ended.
         default: ""
       grant_access_kubeconfig:
         type: path

@@ -84,7 +84,7 @@ def test_a_kubeconfig_does_what_was_granted_until_the_grant_ends(server, make_na
     assert listing(alice, "Pod", other) == listing(alice, "Pod") == 403
     assert listing(alice, "Secret", first) == creating(alice, "ConfigMap", first) == 403
 
-    assert "changed=1" in play(*playbook, "grant_access_end=alice@example.org", home=tmp_path)
+    assert "changed=1" in play(*playbook, "grant_access_end=nobody,alice@example.org", home=tmp_path)
     assert listing(alice, "Pod", first) in (401, 403)
     # The server remembers a valid token for ten seconds.
     becomes(lambda: listing(alice, "Pod", first), 401)

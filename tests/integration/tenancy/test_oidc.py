@@ -33,6 +33,15 @@ USERS = {
 }
 # With the prefixes s for users and p for groups, the last two would get reserved names.
 OTHERS = {"am": {"groups": ["eople"]}, "ystem:kube-scheduler": {}, "ue": {"groups": ["lainkube:host-admins"]}}
+SHAPES = {
+    "nested": {"realm_access": {"roles": ["dev", "/platform"]}},
+    "single": {"realm_access": {"roles": "dev"}},
+    "dotted": {"realm_access.roles": ["dev"]},
+    "named": {},
+    "other": {"realm_access": {"roles": ["guest"]}},
+    "empty": {"realm_access": {}},
+    "overage": {"_claim_names": {"groups": "src1"}, "realm_access": {"roles": ["/platform"]}},
+}
 TEMPLATES = {"authentication": "etc/kubernetes/authentication.yml.j2", "rights": "objects/control-plane.yml.j2"}
 PODS = {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "web"}]}}
 DEPLOYMENT = {"selector": {"matchLabels": {"app": "web"}}, "template": PODS}
@@ -57,6 +66,7 @@ class Site:
     server: ApiServer
     provider: OpenIdProvider
     other: OpenIdProvider
+    nesting: OpenIdProvider
 
     def client(self, token: str) -> Api:
         return Api({"host": self.server.url, "api_key": token, "ca_cert": str(self.server.folder / "ca.crt")})
@@ -78,11 +88,15 @@ def site(tmp_path_factory):
     }
     other = OpenIdProvider(folder, OTHERS, ["kubernetes"])
     loose = {"issuer_url": other.url, "audiences": ["kubernetes"], "ca": other.ca}
-    render(folder, [staff, {**loose, "username_prefix": "s", "groups_prefix": "p"}])
+    nesting = OpenIdProvider(folder, SHAPES, ["kubernetes"])
+    nested = {"issuer_url": nesting.url, "audiences": ["kubernetes"], "ca": nesting.ca}
+    nested |= {"username_prefix": "k:", "groups_prefix": "k:", "groups_claim": "realm_access.roles"}
+    nested |= {"cluster_roles": {VIEW: ["dev", "/platform"]}, "user_cluster_roles": {VIEW: ["named"]}}
+    render(folder, [staff, nested, {**loose, "username_prefix": "s", "groups_prefix": "p"}])
     server = ApiServer(folder, arguments=[f"--authentication-config={folder}/authentication"])
     try:
         server.apply(*yaml.safe_load_all((folder / "rights").read_text()))
-        made = Site(server, provider, other)
+        made = Site(server, provider, other, nesting)
         alice, sam = made.user("alice"), made.client(other.log_in("am", "kubernetes"))
         becomes(lambda: listing(alice, "Pod"), 200)
         becomes(lambda: listing(sam, "Pod"), 403)
@@ -91,6 +105,7 @@ def site(tmp_path_factory):
         server.stop()
         provider.close()
         other.close()
+        nesting.close()
 
 
 def test_a_token_has_the_rights_of_its_groups_and_no_others(site):
@@ -106,6 +121,13 @@ def test_a_token_has_the_rights_of_its_groups_and_no_others(site):
 def test_tokens_for_other_clients_or_without_a_required_claim_are_refused(site):
     assert listing(site.client(site.provider.log_in("alice", "wiki")), "Pod") == 401
     assert listing(site.user("stranger"), "Pod") == 401
+
+
+def test_nested_claims_and_single_users_get_their_roles(site):
+    clients = {name: site.client(site.nesting.log_in(name, "kubernetes")) for name in SHAPES}
+    becomes(lambda: listing(clients["nested"], "Pod"), 200)
+    expected = {**dict.fromkeys(SHAPES, 200), "other": 403, "empty": 403}
+    assert {name: listing(client, "Pod") for name, client in clients.items()} == expected
 
 
 def test_an_expired_token_is_refused(site):
