@@ -349,7 +349,7 @@ runs-as-root:
 capabilities-added:
   found: [{kind: Deployment, containers: [{securityContext: {capabilities: {add: [NET_BIND_SERVICE, NET_ADMIN]}}}]}]
   parts: ["app: NET_ADMIN"]
-  near_miss: [{kind: Deployment, containers: [{securityContext: {capabilities: {add: [NET_BIND_SERVICE], drop: [ALL]}}}]}]
+  near_miss: [{kind: Deployment, containers: [{securityContext: {capabilities: {add: [NET_BIND_SERVICE, CHOWN, SETGID, SETUID], drop: [ALL]}}}]}]
 
 root-filesystem-writable:
   found: [{kind: Deployment, containers: [{securityContext: {readOnlyRootFilesystem: false}}]}]

@@ -99,13 +99,15 @@ rules:
     severity: high
     kinds: [Workload]
     why: Somebody had added NET_ADMIN for a test and did not remove it. A year later, the container redirected another team's traffic by mistake.
-    predicate: capabilities_added
-    settings: {allowed: [NET_BIND_SERVICE]}
+    predicate: capabilities_beyond_default
+    settings:
+      allowed: [NET_BIND_SERVICE]
+      default: [AUDIT_WRITE, CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, MKNOD, SETFCAP, SETGID, SETPCAP, SETUID, SYS_CHROOT]
     guard: >-
       variables.containers.filter(c, has(c.securityContext) && has(c.securityContext.capabilities) && has(c.securityContext.capabilities.add)
-      && c.securityContext.capabilities.add.exists(a, !(a in variables.settings.allowed)))
+      && c.securityContext.capabilities.add.exists(a, !(a in variables.settings.allowed) && !(a in variables.settings.default)))
       .map(c, c.name + ': ' + c.securityContext.capabilities.add.filter(a, !(a in variables.settings.allowed)).join(' '))
-    leaves_alone: NET_BIND_SERVICE, which the strictest Pod Security level also allows.
+    leaves_alone: the capabilities that a container has anyway unless it drops them, as in the Pod Security level baseline.
     fix: Drop ALL, and add only capabilities without which the process fails.
 
   - id: root-filesystem-writable

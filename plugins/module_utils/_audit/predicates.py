@@ -275,6 +275,14 @@ def capabilities_added(subject: Object, settings: Settings, now: datetime) -> li
     return parts
 
 
+@predicate(allowed=WORDS, default=WORDS)
+def capabilities_beyond_default(subject: Object, settings: Settings, now: datetime) -> list[str]:
+    """Containers that add a capability which is neither in settings.allowed nor in settings.default."""
+    # Baselines have the text of a finding, so it lists the default ones too.
+    parts = capabilities_added(subject, settings, now)
+    return [part for part in parts if not set(part.split()[1:]) <= set(settings["default"])]
+
+
 @predicate(sockets=PATHS)
 def runtime_socket(subject: Object, settings: Settings, now: datetime) -> list[str]:
     """Volumes with one of settings.sockets, or with a folder of the host that contains it."""
