@@ -52,6 +52,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     role_input_faults,
     unknown_inputs,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.storage import storage_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import with_booleans
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection, unrendered
@@ -237,6 +238,10 @@ class ActionModule(ActionBase):
             *log_server_faults(values, own),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
+        if own.get("plainkube_storage") is True:
+            inventory = Inventory(task_vars["groups"], hosts, set_names)
+            nodes = {name: values[name] for name in members_of(inventory, own, "control_plane", "workers")}
+            faults += storage_faults(nodes, members_of(inventory, own, "etcd"))
         # These checks take a value that cannot be rendered for one that is not set.
         faults = [
             fault

@@ -207,6 +207,12 @@ class ObjectSet:
         if before is None and thing["kind"] == "Node":
             # The kubelet registers the Node, which may be impossible now: the host is down, or not part of this run.
             return thing, thing
+        if (
+            before
+            and thing["kind"] == "StorageClass"
+            and thing.get("reclaimPolicy") not in (None, before["reclaimPolicy"])
+        ):
+            return before, self._replace(thing)
         try:
             after, word = self._api.apply(
                 thing, objects.FIELD_MANAGER, force=True, dry_run=self._check, live=before or {}, path=path
@@ -217,6 +223,15 @@ class ObjectSet:
                 return None, thing
             raise
         return (before, before) if before and word == "unchanged" else (before, after)
+
+    def _replace(self, thing: Object) -> Object:
+        """Create an object anew, because a field of it cannot change. The old one stays if the new one is invalid."""
+        trial = {**thing, "metadata": {**thing["metadata"], "name": "plainkube-trial"}}
+        self._api.apply(trial, objects.FIELD_MANAGER, dry_run=True)
+        if self._check:
+            return thing
+        self._api.delete(objects.identity(thing))
+        return self._api.apply(thing, objects.FIELD_MANAGER)[0]
 
     def resource(self, thing: Object) -> Resource | None:
         """Return the resource of an object's kind, None if the API does not know it. Raises ApiError."""
