@@ -55,6 +55,8 @@ OTHERS = (
 PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?:(?:(?!-----BEGIN)[\s\S]){0,16000}?-----END [A-Z ]+-----|.*)"
 )
+# A request as HAProxy, NGINX and Traefik log it, and the query of any URL.
+REQUEST = re.compile(r'("[A-Z]{3,12} (?=/|https?://)|"RequestPath":"|(?<=[\w/])\?(?=[\w.%-]{1,64}=))[^\s"]+')
 BASE64 = re.compile(r"[A-Za-z0-9+/]{40,}={0,2}")
 
 
@@ -119,3 +121,8 @@ def redacted(text: str, known: Iterable[str] = ()) -> str:
     for pattern in (*OTHERS, *CREDENTIALS):
         text = pattern.sub(_hidden, text)
     return BASE64.sub(_unless_words, text)
+
+
+def without_requests(text: str) -> str:
+    """Return a text without the paths of requests and the queries of URLs, which can have reset links and codes."""
+    return REQUEST.sub(rf"\1{REMOVED}", text)

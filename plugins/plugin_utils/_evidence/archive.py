@@ -80,6 +80,8 @@ def summary(title: str, sections: Mapping[str, Section], at_most: int | None = N
         f"Collected from {answered}, {'and from' if _has_answered(sections[CLUSTER]) else 'but not from'} the API.",
         f"Findings: {counts}." if findings else "Nothing was found to be wrong.",
     ]
+    if left := sum(how == "left out" and name.startswith("pods/") for one in hosts for how, name, _why in one["log"]):
+        lines.insert(2, f"Left out: {number_of(left, 'container log')}. collector.log says why.")
     for level in LEVELS:
         listed = [(text, file) for one, text, file in findings[:at_most] if one == level]
         lines += ["", level] if listed else []

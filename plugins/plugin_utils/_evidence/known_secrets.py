@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers 
 
 LOGIN = re.compile(r"ansible_\w*pass(word|phrase)?")
 # The URL of a webhook for alerts is its password.
-ALL_SECRET = ("_environment", "_encryption_keys", "webhook_configs")
+ALL_SECRET = ("_environment", "_encryption_keys", "_heartbeat_url", "webhook_configs")
 # By default, it is the name of the cluster.
 PUBLIC = ("etcd_cluster_token",)
 

@@ -27,7 +27,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.host_io import collect
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import redacted, without
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
+    redacted,
+    without,
+    without_requests,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import verdict
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
@@ -61,11 +65,15 @@ class Evidence:
         self.hosts = list(self.task.variables["ansible_play_hosts_all"])
         self.seconds = int(self.renderer.variable("evidence_command_seconds"))
         self.share = (int(self.renderer.variable("evidence_maximum_mib")) << 20) // (len(self.hosts) + 1)
+        self.with_applications = boolean(self.renderer.variable("evidence_application_logs"))
         self.known = known_secrets.in_variables(self.task.variables, self.renderer.variable)
         self.known |= known_secrets.in_state(self.renderer.variable("plainkube_state_dir"))
 
     def keep(self, source: str, section: Section) -> Result:
-        self._file_of(source).write_text(json.dumps(archive.filtered(section, partial(redacted, known=self.known))))
+        section = archive.filtered(section, partial(redacted, known=self.known))
+        if not self.with_applications:
+            section = archive.filtered(section, without_requests)
+        self._file_of(source).write_text(json.dumps(section))
         return {"changed": False}
 
     def _file_of(self, source: str) -> Path:
@@ -105,7 +113,7 @@ class Evidence:
         wanted |= {
             "checks": named_definitions(None, wanted["checks"], self.task.templar, self.task.variables),
             "unready": api["unready"],
-            "application_logs": boolean(self.renderer.variable("evidence_application_logs")),
+            "application_logs": self.with_applications,
             "hours": int(self.renderer.variable("evidence_hours")),
             "seconds": self.seconds,
             "bytes": self.share,

@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.oidc import (
     authenticators,
-    groups_by_role,
     provider_faults,
+    subjects_by_role,
 )
 
 GOOD = {"issuer_url": "https://login.example.org/realms/staff", "audiences": ["kubernetes"]}
@@ -76,7 +76,13 @@ def test_one_provider_cannot_pass_for_another():
 
 def test_a_role_has_the_groups_of_all_providers():
     providers = [{**GOOD, "cluster_roles": {"view": ["a"], "edit": []}}, {**OTHER, "cluster_roles": {"view": ["a"]}}]
-    assert groups_by_role(providers) == {"view": ["ci:a", "oidc:a"]}
+    assert subjects_by_role(providers) == {"view": [["Group", "ci:a"], ["Group", "oidc:a"]]}
+
+
+@pytest.mark.parametrize("key", ["cluster_roles", "user_cluster_roles"])
+def test_a_doubled_prefix_is_refused(key):
+    [fault] = faults({**GOOD, key: {"view": ["oidc:dev"]}})
+    assert "would become oidc:oidc:dev. Leave out the prefix" in fault
 
 
 def test_the_api_server_gets_text_and_no_empty_claim():

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import json
+import shutil
 import threading
 import time
 from urllib.parse import quote
@@ -13,7 +14,11 @@ from urllib.parse import quote
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence import container_logs_io, host_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import CUT, Collector, LeftOut
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import redacted, spellings
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
+    redacted,
+    spellings,
+    without_requests,
+)
 
 SECRET = "hunter2hunter2"
 
@@ -116,20 +121,70 @@ def test_keys_kubeconfigs_and_links_are_not_read(tmp_path):
             host_io.configuration(str(tmp_path / name))
 
 
-def test_a_log_loses_what_its_container_was_given(tmp_path):
-    volume = tmp_path / "volumes/kubernetes.io~secret/app"
-    (volume / "..now").mkdir(parents=True)
-    (volume / "..data").symlink_to("..now")
-    (volume / "..now/settings").write_text("[db]\npassword = from-a-file\n")
+@pytest.fixture
+def volume(tmp_path):
+    found = tmp_path / "volumes/kubernetes.io~secret/app"
+    (found / "..now").mkdir(parents=True)
+    (found / "..data").symlink_to("..now")
+    (found / "..now/settings").write_text("[db]\n" + "#\n" * 40_000 + "password = from-a-file\n")
+    return found
+
+
+@pytest.fixture
+def log_of(tmp_path, monkeypatch):
+    """Return a function that gives the log of a failed container, or why there is none. Its init container mounts."""
     log = "T stdout P web from-a-file from-a-flag from-a-url from-a-v\nT stdout F ariable /usr/bin:/bin\n"
     (tmp_path / "log").write_text(log)
-    process = {
-        "args": ["/server", "--any=from-a-flag"],
-        "env": ["PATH=/usr/bin:/bin", "NAME=web", "ANY=from-a-variable", "URL=https://me:from-a-url@db"],
+    environment = ["PATH=/usr/bin:/bin", "NAME=web", "URL=https://me:from-a-url@db"]
+    processes = {
+        "init": {"args": ["/setup"], "env": ["ANY=from-a-variable"]},
+        "app": {"args": ["/server", "--any=from-a-flag"], "env": environment},
     }
-    status = {"logPath": str(tmp_path / "log"), "mounts": [{"hostPath": str(volume)}]}
-    text = container_logs_io.filtered_log({"status": status, "info": {"runtimeSpec": {"process": process}}})
-    assert text == "T stdout F web <removed> <removed> <removed> <removed> /usr/bin:/bin\n"
+
+    def collect(mount, namespace="shop", applications=True, created=2**62):
+        common = {
+            "labels": {"io.kubernetes.pod.namespace": namespace},
+            "state": "CONTAINER_EXITED",
+            "createdAt": created,
+        }
+        listed = [{**common, "id": name, "metadata": {"name": name, "attempt": 0}} for name in processes]
+
+        def crictl(_seconds, verb, name, *_more):
+            status = {"logPath": str(tmp_path / "log"), "mounts": [{"hostPath": str(mount)}] * (name == "init")}
+            inspected = {"status": status, "info": {"runtimeSpec": {"process": processes.get(name)}}}
+            return {"containers": listed} if verb == "ps" else inspected
+
+        monkeypatch.setattr(container_logs_io, "_crictl", crictl)
+        collector = Collector()
+        logs = container_logs_io.container_logs(collector, [], applications, 30)
+        return logs.get(f"pods/{namespace}//app.0.log") or ": ".join(collector.log[0][::2])
+
+    return collect
+
+
+def test_a_log_loses_what_any_container_of_its_pod_was_given(log_of, volume, tmp_path):
+    (part := tmp_path / "volume-subpaths/app/init/0").mkdir(parents=True)
+    assert log_of(volume) == log_of(part) == "T stdout F web <removed> <removed> <removed> <removed> /usr/bin:/bin\n"
+
+
+def test_a_log_that_cannot_be_cleaned_is_left_out(log_of, volume, tmp_path):
+    assert log_of(volume, created=1).startswith("left out: a Secret of its pod has changed")
+    shutil.rmtree(volume / "..now")
+    for gone in (volume, "volume-subpaths/app/init/0", "volumes/kubernetes.io~csi/a/mount"):
+        assert log_of(tmp_path / gone).startswith("left out: the Secrets of its pod are no longer on the node")
+    assert log_of(tmp_path / "volumes/kubernetes.io~projected/kube-api-access-a1b2c").startswith("T stdout")
+
+
+def test_requests_count_as_logs_of_applications(log_of, volume):
+    assert log_of(volume, "plainkube-ingress").startswith("T stdout")
+    assert log_of(volume, "plainkube-ingress", False) == "left out: it has the requests of applications"
+    for line in (
+        '0/0 "GET /reset/@@ HTTP/1.1"',
+        '"PUT https://a/@@',
+        '{"RequestPath":"/@@"}',
+        'Get "http://a/?code=@@"',
+    ):
+        assert SECRET not in without_requests(line.replace("@@", SECRET))
 
 
 def test_only_logs_of_the_cluster_and_of_pods_in_trouble_are_chosen():
