@@ -33,3 +33,21 @@
   tasks:
     - name: Verify the hosts outside the cluster
       ansible.builtin.import_role: {name: plainkube.cluster.edge, tasks_from: verify, public: true}
+
+# site.yml has no such play: it repairs the hardening, and must also work while the log server does not.
+- name: Verify the hardening and the log server
+  hosts: _plainkube_and_edge
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Load the cluster's variables
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+    - name: Verify the hardening
+      ansible.builtin.import_role: {name: plainkube.cluster.host_hardening, tasks_from: _verify, rolespec_validate: false, public: true}
+      when: plainkube_hardening | bool
+    - name: Check the log server
+      plainkube.cluster.health:
+        checks: [log-server]
+        deadline: 0
+      when: plainkube_log_server | length > 0

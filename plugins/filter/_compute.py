@@ -55,6 +55,7 @@ FUNCTIONS = {
     "oidc_subjects_by_role": "module_utils._contract.oidc.subjects_by_role",
     "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
     "text_values": "plugin_utils._text.yaml_text.text_values",
+    "with_checksum": "module_utils._host.firewall_table_io.with_checksum",
     "wrong_signer": "plugin_utils._pki.kubelet_certificate.wrong_signer",
 }
 

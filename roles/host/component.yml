@@ -33,7 +33,7 @@ rollback:
   purpose: rolls back a change that a power failure interrupted
   hosts: and_edge
   follows_rotation: true
-  verify: [changes-finished]
+  verify: [changes-finished, logins]
   files:
     - {path: /usr/local/lib/plainkube/undo, entry_point: plugins/module_utils/_host/undo.py}
     # It rolls back a change of SSH, sudo or the firewall that the controller does not confirm.
@@ -51,6 +51,7 @@ rollback:
     - {name: plainkube-undo.service, state: stopped, enabled: true, inputs: []}
   checks:
     changes-finished: {type: changes_finished}
+    logins: {type: _logins}
   cleanup:
     folders:
       - /usr/local/lib/plainkube/ansible_collections

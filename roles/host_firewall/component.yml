@@ -9,6 +9,7 @@ firewall:
   packages: {Debian: [nftables], RedHat: [nftables]}
   files:
     - {template: etc/plainkube/firewall.nft.j2, mode: "0644", validate: nft --check --file %s}
+    - {path: /usr/local/lib/plainkube/firewall, entry_point: plugins/module_utils/_host/firewall_table_io.py}
     - {template: etc/systemd/system/plainkube-firewall.service.j2, mode: "0600"}
   units:
     - name: plainkube-firewall.service
@@ -16,10 +17,8 @@ firewall:
       ready: [firewall]
   checks:
     firewall:
-      type: command
-      argv: [nft, list, chain, inet, plainkube_firewall, input]
-      contains: policy drop
+      type: _firewall
       unit: plainkube-firewall.service
-      hint: the host firewall is off; start it with systemctl start plainkube-firewall
+      hint: run site.yml, which restores the rules and starts their service
   cleanup:
     tables: {plainkube_firewall: drops incoming connections that the cluster and the site do not need}

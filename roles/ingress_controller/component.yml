@@ -8,10 +8,15 @@ ingress:
   verify: [ingress]
   objects: [objects/ingress.yml.j2]
   ports:
-    - {port: "{ingress_http}", program: "", from: [clients, edge, nodes, pods], address: 0.0.0.0, only: ingress, purpose: "HTTP, forwarded to the ingress pod"}
+    - port: "{ingress_http}"
+      program: ""
+      from: [clients, edge, monitoring, nodes, pods]
+      address: 0.0.0.0
+      only: ingress
+      purpose: "HTTP, forwarded to the ingress pod"
     - port: "{ingress_https}"
       program: ""
-      from: [clients, edge, nodes, pods]
+      from: [clients, edge, monitoring, nodes, pods]
       address: 0.0.0.0
       only: ingress
       purpose: "HTTPS, forwarded to the ingress pod"

@@ -28,14 +28,15 @@ def plain_jinja(**options: Any) -> jinja2.Environment:
     return environment
 
 
-def rendered(role: str, template: str, folder: Path, workers: dict[str, dict[str, Any]]) -> str:
+def rendered(role: str, template: str, folder: Path, workers: dict[str, dict[str, Any]], **others: Any) -> str:
     """Return the template for the first of these workers, which is also the control plane.
 
-    The variable name_servers of a worker stands for the fact that preflight finds there.
+    The variable name_servers of a worker stands for the fact that preflight finds there. others: further groups.
     """
     hosts = {name: {"ansible_host": f"192.0.2.{at}", **own} for at, (name, own) in enumerate(workers.items(), start=1)}
     first = {"hosts": {next(iter(hosts)): {}}}
     groups = {"workers": {"hosts": hosts}, "control_plane": first, "etcd": first}
+    groups |= {group: {"hosts": members} for group, members in others.items()}
     source, result = CHECKOUT / "roles" / role, folder / "rendered"
     content = f"{{{{ lookup('template', '{source}/templates/{template}') }}}}"
     found = {"inspected": {"name_servers": "{{ name_servers }}"}}

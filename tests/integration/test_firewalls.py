@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import firewall_view
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table_io import difference, restore
 from network_namespaces import MARK, inside, ip, namespaces
 from role_templates import rendered
 from test_node_routes import in_network
@@ -25,7 +26,13 @@ OWN, NODE = ("192.0.2.11", "2001:db8::11"), ("192.0.2.21", "2001:db8::21")
 CLIENT, STRANGER = ("203.0.113.5", "2001:db8::c"), ("192.0.2.66", "2001:db8::66")
 BRIDGE, SERVER, OTHER = ((f"10.244.1.{number}", f"fd00:10:244:1::{number}") for number in (1, 2, 3))
 FAR_POD, DNS = ("10.244.2.2", "fd00:10:244:2::2"), ("169.254.20.10",)
-IPV6 = {"PODS_IPV6": "fd00:10:244::/48", "NODES_IPV6": f"{OWN[1]}, {NODE[1]}", "CLIENTS_IPV6": CLIENT[1]}
+SERVICE, WATCH = ("10.96.0.20", "fd00:10:96::20"), ("192.0.2.40",)
+IPV6 = {
+    "SERVICES_IPV6": "fd00:10:96::/112",
+    "PODS_IPV6": "fd00:10:244::/48",
+    "NODES_IPV6": f"{OWN[1]}, {NODE[1]}",
+    "CLIENTS_IPV6": CLIENT[1],
+}
 # A node port, a port of the ingress, a host port that the page does not list, and the Service of the API.
 TRANSLATIONS = f"""
 table inet cluster {{
@@ -55,6 +62,7 @@ CLOSED = [
     (OUTSIDE, CLIENT, OWN, 8099),
     (OUTSIDE, CLIENT, SERVER, 8080),
     (OUTSIDE, STRANGER, OWN, 30080),
+    (OUTSIDE, CLIENT, SERVICE, 80),
 ]
 
 
@@ -85,7 +93,7 @@ def host() -> Iterator[None]:
         configure(HOST, "eth0", [*OWN], NODE)
         configure(POD, "eth0", [*SERVER], BRIDGE)
         configure(NEIGHBOUR, "eth0", [*OTHER], BRIDGE)
-        configure(OUTSIDE, "eth0", [*NODE, *CLIENT, *STRANGER, *FAR_POD], OWN)
+        configure(OUTSIDE, "eth0", [*NODE, *CLIENT, *STRANGER, *FAR_POD, *WATCH], OWN)
         inside(HOST, "nft", "-f", "-", stdin=TRANSLATIONS)
         for name, port in (*((HOST, port) for port in (22, 53, 2379, 6443, 9100, 10250)), (POD, 8080)):
             server = stack.enter_context(socket_in(name, ipv6=True))
@@ -122,6 +130,7 @@ def test_the_example_passes_the_cluster_s_traffic_and_nothing_else() -> None:
 SITE = {
     "plainkube_address_ipv6": OWN[1],
     "ansible_host": OWN[0],
+    "plainkube_monitoring": True,
     "plainkube_ingress_group": "workers",
     "plainkube_pod_cidr_ipv6": IPV6["PODS_IPV6"],
     "plainkube_service_cidr_ipv6": "fd00:10:96::/112",
@@ -135,14 +144,38 @@ SITE = {
         {"protocol": "any", "from": ["192.0.2.200"]},
     ],
 }
-OF_THE_SITE = [(OUTSIDE, STRANGER, OWN, 9100), (OUTSIDE, NODE, OWN, 8100)]
+OF_THE_SITE = [(OUTSIDE, STRANGER, OWN, 9100), (OUTSIDE, NODE, OWN, 8100), (OUTSIDE, WATCH, OWN, 80)]
 NOT_OF_THE_SITE = [(OUTSIDE, CLIENT, OWN, 9100), (OUTSIDE, CLIENT, OWN, 8100), (OUTSIDE, CLIENT, OWN, 22)]
+
+
+def changes_are_found_and_undone(file):
+    assert difference(str(file)) == ""
+    known = restore(None, str(file))
+    for command, words in {
+        "insert rule % input accept": "added: accept",
+        "flush table %": "missing: ct state established",
+        "add element % controller_ipv4 { 192.0.2.66 }": "192.0.2.66",
+        "add table % { flags dormant; }": "added: flags dormant",
+        "delete table %": "nothing is dropped",
+    }.items():
+        inside(HOST, "nft", command.replace("%", "inet plainkube_firewall"))
+        assert words in difference(str(file))
+        assert (restore(known, str(file)), difference(str(file))) == (known, "")
+    file.write_text(file.read_text().replace("jump allowed", "accept"))
+    restore(None, str(file))
+    assert difference(str(file)) == f"{file} was edited"
 
 
 @pytest.mark.usefixtures("host")
 def test_the_host_firewall_passes_the_cluster_s_and_the_site_s_traffic_and_tells_what_it_has_dropped(tmp_path):
     hosts = {"own": SITE, "other": {"ansible_host": NODE[0], "plainkube_address_ipv6": NODE[1]}}
-    rules = rendered("host_firewall", "etc/plainkube/firewall.nft.j2", tmp_path, hosts)
+    rules = rendered(
+        "host_firewall",
+        "etc/plainkube/firewall.nft.j2",
+        tmp_path,
+        hosts,
+        monitoring={"watch": {"ansible_host": WATCH[0]}},
+    )
     for _first_and_reload in range(2):
         inside(HOST, "nft", "-f", "-", stdin=rules)
     assert [case for case, passed in reached(OPEN + OF_THE_SITE, 20).items() if not passed] == []
@@ -159,6 +192,8 @@ def test_the_host_firewall_passes_the_cluster_s_and_the_site_s_traffic_and_tells
     dropped = {(row["from"], row["protocol"], row["port"]) for row in told["dropped"]}
     assert {(NODE[0], "tcp", 2379), (CLIENT[0], "tcp", 8099), (STRANGER[1], "tcp", 30080)} <= dropped
     assert told["dropped_packets"] >= len(dropped)
+
+    in_network(HOST, lambda: changes_are_found_and_undone(tmp_path / "rendered"))
 
     inside(HOST, "nft", "delete", "table", *firewall_view.TABLE)
     assert [case for case, passed in reached(CLOSED + NOT_OF_THE_SITE, 20).items() if not passed] == []

@@ -10,6 +10,7 @@
 #   expects    words that a file must have afterwards  reports    packages that only their owner may remove
 #   unless     leaves the control out, by a key of `conditions` in exceptions.yml
 #
+# A sysctl under conf.default also applies to each interface.
 # A value can differ by release, as {12: a, 13: b}. {name} stands for the input host_hardening_<name>.
 
 kernel:
@@ -199,7 +200,7 @@ accounts:
         - "  requisite pam_pwhistory.so remember=24 enforce_for_root"
     expects: {/etc/pam.d/common-password: pam_pwhistory.so}
   password-expiry:
-    does: The passwords of new accounts expire after a year, and their accounts 45 days later.
+    does: The passwords of new accounts expire after a year, and cannot be renewed 45 days later. SSH keys still work.
     rules: [accounts_maximum_age_login_defs, accounts_password_warn_age_login_defs, account_disable_post_pw_expiration]
     settings:
       /etc/login.defs: {PASS_MAX_DAYS: 365, PASS_WARN_AGE: 7}

@@ -39,6 +39,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.network 
     attempt_unfragmented,
     inside_network_of,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.protection import (
+    attempt_firewall,
+    attempt_log_server,
+    attempt_logins,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
     Definition,
     Result,
@@ -321,6 +326,9 @@ KINDS: dict[str, Kind] = {
     "file": Kind(attempt_file, frozenset({"path"})),
     "changes_finished": Kind(attempt_changes_finished, frozenset()),
     "sysctls": Kind(attempt_sysctls, frozenset()),
+    "_firewall": Kind(attempt_firewall, frozenset()),
+    "_logins": Kind(attempt_logins, frozenset()),
+    "_log_server": Kind(attempt_log_server, frozenset({"url"}), TLS_KEYS | {"server_name"}),
     "dns": Kind(
         attempt_dns, frozenset({"server", "name"}), frozenset({"record", "port", "expect", "source", "name_in"})
     ),

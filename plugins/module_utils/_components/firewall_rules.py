@@ -80,8 +80,8 @@ def _of_records(cluster: Cluster, host: str) -> Iterator[Rule]:
         # The base chains accept ICMPv6, and traffic between pods.
         if defined.sources != ("itself",) and defined.protocol not in ("any", "icmpv6"):
             purpose = defined.purpose + (f" ({note})" if note else "")
-            # Pods and nodes reach the edge from the addresses of nodes, as any other client would.
-            sources = (*defined.sources, *(["nodes"] if defined.port == "{edge}" else []))
+            # Pods and nodes reach the edge from the addresses of nodes, as any other client would. So do probes.
+            sources = (*defined.sources, *(["nodes", "monitoring"] if defined.port == "{edge}" else []))
             yield Rule(sources, defined.protocol, port, purpose, not defined.program and "clients" in sources)
 
 

@@ -65,6 +65,7 @@ EVERY_ADDRESS = "0.0.0.0"
 CLUSTER: dict[str, Any] = {
     "topology": {},
     "ssh_port": 22,
+    "_ssh_ports": [],
     "pod_cidrs": [],
     "network": "bridge",
     "backend": "",
@@ -224,6 +225,8 @@ def _ports(cluster: Cluster, defined: Port, host: str, own: str) -> Iterator[tup
     elif defined.port == "{edge}":
         for service in cluster["edge_services"]:
             yield str(service["port"]), service.get("address", EVERY_ADDRESS), str(service["name"])
+    elif defined.port == "{ssh}" and cluster["_ssh_ports"]:
+        yield from ((str(port), address, "") for port in cluster["_ssh_ports"])
     elif defined.port == "{pods}":
         yield from ((str(network), address, "") for network in cluster["pod_cidrs"])
     else:
@@ -275,7 +278,7 @@ def firewall_of_host(cluster: Cluster, host: str) -> dict[str, list[str]]:
 # --- The firewall page ------------------------------------------------------------------------------------------------
 
 PORT_WORDS = {
-    "{ssh}": "22, or `ansible_port`",
+    "{ssh}": "those of sshd (22)",
     "{api}": "`plainkube_api_port` ({api_port})",
     "{pods}": "addresses of `plainkube_pod_cidr`, and of `plainkube_pod_cidr_ipv6`",
     "{ingress_http}": "`http_port` ({http_port})",

@@ -36,6 +36,9 @@ define PEERS = {{ 127.0.0.1 }}
 # plainkube_pod_cidr, and plainkube_pod_cidr_ipv6
 define PODS = {{ {pod_cidr} }}
 define PODS_IPV6 = {{ ::1 }}
+# plainkube_service_cidr, and plainkube_service_cidr_ipv6
+define SERVICES = {{ {service_cidr} }}
+define SERVICES_IPV6 = {{ ::1 }}
 define NODES_IPV6 = {{ ::1 }}
 define CONTROLLER_IPV6 = {{ ::1 }}
 define CLIENTS_IPV6 = {{ ::1 }}
@@ -74,7 +77,9 @@ table inet host_firewall {
     ip6 saddr $PODS_IPV6 accept
     ip saddr { $NODES, $EDGE } ip daddr $PODS accept
     ip6 saddr $NODES_IPV6 ip6 daddr $PODS_IPV6 accept
-    # Node ports and host ports are forwarded to pods.
+    # Node ports and host ports are forwarded to pods. The same ports at the address of a Service are not for clients.
+    ct original ip daddr $SERVICES drop
+    ct original ip6 daddr $SERVICES_IPV6 drop
     ct status dnat jump this_host
   }
 """

@@ -25,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills import host_io, packets
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import ORDER, REASON, DrillError, read
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain import ANNOTATION
 
@@ -66,7 +67,7 @@ def begin(files: Mapping[str, str], order: Mapping[str, Any]) -> dict[str, Any]:
     # What does not run now must not run afterwards.
     units = {kind: list(filter(host_io.is_active, order.get(kind, ()))) for kind in ("stop", "kill")}
     drops = [_resolved(drop) for drop in order.get("drop", ())]
-    table = packets.table(drops, order["ssh_ports"]) if drops else ""
+    table = packets.table(drops, [*order["ssh_ports"], *sshd_io.ports()]) if drops else ""
     command = host_io.install(FOLDER, files, {**order, **units, "table": table})
     NOTES.mkdir(mode=0o700, exist_ok=True)
     _wanted(order["run"]).touch()

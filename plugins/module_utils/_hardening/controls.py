@@ -62,7 +62,7 @@ def needs_of(controls: Mapping[str, Control], release: str, inputs: Mapping[str,
             needs.lines.setdefault(path, []).extend(more)
         needs.drops.update(control.get("drops", {}))
         needs.expects.update(control.get("expects", {}))
-        for kind in ("packages", "removes", "reports", "creates", "modes"):
+        for kind in ("packages", "removes", "reports", "creates", "modes", "modules"):
             needs.lists.setdefault(kind, []).extend(control.get(kind, ()))
         for thing in {*settings, *lines, *_named(control)}:
             needs.owners.setdefault(thing, []).append(name)
@@ -73,7 +73,9 @@ def _by_file(control: Control) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return a control's settings and lines by file, with its sysctls and modules."""
     settings, lines = dict(control.get("settings", {})), dict(control.get("lines", {}))
     if "sysctls" in control:
-        settings[SYSCTLS] = control["sysctls"]
+        # "all" and "default" do not reach an interface that exists already.
+        of_each = {key.replace(".conf.default.", ".conf.*."): value for key, value in control["sysctls"].items()}
+        settings[SYSCTLS] = {**control["sysctls"], **of_each}
     if "modules" in control:
         # The first keeps the module from being loaded by name, the second by its aliases.
         lines[MODULES] = [

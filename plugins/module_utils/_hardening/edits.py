@@ -53,6 +53,11 @@ def edited(text: str, form: Format, settings: Mapping[str, str], lines: Sequence
     return rest + ("\n" if rest and not rest.endswith("\n") else "") + block
 
 
+def silenced(text: str, keys: set[str], until: str) -> str:
+    """Return an included file in which the lines of exactly these keys are commented out."""
+    return _without(original(text), keys, until)
+
+
 def _without(text: str, keys: set[str], until: str) -> str:
     """Return a text in which the lines that set these keys are commented out."""
     lines = text.split("\n")

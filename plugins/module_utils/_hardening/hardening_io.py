@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import glob
+import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -13,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import com
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_io import GuardedSwitch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import alone
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, modes_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, effects_io, modes_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.survey_io import (
     COMPONENT,
     HardeningError,
@@ -21,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.surve
     Survey,
     lacking,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io, sshd_io, units_io
 
 COMMAND_SECONDS = 300
 UNIT_SECONDS = 120
@@ -40,6 +41,8 @@ class HardeningSwitch(GuardedSwitch):
             for path, form in order["files"].items()
             if str(Path(path).resolve()) in changing
             or self.survey.unfinished
+            or form.get("unit") in self.survey.stopped
+            or (self.survey.included and path == sshd_io.CONFIGURATION)
             or (self.survey.lacking and "writes" in form)
         }
         self.going = {item["path"] for item in self.survey.items if item["state"] == files.ABSENT}
@@ -68,6 +71,7 @@ class HardeningSwitch(GuardedSwitch):
             return None if path in self.going else item
         unit = units_io.show([name])[name]
         inputs = [str(Path(path).parent) if path in self.going else path]
+        inputs += [included["path"] for included in self.survey.included if path == sshd_io.CONFIGURATION]
         return {**item, "enabled": unit.unit_file == "enabled", "inputs": inputs} if unit.running else None
 
     def _paths(self) -> list[str]:
@@ -98,7 +102,7 @@ def switch(order: Order, run: str, seconds: int) -> list[dict[str, Any]]:
 
 
 def finish(order: Order) -> list[str]:
-    """Remove packages and permissions. Return what is left to the host's owner."""
+    """Remove packages and permissions, and repair the kernel's settings. Return what is left to the host's owner."""
     found = Survey(order)
     left = []
     if found.to_remove:
@@ -107,7 +111,10 @@ def finish(order: Order) -> list[str]:
             _run("dpkg", "--remove", *found.to_remove)
         except HardeningError as error:
             left.append(f"Not all of {', '.join(found.to_remove)} could be removed: {error}")
-    return [*left, *modes_io.restrict(modes_io.too_open(found.needs.of("modes"))), *found.findings()]
+    left += modes_io.restrict(modes_io.too_open(found.needs.of("modes")))
+    for path, group in effects_io.unreadable_lists().items():
+        os.lchown(path, -1, group)
+    return [*left, *effects_io.set_in_kernel(found.kernel), *found.findings()]
 
 
 def _run(*argv: str) -> None:

@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, modes_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, effects_io, modes_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import (
     RELEASES,
     SYSCTLS,
@@ -23,13 +23,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.contr
     needs_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    accounts,
     facts,
     files,
     files_io,
     guard,
     packages_io,
-    sysctls,
+    sshd_io,
     undo,
+    units_io,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import missing_packages
 
@@ -61,11 +63,16 @@ class Survey:
         self.to_install = missing_packages("debian", [*needs.of("packages")])
         self.to_remove = [name for name in needs.of("removes") if name in installed]
         self.unwanted = [name for name in needs.of("reports") if name in installed]
-        self.items = list(_items(needs, order["files"]))
+        self.included = list(_included_by_sshd(needs, order["files"][sshd_io.CONFIGURATION]))
+        self.items = [*_items(needs, order["files"]), *self.included, *_key_logins("password-expiry" in self.controls)]
         changes = files_io.plan_changes(self.items, check_mode=True)
         self.files = [change for change in changes if change.reasons or change.leftover]
         self.lacking = lacking(needs)
         self.modes = modes_io.too_open(needs.of("modes"))
+        self.kernel, self.overridden = effects_io.kernel_differences(needs.settings.get(SYSCTLS, {}))
+        self.groups = effects_io.unreadable_lists()
+        units = [form["unit"] for path, form in order["files"].items() if "unit" in form and path in needs.lines]
+        self.stopped = [name for name, unit in (units_io.show(units) if units else {}).items() if not unit.running]
         self.unfinished = COMPONENT in undo.unfinished()
 
     def changes(self) -> Iterator[tuple[str, list[str]]]:
@@ -79,6 +86,12 @@ class Survey:
             yield path, [f"lacks {self.needs.expects[path]}"]
         for name in self.to_remove:
             yield f"package {name}", [f"removed, for {owners[name][0]}"]
+        if self.kernel and SYSCTLS not in [change.wanted.path for change in self.files]:
+            yield "kernel settings", [f"{path} is {live}, not {value}" for path, (live, value) in self.kernel.items()]
+        for path in self.groups:
+            yield path, [f"its group, so that {effects_io.READERS[path]} can read it"]
+        for name in self.stopped:
+            yield name, ["not running"]
         for path, (before, after) in self.modes.items():
             yield path, [f"mode {before:04o} -> {after:04o}"]
 
@@ -87,9 +100,10 @@ class Survey:
         if self.unwanted:
             names = " ".join(self.unwanted)
             yield f"The benchmark does not allow these packages. If nothing needs them: apt-get remove {names}"
-        if SYSCTLS not in [change.wanted.path for change in self.files]:
-            for line in sysctls.ineffective(self.needs.settings.get(SYSCTLS, {})):
-                yield f"{line}: a program, or a file after {SYSCTLS}, sets that"
+        yield from self.overridden
+        yield from effects_io.loaded_modules(self.needs.of("modules"))
+        if sshd_io.CONFIGURATION in self.needs.settings and not self.files:
+            yield from effects_io.sshd_differences(self.needs.settings[sshd_io.CONFIGURATION])
 
 
 def survey(order: Order, with_diff: bool) -> dict[str, Any]:
@@ -102,7 +116,8 @@ def survey(order: Order, with_diff: bool) -> dict[str, Any]:
         "findings": list(found.findings()),
         "left_out": found.left_out,
         "packages": found.to_install,
-        "needs_switch": bool(found.files or found.lacking or found.unfinished),
+        "needs_switch": bool(found.files or found.lacking or found.stopped or found.unfinished),
+        "too_open": list(found.modes),
     }
 
 
@@ -152,7 +167,20 @@ def _items(needs: Needs, formats: Mapping[str, edits.Format]) -> Iterator[dict[s
         yield from _edited(path, {}, partial(edits.without_word, word=word))
     for path in needs.of("creates"):
         if not Path(path).exists():
-            yield _file(path, "", {"mode": "0640"})
+            yield _file(path, "", {"mode": f"{effects_io.LIST_MODE:04o}"})
+
+
+def _included_by_sshd(needs: Needs, form: edits.Format) -> Iterator[dict[str, Any]]:
+    """Yield the files that would add to a list in our block. For all other settings, its value is the first and wins."""
+    keys = {key.lower() for key in form["adds_up"] if key in needs.settings.get(sshd_io.CONFIGURATION, ())}
+    for path in sorted({line.path for line in sshd_io.lines() if not line.match} - {sshd_io.CONFIGURATION}):
+        yield from _edited(path, {}, partial(edits.silenced, keys=keys, until=form["until"]))
+
+
+def _key_logins(is_on: bool) -> Iterator[dict[str, Any]]:
+    """Yield what spares logins with a key. Accounts go on ageing after the control that created them is turned off."""
+    if is_on or any(account.is_hardened for account in accounts.accounts(text_of(accounts.SHADOW))):
+        yield from _edited(accounts.PAM_ACCOUNT, {}, accounts.sparing_keys)
 
 
 def _file(path: str, content: str, form: edits.Format) -> dict[str, Any]:

@@ -45,10 +45,15 @@ def locked(wanted: Mapping[str, str], root: str = "") -> list[str]:
     return ineffective(fixed, root)
 
 
+def all_files(root: str = "") -> list[Path]:
+    """Return the files that systemd applies, in their order."""
+    files = {path.name: path for folder in reversed(FOLDERS) for path in Path(root + folder).glob("*.conf")}
+    return [files[name] for name in sorted(files)]
+
+
 def contradictions(wanted: Mapping[str, str], root: str = "") -> dict[str, list[str]]:
     """Return the files that are applied after ours and set other values, each with these settings."""
-    files = {path.name: path for folder in reversed(FOLDERS) for path in Path(root + folder).glob("*.conf")}
-    later = [str(path) for name, path in sorted(files.items()) if name > Path(OUR_FILE).name]
+    later = [str(path) for path in all_files(root) if path.name > Path(OUR_FILE).name]
     found = {}
     for path in [*later, root + LEGACY_FILE]:
         settings = [

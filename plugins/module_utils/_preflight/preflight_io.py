@@ -31,6 +31,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
     identity,
     packages_io,
     routes_io,
+    sshd_io,
     sysctls,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
@@ -337,6 +338,7 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
+        "_ssh_ports": sshd_io.ports(),
         "_components": {
             **optional_io.find(order["traces"]),
             **(components_in_api(order["found_at"]) if facts["cluster_nodes"] else {}),

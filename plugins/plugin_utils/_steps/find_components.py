@@ -7,11 +7,13 @@ from __future__ import annotations
 from functools import partial
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_io import find
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_io
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.removal import traces
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
 def run(task: Task) -> Result:
-    """Return the files of each, and whether it runs."""
-    return {"changed": False, "components": task.call(partial(find, traces()))[0]}
+    """Return the files of each and whether it runs, and the ports of sshd."""
+    components, ssh_ports = task.call(partial(find, traces()), partial(sshd_io.ports))
+    return {"changed": False, "components": components, "ssh_ports": ssh_ports}

@@ -17,6 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import growing_turn
 
@@ -29,8 +30,12 @@ def run(
     conditions: dict[str, Any] | None = None,
     confirm_within: int,
     look: bool = False,
+    must_hold: bool = False,
 ) -> Result:
-    """Apply the controls. look: only find out whether there is work, and fail if the host cannot be hardened."""
+    """Apply the controls. look: only find out whether there is work, and fail if the host cannot be hardened.
+
+    must_hold: fail if there is.
+    """
     conditions = {**(conditions or {}), "no_ssh_groups": not ssh_groups}
     order = {
         "controls": turned_on(shipped("controls"), skip),
@@ -39,6 +44,8 @@ def run(
         "inputs": {"ssh_groups": ssh_groups},
     }
     [found] = task.call(partial(survey, order, task.diff and not look))
+    if must_hold:
+        return _verdict(task.host, found)
     host = task.host
     units: list[dict[str, Any]] = []
     has_work = bool(found["changes"] or found["needs_switch"])
@@ -54,6 +61,20 @@ def run(
         "controls": [name for name in order["controls"] if name not in found["left_out"]],
         **{key: found[key] for key in ("changes", "diff", "findings", "left_out")},
     }
+
+
+def _verdict(host: str, found: dict[str, Any]) -> Result:
+    """Fail if a control does not hold. Modes outside of /etc only warn: new logs and people's files appear all day."""
+    drift = [
+        change
+        for change in found["changes"]
+        if change["what"] not in found["too_open"] or change["what"].startswith("/etc/")
+    ]
+    if drift:
+        lines = [f"{change['what']}: {'; '.join(change['reasons'])}" for change in drift]
+        raise Faults("The host differs from its hardening. Run site.yml, which repairs this.", lines)
+    modes = [f"site.yml would take permissions from {', '.join(found['too_open'])}"] if found["too_open"] else []
+    return {"changed": False, "warnings": [f"{host}: {text}" for text in (*found["findings"], *modes)]}
 
 
 def _change(task: Task, order: dict[str, Any], found: dict[str, Any], seconds: int) -> list[Any]:

@@ -84,6 +84,7 @@ cluster_traffic:
   topology: "{{ cluster_facts.topology }}"
   api_port: "{{ plainkube_api_port }}"
   ssh_port: "{{ ansible_port | default(22) }}"
+  _ssh_ports: "{{ __cluster_inspected['_ssh_ports'] | default(__cluster_search.ssh_ports | default([])) }}"
   pod_cidrs: "{{ cluster_facts.pod_cidrs }}"
   network: "{{ plainkube_network }}"
   backend: "{{ plainkube_network_backend }}"
