@@ -366,7 +366,7 @@ def build(
         made_budgets = budgets(
             member.profile.disruption_budget, to_protect, budgets_of_others.get(member.namespace, ())
         )
-        things = [*([own] if own else ()), *objects(member, made_budgets)]
+        things = [own, *objects(member, made_budgets)]
         for thing in things:
             metadata = thing["metadata"]
             key = (thing["kind"], metadata.get("namespace", ""), metadata["name"])

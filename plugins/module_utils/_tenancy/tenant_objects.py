@@ -20,6 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants
 )
 
 MANAGED_LABELS = {"app.kubernetes.io/managed-by": "plainkube"}
+INGRESS_NAMESPACE = "plainkube-ingress"
 POD_SECURITY = "pod-security.kubernetes.io/"
 
 
@@ -29,6 +30,8 @@ def objects(member: Member, budgets: Iterable[tuple[str, Object]] = ()) -> list[
     profile = member.profile
     made = [_object(member, kind, name, {"spec": spec}) for kind, name, spec in _specs(profile)]
     made += [_object(member, "PodDisruptionBudget", name, {"spec": spec}) for name, spec in budgets]
+    if profile.allow_from or profile.allow_to:
+        made.append(_object(member, "NetworkPolicy", "tenant-connections", {"spec": _connections(member)}))
     if not profile.service_account_token:
         made.append(_object(member, "ServiceAccount", "default", {"automountServiceAccountToken": False}))
     if member.deployers:
@@ -47,8 +50,8 @@ def extra_kinds(profile: Profile) -> list[str]:
     return [kind for kind, is_wanted in wanted.items() if is_wanted]
 
 
-def namespace_object(member: Member, make: bool, kinds: Iterable[str]) -> Object | None:
-    """Return the namespace with its labels and annotations, or None if there is nothing to set."""
+def namespace_object(member: Member, make: bool, kinds: Iterable[str]) -> Object:
+    """Return the namespace with its labels and annotations. Policies select it by the label of its tenant."""
     labels = {f"{POD_SECURITY}{mode}": level for mode, level in member.profile.pod_security.items()}
     annotations = {}
     listed = ",".join(sorted(kinds))
@@ -56,8 +59,6 @@ def namespace_object(member: Member, make: bool, kinds: Iterable[str]) -> Object
         annotations[KINDS_ANNOTATION] = listed
     if make:
         annotations[MADE_ANNOTATION] = "true"
-    if not labels and not annotations:
-        return None
     metadata: Object = {"name": member.namespace, "labels": {TENANT_LABEL: member.tenant, **labels}}
     if annotations:
         metadata["annotations"] = annotations
@@ -96,6 +97,24 @@ def _specs(profile: Profile) -> Iterator[tuple[str, str, Object]]:
         if "Egress" in profile.default_deny:
             policy["egress"] = [_dns_rule()]
         yield "NetworkPolicy", POLICY_NAME, policy
+
+
+def _connections(member: Member) -> Object:
+    """Return the policy with the exceptions to default_deny."""
+    named = {"ingress": {"kubernetes.io/metadata.name": INGRESS_NAMESPACE}, "tenant": {TENANT_LABEL: member.tenant}}
+
+    def peer(name: str) -> Object:
+        return {"namespaceSelector": {"matchLabels": named[name]}} if name in named else {"ipBlock": {"cidr": name}}
+
+    policy: Object = {"podSelector": {}, "policyTypes": []}
+    for side, word, peers in (
+        ("ingress", "from", member.profile.allow_from),
+        ("egress", "to", member.profile.allow_to),
+    ):
+        if peers:
+            policy["policyTypes"].append(side.capitalize())
+            policy[side] = [{word: list(map(peer, peers))}]
+    return policy
 
 
 def _dns_rule() -> Object:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import difflib
+import ipaddress
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
@@ -84,6 +85,8 @@ class Profile:
     default_deny: tuple[str, ...]
     pod_security: Mapping[str, str]
     service_account_token: bool
+    allow_from: tuple[str, ...] = ()
+    allow_to: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -182,7 +185,23 @@ def _profile(name: str, raw: Mapping[str, Any], faults: list[Fault]) -> Profile:
         default_deny=tuple(sorted(side.capitalize() for side in raw.get("default_deny") or () if side)),
         pod_security=dict(raw.get("pod_security") or {}),
         service_account_token=raw.get("service_account_token") is not False,
+        allow_from=_peers(raw, "allow_from", "ingress", path, faults),
+        allow_to=_peers(raw, "allow_to", "egress", path, faults),
     )
+
+
+def _peers(raw: Mapping[str, Any], key: str, side: str, path: str, faults: list[Fault]) -> tuple[str, ...]:
+    """Return the exceptions to one side of default_deny, with networks as the API wants them."""
+    peers = set()
+    for peer in filter(None, raw.get(key) or ()):
+        try:
+            peers.add(peer if peer in ("ingress", "tenant") else str(ipaddress.ip_network(peer)))
+        except ValueError:
+            problem = f"{peer} is neither ingress, tenant, an address nor a network"
+            faults.append(Fault(f"{path}.{key}", problem, "Write a network with its first address, like 192.0.2.0/24."))
+    if peers and side not in (raw.get("default_deny") or ()):
+        faults.append(Fault(f"{path}.{key}", f"has exceptions, but default_deny lacks {side}", "Add it there."))
+    return tuple(sorted(peers))
 
 
 def _quota(raw: Mapping[str, Any], path: str, name: str, faults: list[Fault]) -> Quota:

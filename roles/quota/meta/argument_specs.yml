@@ -33,6 +33,13 @@ argument_specs:
         description:
           - Delete namespaces that were created for a tenant and are no longer in the document, unless they still have workloads or data.
         default: false
+      quota_confinement:
+        type: str
+        description:
+          - What the API does with a tenant's pod that has a system priority, or could run on a dedicated control-plane host.
+          - V(auto) keeps what the cluster has. The first time, it means V(deny), or V(warn) if tenants already have pods.
+        choices: [auto, deny, warn]
+        default: auto
       quota_deadline:
         type: int
         description:

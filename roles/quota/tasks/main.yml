@@ -31,6 +31,13 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false
 
+- name: Keep tenants from system priorities and control-plane hosts
+  plainkube.cluster._step:
+    do: confine_tenants
+    kubeconfig: "{{ quota_kubeconfig }}"
+    mode: "{{ quota_confinement }}"
+  run_once: true
+
 - name: Show the result
   ansible.builtin.debug:
     msg:
