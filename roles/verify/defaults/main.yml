@@ -1,7 +1,8 @@
 ---
 # The checks at the end of a run. Documented in meta/argument_specs.yml.
 verify_deadline: 120
-verify_ways_deadline: 30
+# After its only API server has restarted, CoreDNS can pause twice for a minute, and the cache keeps its old answer for 30 s more.
+verify_ways_deadline: "{{ 30 if cluster_facts.topology.control_plane | length > 1 else 150 }}"
 verify_workload: true
 verify_maximum_age_hours: 24
 verify_image: "{{ 'agnhost' | plainkube.cluster.image_reference(cluster_versions.agnhost, cluster_facts.image_sources) }}"
