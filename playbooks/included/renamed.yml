@@ -5,6 +5,9 @@
   strategy: linear
   gather_facts: false
   tasks:
+    - name: Check the version of ansible-core
+      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_ansible', 'tasks/none.yml') }}"
+
     - name: Warn about the old name of this playbook
       plainkube.cluster._step:
         do: old_names

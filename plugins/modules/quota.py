@@ -58,6 +58,14 @@ options:
       - Without it, they stay and only lose the settings of this module. Namespaces that others created always stay.
     type: bool
     default: false
+  confinement:
+    description:
+      - What the API does with a tenant's pod that has a system priority, or could run on a control-plane host.
+      - V(auto) keeps what the cluster has. The first time, it means V(deny), or V(warn) if tenants already have pods.
+      - Without this option, the admission policy for that is neither read nor written.
+    type: str
+    choices: [auto, deny, warn]
+    version_added: 1.1.0
   deadline:
     description:
       - Seconds to wait until Kubernetes has counted the current usage. It ignores new quotas until then, so pods could
@@ -213,6 +221,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import 
     quotas_io,
     tenants,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA, message
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 
@@ -303,6 +312,17 @@ def rollout_warning(rollouts: list[dict[str, Any]]) -> list[str]:
     )
 
 
+def confined(module: AnsibleModule, api: Api, plan: quotas.Plan) -> bool:
+    """Apply the admission policy, before anybody may deploy. Return whether it has changed."""
+    if not module.params["confinement"]:
+        return False
+    namespaces = {item.namespace or item.name for item in plan.items}
+    namespaces |= {entry["namespace"] or entry["name"] for entry in plan.unchanged_entries()}
+    changed, warnings = confine(api, module.params["confinement"], namespaces, module.check_mode)
+    plan.warnings += warnings
+    return changed
+
+
 def run(module: AnsibleModule) -> dict[str, Any]:
     """Return the result. Raises PlainkubeError."""
     options = module.params
@@ -316,6 +336,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": False, **NOTHING}
     state = quotas_io.read_cluster(api, document)
     plan, said = planned(options, document, state, api)
+    has_new_policy = confined(module, api, plan)
     budgeted = [name for name, tenant in document.tenants.items() if tenant.budget]
     writer = quotas_io.Writer(api, state, budgeted, options["force"], module.check_mode, module._diff)
     writer.run(plan)
@@ -327,7 +348,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     as_before = [f"{entry['kind']} {entry['namespace']}/{entry['name']}" for entry in found["unchanged"]]
     unchanged = plan.unchanged + as_before
     result: dict[str, Any] = {
-        "changed": bool(found["created"] or found["changed"] or found["pruned"]),
+        "changed": bool(found["created"] or found["changed"] or found["pruned"] or has_new_policy),
         "outcomes": {**found, "unchanged": unchanged},
         "counts": {**{word: len(entries) for word, entries in found.items()}, "unchanged": len(unchanged)},
         **said,
@@ -375,6 +396,7 @@ def main() -> None:
             "on_shrink": {"type": "str", "choices": ["fail", "report", "force"], "default": "fail"},
             "force": {"type": "bool", "default": False},
             "delete_namespaces": {"type": "bool", "default": False},
+            "confinement": {"type": "str", "choices": ["auto", "deny", "warn"]},
             "deadline": {"type": "int", "default": 30},
             "report_csv": {"type": "path"},
             "report_junit": {"type": "path"},

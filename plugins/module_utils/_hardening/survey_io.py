@@ -171,7 +171,7 @@ def _items(needs: Needs, formats: Mapping[str, edits.Format]) -> Iterator[dict[s
 
 
 def _included_by_sshd(needs: Needs, form: edits.Format) -> Iterator[dict[str, Any]]:
-    """Yield the files that would add to a list in our block. For all other settings, its value is the first and wins."""
+    """Yield the files that would add to a list in our block. For other settings, its value is the first and wins."""
     keys = {key.lower() for key in form["adds_up"] if key in needs.settings.get(sshd_io.CONFIGURATION, ())}
     for path in sorted({line.path for line in sshd_io.lines() if not line.match} - {sshd_io.CONFIGURATION}):
         yield from _edited(path, {}, partial(edits.silenced, keys=keys, until=form["until"]))

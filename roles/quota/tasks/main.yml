@@ -21,6 +21,7 @@
     on_shrink: "{{ quota_on_shrink }}"
     force: "{{ quota_force }}"
     delete_namespaces: "{{ quota_delete_namespaces }}"
+    confinement: "{{ quota_confinement }}"
     deadline: "{{ quota_deadline }}"
     report_csv: "{{ quota_report_csv or omit }}"
     report_junit: "{{ quota_report_junit or omit }}"
@@ -30,13 +31,6 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false
-
-- name: Keep tenants from system priorities and control-plane hosts
-  plainkube.cluster._step:
-    do: confine_tenants
-    kubeconfig: "{{ quota_kubeconfig }}"
-    mode: "{{ quota_confinement }}"
-  run_once: true
 
 - name: Show the result
   ansible.builtin.debug:

@@ -20,7 +20,7 @@ argument_specs:
         type: int
         description:
           - Seconds until all network paths to the test pods, and DNS, must work after the pods have started.
-        default: 30
+          - By default 30, or 150 with a single control-plane host.
       verify_workload:
         type: bool
         description:

@@ -4,7 +4,7 @@
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.confine_tenants import confine
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine
 from permissions import becomes, creating
 from quota_runs import apply, document, make_pod
 
@@ -32,8 +32,10 @@ def test_only_tenants_are_confined(clean_server, api, make_namespaces):
         own, {"name": agents, "profile": "agents"}, profile={"limit_range": {"container": {"min": {"cpu": "1m"}}}}
     )
     tenants["profiles"]["agents"] = {"pod_security": {"enforce": "privileged"}}
-    apply(clean_server, tenants)
-    assert [confine(api, "auto", check)["changed"] for check in (True, False, False)] == [True, True, False]
+    assert [
+        apply(clean_server, tenants, confinement="auto", check=check).result["changed"]
+        for check in (True, False, False)
+    ] == [True, True, False]
     becomes(lambda: creating(api, "Pod", own, spec={**CONTAINERS, **REFUSED[0]}), 403)
     for spec in REFUSED:
         assert [creating(api, "Pod", name, spec={**CONTAINERS, **spec}) for name in (own, agents, other)] == [
@@ -47,17 +49,17 @@ def test_only_tenants_are_confined(clean_server, api, make_namespaces):
     pod = api.get(path := RESOURCES["Pod"].path(own, "waiting"))
     pod["spec"].setdefault("tolerations", []).append({"operator": "Exists"})
     assert api.ask("update", path, pod)[0] == 403
-    assert confine(api, "auto", False) == {"changed": False, "changes": [], "warnings": []}
+    assert confine(api, "auto", [own], False) == (False, [])
 
 
 def test_tenants_with_pods_are_only_confined_on_request(clean_server, api, namespace):
     api.ask(
         "create", RESOURCES["Pod"].path(namespace), {"metadata": {"name": "old"}, "spec": {**CONTAINERS, **REFUSED[2]}}
     )
-    apply(clean_server, document(namespace, profile={"default_deny": ["ingress"]}))
-    assert "Set quota_confinement to deny" in confine(api, "auto", False)["warnings"][0]
+    apply(clean_server, document(namespace, profile={"default_deny": ["ingress"]}), confinement="auto")
+    assert "Set quota_confinement to deny" in confine(api, "auto", [], False)[1][0]
     becomes(lambda: creating(api, "Pod", namespace, spec={**CONTAINERS, **REFUSED[2]}), 201)
-    assert confine(api, "deny", False)["warnings"] == []
+    assert confine(api, "deny", [], False) == (True, [])
     becomes(lambda: creating(api, "Pod", namespace, spec={**CONTAINERS, **REFUSED[2]}), 403)
     path = RESOURCES["Pod"].path(namespace, "old")
     assert api.ask("update", path, api.get(path))[0] == 200
