@@ -42,6 +42,9 @@
   order: sorted
   any_errors_fatal: true
   tasks:
+    - name: End the silence
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
+      vars: {__cluster_silence: "", __cluster_silenced: "{{ cluster_facts['_leaving'].name }}"}
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __remove_node_plan.outcome }}"

@@ -181,6 +181,7 @@ host_and_port:
 url:
   - authorities_admin_server
   - ingress_traefik_tracing_endpoint?
+  - kube_monitoring_heartbeat_url?
   - kube_monitoring_probes[]
   - kube_monitoring_registries[]
   - kube_monitoring_url

@@ -16,6 +16,7 @@ options:
     description:
       - V(with_ports) returns the state of each component with a condition whose ports count on this host.
       - V(rotated_roles) returns the roles of a key rotation in their order, each with its kinds of hosts.
+      - V(lasting_units) returns the units that must run wherever they are installed.
     required: true
   found:
     description: For V(with_ports), the optional components that the host has.
@@ -41,15 +42,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: One mapping for each term.
+  description: One value for each term.
   type: list
-  elements: dict
 """
 
 from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import lasting_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, site_roles
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
@@ -62,7 +63,9 @@ class LookupModule(LookupBase):
         self.set_options(var_options=variables, direct=kwargs)
         return [self._value(term, variables or {}) for term in terms]
 
-    def _value(self, term: str, variables: Mapping[str, Any]) -> Mapping[str, Any]:
+    def _value(self, term: str, variables: Mapping[str, Any]) -> Any:
+        if term == "lasting_units":
+            return lasting_units()
         if term == "rotated_roles":
             return site_roles.rotated(self.get_option("active"))
         found = {name: own for name, own in self.get_option("found").items() if name not in self.get_option("removed")}

@@ -19,8 +19,9 @@ options:
       - V(registries) returns the URLs at which the nodes' registries and mirrors answer.
       - V(rules) returns the groups of alerting rules, V(page) a page that explains them, and V(inhibitions) the
         inhibition rules for Alertmanager.
+      - V(alertmanager) returns its configuration, and V(heartbeat) the groups of rules for the heartbeat.
     required: true
-    choices: [endpoints, inhibitions, jobs, page, probes, registries, rules]
+    choices: [alertmanager, endpoints, heartbeat, inhibitions, jobs, page, probes, registries, rules]
   directory:
     description: For V(jobs), where the collector has its certificate.
     type: str
@@ -51,8 +52,19 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, scraping
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, notifying, scraping
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring.sources import Sources
+
+HEARTBEAT_URL = "kube_monitoring_heartbeat_url"
+
+
+def _proxy(variable: Callable[[str], Any]) -> Proxy:
+    return Proxy(variable("plainkube_http_proxy"), tuple(variable("cluster_facts")["no_proxy"]))
+
+
+def _alertmanager(variable: Callable[[str], Any]) -> dict[str, Any]:
+    receivers, routes, url = map(variable, ("kube_monitoring_receivers", "kube_monitoring_routes", HEARTBEAT_URL))
+    return notifying.settings(receivers, routes, url, url and _proxy(variable).of(url))
 
 
 class LookupModule(LookupBase):
@@ -63,7 +75,9 @@ class LookupModule(LookupBase):
         self.set_options(var_options=variables, direct=kwargs)
         sources = Sources(self._templar, variables or {})
         answers: dict[str, Callable[[], Any]] = {
+            "alertmanager": lambda: _alertmanager(sources.task.variable),
             "endpoints": sources.endpoints,
+            "heartbeat": lambda: [notifying.HEARTBEAT_GROUP] if sources.task.variable(HEARTBEAT_URL) else [],
             "inhibitions": alerts.inhibitions,
             "jobs": lambda: self._jobs(sources),
             "page": lambda: alerts.page(sources.rule_groups()),
@@ -82,7 +96,7 @@ class LookupModule(LookupBase):
         return scraping.jobs(sources.endpoints(), collector)
 
     def _probes(self, variable: Callable[[str], Any]) -> list[scraping.Job]:
-        proxy = Proxy(variable("plainkube_http_proxy"), tuple(variable("cluster_facts")["no_proxy"]))
+        proxy = _proxy(variable)
         exporter = f"{LOOPBACK}:{ports()['blackbox-exporter']['http']}"
         return [
             scraping.probe_job(name, urls, variable("plainkube_cluster_name"), exporter, proxy)

@@ -93,6 +93,20 @@ node-exporter:
       url: "http://127.0.0.1:{{ cluster_ports['node-exporter'].metrics }}/"
       unit: plainkube-node-exporter.service
 
+unit-metrics:
+  purpose: metrics about whether the units of all components run
+  hosts: and_edge
+  when: "{{ plainkube_metrics | bool and kube_metrics_node_exporter | bool }}"
+  option: "`plainkube_metrics` and `kube_metrics_node_exporter`"
+  when_off: remove
+  files:
+    - {path: /usr/local/lib/plainkube/unit-metrics, entry_point: plugins/module_utils/_host/unit_metrics.py}
+    - {template: etc/systemd/system/plainkube-unit-metrics.service.j2, mode: "0600"}
+  units:
+    - {name: plainkube-unit-metrics.service}
+  cleanup:
+    folders: [/var/lib/prometheus/node-exporter/plainkube-units.prom]
+
 metrics-server:
   purpose: the CPU and memory usage of nodes and pods, for kubectl top and autoscaling
   hosts: nodes

@@ -8,17 +8,11 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring.alerts import TOKEN
+
 # Takes a path and parameters, and returns `data` of the answer.
 Get = Callable[..., Any]
 
-TOKEN = re.compile(
-    r"""
-    "[^"]*" | \[[^]]*\] | \b(?:by|without|on|ignoring)\ *\([^)]*\) | \b(?:and|or|unless|offset|bool|\d[\w.]*)\b
-    | \w+\ *(?=\(|by\b|without\b)
-    | (?P<selector> \w*\{[^}]*\} | \w+ )
-    """,
-    re.VERBOSE,
-)
 # Label values that only an incident produces. The label must still exist.
 INCIDENT_VALUES = re.compile(r'\b(code|rcode|reason|ready|condition(?=="ReplicaFailure"))=~?"[^"]*"')
 # Metrics without any series while all pods are well. A target must still describe them.

@@ -169,7 +169,8 @@ def test_every_metric_of_the_rules_exists(lab):
         use_everything(lab, core, "used")
         # Two scrapes.
         time.sleep(65)
-        assert missing() == {}
+        # This lab has no log server. The life test has one.
+        assert missing().keys() == {"LogQueueFilling", "LogsLost"}
     finally:
         core.delete_namespace("used")
 

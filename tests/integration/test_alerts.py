@@ -18,7 +18,9 @@ import pytest
 import yaml
 from alert_metrics import INCIDENT_METRICS, names, selectors
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences_io import silence
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, notifying
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import readable
 from etcd_servers import alertmanager, promtool
 from role_templates import CHECKOUT, plain_jinja
 from server_ports import free_port
@@ -40,7 +42,11 @@ def backup_groups(cluster):
     return yaml.safe_load(template.render(etcd_backup_cluster=cluster, etcd_backup_alert_hours=3))["groups"]
 
 
-RULES = {rule["alert"]: rule for group in alerts.groups() + backup_groups("any") for rule in group["rules"]}
+def of_all_clusters(of_roles=()):
+    return alerts.of_cluster('cluster!=""', alerts.NEEDED_JOBS, of_roles)
+
+
+RULES = {rule["alert"]: rule for group in of_all_clusters(backup_groups("any")) for rule in group["rules"]}
 
 
 def parsed(series):
@@ -124,18 +130,32 @@ def run_promtool(folder, groups, series, expected):
 
 
 def test_each_incident_fires_its_alerts_in_time_and_no_others(tmp_path):
-    groups = alerts.with_runbook(alerts.groups(), "https://example.org/alerts.html")
+    groups = []
     for cluster, case in CASES.items():
         if "series" not in case or "plainkube_" in str(case):
             groups += backup_groups(cluster)
+    groups = alerts.with_runbook(of_all_clusters(groups), "https://example.org/alerts.html")
     series = [one for cluster, case in CASES.items() for one in input_series(cluster, case)]
     run_promtool(tmp_path, groups, series, [one for cluster, case in CASES.items() for one in checks(cluster, case)])
 
 
 def test_a_prometheus_without_any_cluster_says_so(tmp_path):
-    blind = {"alertname": "MonitoringBlind", "job": "any job", "severity": "critical"}
+    blind = {"alertname": "MonitoringBlind", "job": "any job", "severity": "critical", "cluster": "a", **alerts.OURS}
     series = [{"series": 'up{job="another", node="a"}', "values": "0x20"}]
-    run_promtool(tmp_path, alerts.groups(), series, [check('ALERTS{alertstate="firing"}', 4, [blind])])
+    run_promtool(
+        tmp_path,
+        alerts.of_cluster('cluster="a"', alerts.NEEDED_JOBS),
+        series,
+        [check('ALERTS{alertstate="firing"}', 4, [blind])],
+    )
+
+
+def test_the_rules_know_only_their_cluster_and_its_components(tmp_path):
+    groups = alerts.of_cluster('cluster="a"', alerts.NEEDED_JOBS - {"node-exporter"}, backup_groups("a"))
+    changes = {'up{job="node-exporter"}': {-2: "gone"}, "plainkube_.*": {-2: "gone"}, 'up{job="nas", node="nas"}': 0}
+    series = [*input_series("a", {"series": changes}), {"series": 'up{cluster="db", job="patroni"}', "values": "1x30"}]
+    series += [one for cluster, case in CASES.items() if "fires" in case for one in input_series(cluster, case)]
+    run_promtool(tmp_path, groups, series, [check("count_over_time(ALERTS[1h])", LAST, [])])
 
 
 def test_each_rule_has_an_incident_and_healthy_series():
@@ -149,7 +169,7 @@ def test_each_rule_has_an_incident_and_healthy_series():
 
 def test_each_alert_names_its_object_its_effect_and_what_to_do():
     for name, rule in RULES.items():
-        assert rule["labels"] in ({"severity": "critical"}, {"severity": "warning"}), name
+        assert rule["labels"] in [{"severity": level, **alerts.OURS} for level in ("critical", "warning")], name
         assert list(rule["annotations"]) == ["summary", "description", "action"], name
     for case in CASES.values():
         for labels, *_minutes in firing("", case):
@@ -165,8 +185,7 @@ def test_inhibitions_name_alerts_that_exist():
 @pytest.fixture
 def ask_alertmanager(tmp_path):
     """Start an Alertmanager with the inhibitions, and return a function that calls its API."""
-    settings = {"route": {"receiver": "none"}, "receivers": [{"name": "none"}], "inhibit_rules": alerts.inhibitions()}
-    (tmp_path / "settings.yml").write_text(json.dumps(settings))
+    (tmp_path / "settings.yml").write_text(readable(json.dumps(notifying.settings([{"name": "🚨 1e3"}], [], "", ""))))
     address = f"127.0.0.1:{free_port()}"
 
     def ask(path, body=None):
@@ -174,6 +193,8 @@ def ask_alertmanager(tmp_path):
         request = Request(f"http://{address}/api/v2/{path}", data, {"Content-Type": "application/json"})
         with build_opener(ProxyHandler({})).open(request, timeout=60) as answer:
             return json.loads(answer.read() or "null")
+
+    ask.url = f"http://{address}"
 
     def is_starting():
         with contextlib.suppress(OSError):
@@ -213,6 +234,36 @@ def test_a_cause_holds_back_its_consequences_and_nothing_else(ask_alertmanager):
 
     wait_for(lambda: pages() != wanted, 30, 0.1)
     assert pages() == wanted
+
+
+def test_the_alerts_of_others_hold_nothing_back_and_are_not_held_back(ask_alertmanager):
+    sent = [
+        {"alertname": "HostDown", "instance": "printer"},
+        {"alertname": "DatabaseDown"},
+        {"alertname": "HostDown", "cluster": "a", "instance": "nas"},
+        {"alertname": "HostDown", "cluster": "a", **alerts.OURS},
+        {"alertname": "EtcdQuorumLost", "cluster": "a", **alerts.OURS},
+        {"alertname": "DatabaseDown", "cluster": "a", "node": "b"},
+        {"alertname": "HostDown", "cluster": "a", "node": "b", **alerts.OURS},
+        {"alertname": "UnitDown", "cluster": "a", "node": "b", **alerts.OURS},
+    ]
+    ask_alertmanager("alerts", [{"labels": labels} for labels in sent])
+    wait_for(lambda: not ask_alertmanager("alerts?active=false"), 30, 0.1)
+    assert [alert["labels"] for alert in ask_alertmanager("alerts?active=false")] == sent[-1:]
+
+
+def test_a_silence_covers_one_host_and_ends_by_itself(ask_alertmanager):
+    ask_alertmanager("alerts", [{"labels": {"alertname": "UnitDown", "cluster": "a", "node": node}} for node in "bc"])
+
+    def heard():
+        return sorted(alert["labels"]["node"] for alert in ask_alertmanager("alerts?silenced=false"))
+
+    for _killed_and_repeated in range(2):
+        silence(ask_alertmanager.url, {"cluster": "a", "node": "b"}, 600, "maintenance")
+    assert (heard(), len(ask_alertmanager("silences"))) == (["c"], 1)
+    silence(ask_alertmanager.url, {"cluster": "a", "node": "c"}, 600)
+    silence(ask_alertmanager.url, {"cluster": "a", "node": "b"}, 3)
+    assert not wait_for(lambda: heard() != ["b", "c"], 30, 0.2)
 
 
 def test_each_link_leads_to_a_section_without_templates():

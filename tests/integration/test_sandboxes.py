@@ -37,6 +37,7 @@ EXPOSURES = {
     "plainkube-edge-address": 8.9,
     "plainkube-firewall": 2.0,
     "plainkube-load-balancer": 2.7,
+    "plainkube-log-reader": 1.6,
     "plainkube-log-shipping": 1.6,
     "plainkube-metrics-proxy": 2.5,
     "plainkube-node-exporter": 2.2,
@@ -44,6 +45,7 @@ EXPOSURES = {
     "plainkube-prometheus": 1.7,
     "plainkube-service-addresses": 2.2,
     "plainkube-undo": 1.9,
+    "plainkube-unit-metrics": 1.7,
     "pod-routes": 2.0,
 }
 # Scores vary slightly between systemd releases.

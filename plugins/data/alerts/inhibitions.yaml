@@ -74,3 +74,16 @@ inhibit_rules:
   - source_matchers: ['alertname="EtcdRehearsalFailed"']
     target_matchers: ['alertname="EtcdRehearsalTooOld"']
     equal: [cluster]
+
+  - source_matchers: ['alertname="EtcdMemberDown"']
+    target_matchers: ['alertname="UnitDown"', 'unit="etcd.service"']
+    equal: [cluster, node]
+
+  - source_matchers: ['alertname="NodeNotReady"']
+    target_matchers: ['alertname="UnitDown"', 'unit=~"(containerd|kubelet).service"']
+    equal: [cluster, node]
+
+  # They end when they cannot renew their leases.
+  - source_matchers: ['alertname=~"ControlPlaneDown|EtcdQuorumLost"']
+    target_matchers: ['alertname="UnitDown"', 'unit=~"kube-(apiserver|controller-manager|scheduler).service"']
+    equal: [cluster]

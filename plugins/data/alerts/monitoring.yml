@@ -2,22 +2,12 @@
 groups:
   - name: monitoring
     rules:
-      # Each cluster has these jobs. kube-state-metrics also answers if it cannot read the API, so it must report a node.
+      # kube-state-metrics also answers if it cannot read the API, so it must report a node.
       - alert: MonitoringBlind
         expr: >-
-          (
-            label_replace(group by (cluster) (up{cluster!=""}), "job", "apiserver", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "etcd", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "kube-controller-manager", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "kube-dns", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "kube-proxy", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "kube-scheduler", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "kube-state-metrics", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "kubelet", "", "")
-            or label_replace(group by (cluster) (up{cluster!=""}), "job", "node-exporter", "", "")
-          )
+          ($needed_jobs)
           unless on (cluster, job) (up{job!="kube-state-metrics"} == 1 or kube_node_info)
-          or label_replace(absent(up{cluster!=""}), "job", "any job", "", "")
+          or label_replace(absent(up), "job", "any job", "", "")
         for: 3m
         labels: {severity: critical}
         annotations:
@@ -28,7 +18,7 @@ groups:
             has the error of each scrape. If the job is not listed there, run `ansible-playbook -i <inventory> playbooks/site.yml`.
 
       - alert: ScrapeFailing
-        expr: min by (cluster, job, instance, node) (up{cluster!=""}) == 0
+        expr: min by (cluster, job, instance, node) (up{job=~"$jobs"}) == 0
         for: 5m
         labels: {severity: warning}
         annotations:

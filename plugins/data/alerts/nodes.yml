@@ -4,7 +4,7 @@ groups:
     rules:
       # This also works if kube-state-metrics ran on the lost host. It outlasts the alerts that it inhibits.
       - alert: HostDown
-        expr: max by (cluster, node) (up{cluster!="", node!=""}) == 0
+        expr: max by (cluster, node) (up{job=~"$jobs", node!=""}) == 0
         for: 1m
         keep_firing_for: 2m
         labels: {severity: critical}
@@ -52,7 +52,7 @@ groups:
       - alert: HostDiskAlmostFull
         expr: >-
           min by (cluster, node, device) (
-            node_filesystem_avail_bytes{cluster!="", fstype=~"ext.|xfs|btrfs|zfs"}
+            node_filesystem_avail_bytes{fstype=~"ext.|xfs|btrfs|zfs"}
             / (node_filesystem_size_bytes - node_filesystem_free_bytes + node_filesystem_avail_bytes)
           ) < 0.1
         for: 5m

@@ -130,3 +130,9 @@ def own_units() -> list[str]:
         # The others come from packages of the distribution.
         if "inputs" not in unit or f"/etc/systemd/system/{unit['name']}" in unit["inputs"]
     ]
+
+
+def lasting_units() -> list[str]:
+    """Return the units of all components that must run wherever they are installed."""
+    units = [unit for record in records().values() for unit in listed(record, "units")]
+    return sorted(unit["name"] for unit in units if unit.get("enabled", True) and unit.get("state") != "stopped")

@@ -5,14 +5,31 @@
 from __future__ import annotations
 
 import html
+import json
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
 import yaml
 
 FOLDER = Path(__file__).resolve().parents[2] / "data" / "alerts"
+# The label of our alerts. An Alertmanager may get others with the same names.
+OURS = {"managed_by": "plainkube"}
+# Without these jobs, as far as the cluster has them, monitoring is blind.
+NEEDED_JOBS = {
+    *("apiserver", "etcd", "kube-controller-manager", "kube-dns", "kube-proxy", "kube-scheduler"),
+    *("kube-state-metrics", "kubelet", "node-exporter"),
+}
+# The parts of the PromQL in our rules: texts, ranges, lists of labels, operators, numbers, functions, and selectors.
+TOKEN = re.compile(
+    r"""
+    "[^"]*" | \[[^]]*\] | \b(?:by|without|on|ignoring)\ *\([^)]*\) | \b(?:and|or|unless|offset|bool|\d[\w.]*)\b
+    | \w+\ *(?=\(|by\b|without\b)
+    | (?P<selector> \w*\{[^}]*\} | \w+ )
+    """,
+    re.VERBOSE,
+)
 HEAD = """<!DOCTYPE html>
 <html lang="en">
 <meta charset="utf-8">
@@ -35,9 +52,40 @@ def groups() -> list[dict[str, Any]]:
     return [group for path in sorted(FOLDER.glob("*.yml")) for group in yaml.safe_load(path.read_bytes())["groups"]]
 
 
+def of_cluster(matcher: str, jobs: Collection[str], of_roles: Iterable[Any] = ()) -> list[dict[str, Any]]:
+    """Return the groups for the series with a matcher such as cluster="a". of_roles: groups that have it already.
+
+    In a rule, $jobs stands for a pattern of the cluster's jobs, and $needed_jobs for one series of each needed one.
+    """
+    needed = [
+        f'label_replace(group by (cluster) (up), "job", "{job}", "", "")' for job in sorted(NEEDED_JOBS & {*jobs})
+    ]
+
+    def narrowed(token: re.Match[str]) -> str:
+        name, brace, labels = token[0].partition("{")
+        return f"{name}{{{matcher}{', ' + labels if brace else '}'}" if token["selector"] else token[0]
+
+    own = groups()
+    for rule in (rule for group in own for rule in group["rules"]):
+        filled = rule["expr"].replace("$needed_jobs", "\nor ".join(needed)).replace("$jobs", "|".join(sorted(jobs)))
+        rule["expr"] = TOKEN.sub(narrowed, filled)
+    return [{**group, "rules": _marked(group["rules"], jobs)} for group in (*own, *of_roles)]
+
+
+def _marked(rules: Iterable[Mapping[str, Any]], jobs: Collection[str]) -> list[dict[str, Any]]:
+    """Return rules with our label. The metrics in the hosts' files cannot be missed if nothing serves them."""
+    kept = [rule for rule in rules if "node-exporter" in jobs or "absent(plainkube_" not in rule["expr"]]
+    return [{**rule, "labels": {**rule.get("labels", {}), **OURS}} for rule in kept]
+
+
 def inhibitions() -> list[dict[str, Any]]:
-    """Return inhibit_rules for Alertmanager, which hold back the consequences of an alert."""
+    """Return inhibit_rules for Alertmanager, which hold back the consequences of one of our alerts."""
     rules: list[dict[str, Any]] = yaml.safe_load((FOLDER / "inhibitions.yaml").read_bytes())["inhibit_rules"]
+    ours = [f"{label}={json.dumps(value)}" for label, value in OURS.items()]
+    for rule in rules:
+        # A label that both alerts lack would count as equal.
+        rule["source_matchers"] += [*ours, *(f'{label}=~".+"' for label in rule["equal"])]
+        rule["target_matchers"] += ours
     return rules
 
 

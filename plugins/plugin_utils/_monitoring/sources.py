@@ -42,7 +42,9 @@ class Sources:
             for role, record, known in self._records("alerts")
             for template in record["alerts"]
         ]
-        return [*alerts.groups(), *(group for text in texts for group in yaml.safe_load(str(text))["groups"])]
+        of_roles = [group for text in texts for group in yaml.safe_load(str(text))["groups"]]
+        jobs = {"probe", "registry", *(str(endpoint["job"]) for endpoint in self.endpoints())}
+        return alerts.of_cluster(f'cluster="{self.task.variable("plainkube_cluster_name")}"', jobs, of_roles)
 
     def registry_urls(self) -> list[str]:
         """Return where to ask the nodes' registries, except for those that only answer with a client certificate."""

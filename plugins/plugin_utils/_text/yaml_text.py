@@ -43,6 +43,11 @@ def document(data: Any) -> str:
     return yaml.dump(data, Dumper=_Dumper, sort_keys=False)
 
 
+def readable(json_text: str) -> str:
+    """Return the result of to_json as YAML in blocks. Ansible's to_yaml would write a vault value as its ciphertext."""
+    return document(json.loads(json_text))
+
+
 def _escape(found: re.Match[str]) -> str:
     if not found[1]:
         return found[0]

@@ -40,7 +40,7 @@
         dest: "{{ __export_monitoring_directory }}/{{ __export_monitoring_file.key }}"
         content: >-
           {{ __export_monitoring_file.value if __export_monitoring_file.value is string
-             else __export_monitoring_file.value | to_nice_yaml(indent=2, sort_keys=false, width=120) }}
+             else __export_monitoring_file.value | to_json | plainkube.cluster._compute('readable_yaml') }}
         mode: "0644"
       loop: "{{ __export_monitoring_files | dict2items }}"
       loop_control:

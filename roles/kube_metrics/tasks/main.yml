@@ -15,6 +15,6 @@
 
 - name: Run or remove the metrics proxy and node exporter
   plainkube.cluster.component:
-    name: [metrics-proxy, pod-targets, node-exporter]
+    name: [metrics-proxy, pod-targets, node-exporter, unit-metrics]
     take_turns: "metrics of {{ plainkube_cluster_name }}"
     at_once: growing

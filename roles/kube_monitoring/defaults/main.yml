@@ -2,6 +2,7 @@
 # Prometheus and Alertmanager. Documented in meta/argument_specs.yml.
 kube_monitoring_receivers: []
 kube_monitoring_routes: []
+kube_monitoring_heartbeat_url: ""
 kube_monitoring_probes: []
 kube_monitoring_registries: "{{ lookup('plainkube.cluster._monitoring', 'registries') }}"
 kube_monitoring_rule_groups: []

@@ -22,6 +22,11 @@ argument_specs:
           - Alertmanager's C(routes), in its own format. Without any, every receiver gets every alert.
           - An alert that no route matches goes to the first receiver.
         default: []
+      kube_monitoring_heartbeat_url:
+        type: str
+        description: A URL of an outside service that gets a POST request each minute, for as long as Prometheus and Alertmanager work.
+        default: ""
+        no_log: true
       kube_monitoring_probes:
         type: list
         elements: str

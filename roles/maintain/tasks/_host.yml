@@ -15,6 +15,10 @@
     - name: Check that no later run has started
       plainkube.cluster._step: {do: claim.take}
 
+    - name: Silence the host's alerts
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
+      vars: {__cluster_silence: maintenance}
+
     - name: Drain the node
       plainkube.cluster._step:
         do: drain
@@ -54,3 +58,7 @@
         do: drain
         nodes: "{{ [inventory_hostname] if 'nodes' in cluster_kinds else [] }}"
         state: released
+
+    - name: End the silence
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
+      vars: {__cluster_silence: ""}

@@ -59,6 +59,11 @@
       run_once: true
       when: "'drain' in __remove_node_plan.stages"
 
+    - name: Silence the host's alerts until Prometheus has forgotten it
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
+      vars: {__cluster_silence: removal, __cluster_silenced: "{{ remove_node_host }}"}
+      when: "'first_control_plane' in cluster_kinds"
+
     - name: Remove the member from etcd's member list
       plainkube.cluster.etcd_member:
         peer_urls: "{{ __remove_node_plan.peer_urls }}"

@@ -22,6 +22,10 @@
 
 - name: Upgrade the nodes
   block:
+    - name: Silence the host's alerts
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
+      vars: {__cluster_silence: upgrade}
+
     - name: Drain the nodes
       plainkube.cluster._step:
         do: drain
@@ -52,3 +56,7 @@
         nodes: "{{ __upgrade_batch }}"
         state: released
       run_once: true
+
+    - name: End the silence
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
+      vars: {__cluster_silence: ""}

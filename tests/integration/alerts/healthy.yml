@@ -116,3 +116,11 @@ plainkube_etcd_rehearsal_last_run_ok{instance="a"}: 1
 plainkube_etcd_rehearsal_last_success_timestamp_seconds{instance="a"}: -600000
 plainkube_certificate_not_before_timestamp_seconds{instance="a", path="/etc/etcd/pki/peer.crt"}: -3600
 plainkube_certificate_not_after_timestamp_seconds{instance="a", path="/etc/etcd/pki/peer.crt"}: 31536000
+
+# Units and logs
+plainkube_units_checked_timestamp_seconds{node="HOST"}: "+30"
+plainkube_unit_running{node="b", unit="plainkube-firewall.service"}: 1
+plainkube_unit_restarts_total{node="b", unit="plainkube-load-balancer.service"}: 4
+plainkube_logs_queue_bytes{node="b"}: 25
+plainkube_logs_queue_limit_bytes{node="b"}: 100
+plainkube_logs_lost_total{node="b", cause="deleted"}: 2

@@ -389,3 +389,21 @@ the first rehearsal fails:
     EtcdRehearsalFailed{instance="a"}: 0
     EtcdRehearsalTooOld{}: 0
   pages: [EtcdRehearsalFailed]
+
+a unit stops, one keeps crashing, and another host no longer reports its units:
+  series:
+    plainkube_unit_running: 0
+    plainkube_unit_restarts_total: "+6"
+    plainkube_units_checked_timestamp_seconds{node="c"}: "+0"
+  fires:
+    UnitDown{node="b", unit="plainkube-firewall.service"}: 3
+    UnitDown{node="b", unit="plainkube-load-balancer.service"}: 3
+    UnitsUnwatched{node="c"}: 7
+
+the log server stays down:
+  series:
+    plainkube_logs_queue_bytes: 90
+    plainkube_logs_lost_total: {5: 3}
+  fires:
+    LogQueueFilling{node="b"}: 2
+    LogsLost{node="b", cause="deleted"}: 5

@@ -12,9 +12,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leavin
 from simulation.lifecycle_world import OLD
 from sound_inventory import SOUND
 
-GROUPS = {"etcd": "abc", "control_plane": "abc", "workers": "wxy"}
+GROUPS = {"etcd": "abc", "control_plane": "abc", "workers": "wxy", "monitoring": "m"}
 VARIABLES = {
     "plainkube_cluster_name": "lab",
+    "plainkube_monitoring": True,
     # What the procedures read of the results of preflight, which is a stand-in.
     "__preflight_facts": {"facts": {"kubernetes_version": OLD}, "inspected": {"etcd_inspected_folder": ""}},
     "cluster_preflight": {"_roles": []},

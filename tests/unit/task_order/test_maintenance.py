@@ -16,7 +16,7 @@ def maintain(play, order, faults=None):
         "maintenance_plan": {"lines": [], "hosts": list(order), "drained": list(order)},
         "updates:installed": lambda call: {"reboot": "" if call.host == "x" else "a new kernel"},
     }
-    return play("maintain_hosts", order, answers, faults, fails=bool(faults))
+    return play("maintain_hosts", order + "m", answers, faults, fails=bool(faults))
 
 
 @pytest.fixture(scope="module")
@@ -31,6 +31,12 @@ def test_one_host_at_a_time_in_the_order_of_the_plan(calls):
 def test_a_host_is_drained_for_its_updates_and_its_reboot(calls):
     for host in "wa":
         calls.only(f"* {host}").require_order("role:preflight", "drain", "updates:installed", "reboot", "uncordon")
+
+
+def test_only_the_alerts_of_that_host_are_silenced(calls):
+    assert calls.steps("silence", "drain", "uncordon")[:4] == ["silence m", "drain x", "uncordon x", "silence m"]
+    assert calls.values("silence", "host") == list("xxwwaa")
+    assert calls.values("silence", "reason") == ["maintenance", ""] * 3
 
 
 def test_a_host_only_reboots_if_that_is_due(calls):
@@ -48,7 +54,7 @@ def test_a_node_reports_again_before_it_gets_pods(calls):
 
 
 def test_earlier_runs_are_stopped_on_all_hosts_before_the_first_drain(calls):
-    assert set(calls.before("drain").hosts("claim")) == set("xwa")
+    assert set(calls.before("drain").hosts("claim")) == set("xwam")
 
 
 @pytest.mark.parametrize("step", ["drain a", "health a"], ids=["drain", "gate"])

@@ -1,0 +1,44 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Writes whether the cluster's units run, for node_exporter's textfile collector.
+
+Its own collector for systemd needs D-Bus, and cannot see a unit that somebody has stopped and disabled.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Mapping
+from pathlib import Path
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, Unit
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import show
+
+FILE = "plainkube-units.prom"
+PAUSE_SECONDS = 30
+
+
+def metrics_text(units: Mapping[str, Unit], now: float) -> str:
+    """Return the states of units as metrics."""
+    lines = [
+        "# TYPE plainkube_unit_running gauge",
+        *(f'plainkube_unit_running{{unit="{name}"}} {unit.running:d}' for name, unit in units.items()),
+        "# TYPE plainkube_unit_restarts_total counter",
+        *(f'plainkube_unit_restarts_total{{unit="{name}"}} {unit.crashes}' for name, unit in units.items()),
+        "# TYPE plainkube_units_checked_timestamp_seconds gauge",
+        f"plainkube_units_checked_timestamp_seconds {now:.0f}",
+    ]
+    return "\n".join(lines) + "\n"
+
+
+def main() -> None:
+    """Write the metrics again and again. The arguments are the folder, and the units that any host may have."""
+    folder, *names = sys.argv[1:]
+    while True:
+        units = show([name for name in names if is_ours(Path(OWN_FILES + name))])
+        if Path(folder).is_dir():
+            write_atomically(str(Path(folder, FILE)), metrics_text(units, time.time()).encode(), 0o644)
+        time.sleep(PAUSE_SECONDS)

@@ -1,0 +1,36 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Silences the alerts of a host while a procedure works on it. The task runs on a monitoring host."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from ansible.errors import AnsibleError
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences_io import silence
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+# For the work after the drain, such as updates and a reboot.
+WORK_SECONDS = 1800
+# Alerts outlast their cause.
+ECHO_SECONDS = 240
+
+
+def run(task: Task, *, host: str, reason: str) -> Result:
+    """Begin the silence, or end it if there is no reason. A procedure also goes on without its monitoring."""
+    url = f"http://{LOOPBACK}:{ports()['alertmanager']['http']}"
+    labels = {"cluster": str(task.variable("plainkube_cluster_name")), "node": host}
+    seconds = int(task.variable("plainkube_drain_seconds")) + WORK_SECONDS if reason else ECHO_SECONDS
+    try:
+        if not task.check_mode:
+            task.call(partial(silence, url, labels, seconds, reason))
+    except (AnsibleError, HostError) as error:
+        return {
+            "changed": False,
+            "warnings": [f"The silence for the alerts of {host} could not be set or ended: {error}"],
+        }
+    return {"changed": False}

@@ -1,0 +1,10 @@
+---
+# __cluster_silence: the reason for the silence, or empty to end it. __cluster_silenced: the host, if it is another one.
+- name: Begin or end the silence for the host's alerts
+  plainkube.cluster._step:
+    do: silence
+    host: "{{ __cluster_silenced | default(inventory_hostname) }}"
+    reason: "{{ __cluster_silence }}"
+  delegate_to: "{{ __cluster_watcher }}"
+  loop: "{{ cluster_facts.topology.monitoring | map(attribute='name') | list }}"
+  loop_control: {loop_var: __cluster_watcher}
