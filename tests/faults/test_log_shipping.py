@@ -133,7 +133,7 @@ def test_rsyslog_gets_lines_and_the_audit_log_over_tls(lab, ship, say, tmp_path)
 def test_the_logs_of_deleted_pods_are_closed_and_keys_are_hidden(lab):
     process = f"/proc/$(systemctl show --value -p MainPID {UNIT})"
     wait_for("the pods' logs are gone", lambda: "talker" not in lab.ssh(NODE, "ls /var/log/pods"), 120)
-    wait_for("they are closed", lambda: "talker" not in lab.ssh(NODE, f"ls -l {process}/fd"), 60)
+    wait_for("they are closed", lambda: "talker" not in lab.ssh(NODE, "ls -l /proc/$(pgrep log-reader)/fd"), 60)
     seen = lab.ssh(NODE, f"cd {process}/root && find etc/kubernetes etc/etcd etc/plainkube var/lib -name '*.key'")
     assert seen.split() == ["etc/plainkube/log-shipping/client.key"]
 

@@ -7,16 +7,22 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shlex
+import shutil
 import socketserver
 import ssl
 import struct
 import subprocess
+import sys
 import threading
 import time
+from pathlib import Path
 
 import pytest
 from ansible.plugins.filter.urlsplit import split_url
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import ask
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.protection import attempt_log_server
 from role_templates import CHECKOUT, plain_jinja
 from server_ports import free_port
 
@@ -25,6 +31,7 @@ ROLE = CHECKOUT / "roles/log_shipping"
 RSYSLOGD = shlex.split(os.environ.get("RSYSLOGD", "/usr/sbin/rsyslogd"))
 POD = "log/pods/shop_web-1.a_0b5c/nginx"
 AT = b"2026-01-02T03:04:05.123456789+01:00"
+NOTHING = {"deleted": 0, "killed": 0, "queue_full": 0}
 FORGED = b'x","_pod":"other"}\\ ] [a@1 pod="other"] %msg% 30 <0>1 - other'
 
 
@@ -44,8 +51,9 @@ class Host:
 
     def __init__(self, folder):
         self.folder, self.port, self.processes = folder, free_port(), []
+        self.metrics_port, self.reader = free_port(), None
         self.journal = folder / "run/log/journal"
-        for path in (POD, "log/kube-apiserver", "state", self.journal):
+        for path in (POD, "log/kube-apiserver", "run/state", self.journal):
             (folder / path).mkdir(parents=True)
 
     def write(self, content, path=f"{POD}/0.log"):
@@ -53,7 +61,7 @@ class Host:
         with (self.folder / path).open("ab") as stream:
             stream.write(content)
 
-    def note(self, **fields):
+    def note(self, times=1, **fields):
         """Add an entry to the journal."""
         entry = b"__REALTIME_TIMESTAMP=%d\n__MONOTONIC_TIMESTAMP=%d\n_BOOT_ID=%s\n" % (
             1767319445500000,
@@ -62,7 +70,9 @@ class Host:
         )
         entry += b"".join(b"%s\n%s%s\n" % (k.encode(), struct.pack("<Q", len(v)), v) for k, v in fields.items())
         command = ["/lib/systemd/systemd-journal-remote", "-o", self.journal / "system.journal", "-"]
-        subprocess.run(command, input=entry + b"\n", check=True, capture_output=True)
+        subprocess.run(
+            command, input=b"".join(entry + b"N=%d\n\n" % n for n in range(times)), check=True, capture_output=True
+        )
 
     def start(self, scheme="gelf+tcp", **inputs):
         environment = plain_jinja()
@@ -77,9 +87,23 @@ class Host:
             cluster_is_control_plane=True,
             log_shipping_ca="given",
         )
-        config = config.replace("/var/lib/private/plainkube/log-shipping", f"{self.folder}/state")
+        config = config.replace("/var/lib/private/plainkube/log-shipping", "/run/state")
         config = config.replace("/etc/plainkube/log-shipping", str(self.folder))
-        return self.run("shipper", config.replace('resumeInterval="10"', 'resumeInterval="1"'))
+        self.reader = self.reader or self.read(audit=inputs.get("log_shipping_audit", False))
+        return self.run("shipper", config.replace('nterval="10"', 'nterval="1"'))
+
+    def read(self, audit=False):
+        command = [sys.executable, "-B", ROLE / "files/log_reader.py", "run/state", "16", str(self.metrics_port)]
+        command += ["log/pods/*/*", *["log/kube-apiserver"] * audit]
+        self.processes.append(subprocess.Popen(command, cwd=self.folder))
+        wait_for(self.lost)
+        return self.processes[-1]
+
+    def lost(self):
+        with contextlib.suppress(OSError):
+            text = ask(f"http://127.0.0.1:{self.metrics_port}/metrics", 30)[1]
+            return {cause: int(count) for cause, count in re.findall(r'cause="(\w+)"} (\d+)', text)}
+        return {}
 
     def run(self, name, config):
         (self.folder / f"{name}.conf").write_text(config)
@@ -96,7 +120,7 @@ class Host:
         return (self.folder / "shipper.out").read_text()
 
     def queued(self):
-        return sum(path.stat().st_size for path in self.folder.glob("state/queue.0*"))
+        return sum(path.stat().st_size for path in self.folder.glob("run/state/queue.0*"))
 
     def certify(self, name, dns_name):
         """Write a certificate that is its own CA."""
@@ -207,12 +231,70 @@ def test_logs_are_followed_through_a_rotation_and_the_audit_log_stays(host):
 def test_a_full_queue_stops_growing_and_reading(host):
     host.write(b"".join(line(b"%d %s" % (number, b"x" * 16000)) for number in range(1600)))
     host.start()
-    wait_for(lambda: host.queued() > 16 * 2**20)
-    time.sleep(0.3)
+    wait_for(lambda: host.queued() > 14.4 * 2**20)
+    shutil.rmtree(host.folder / POD)
+    host.write(line(b"finds no room"), "log/pods/a_b_c/d/0.log")
+    wait_for(lambda: len(open_logs(host)) == 2)
+    shutil.rmtree(host.folder / "log/pods/a_b_c")
+    wait_for(lambda: host.lost()["deleted"])
     assert host.queued() < 17 * 2**20
     with host.receiving() as messages:
-        # On a slow machine, a few have waited too long for room.
-        wait_for(lambda: len(messages) > 1590)
+        wait_for(lambda: len(set(texts(messages))) == 1600)
+    assert host.lost() == {**NOTHING, "deleted": 1}
+
+
+@pytest.mark.long
+def test_lines_of_the_journal_that_find_no_room_are_counted(host):
+    host.note(2000, MESSAGE=b"x" * 16000)
+    host.start()
+    wait_for(lambda: host.lost()["queue_full"])
+
+
+def open_logs(host):
+    return [path for path in map(os.path.realpath, Path(f"/proc/{host.reader.pid}/fd").iterdir()) if "/pods/" in path]
+
+
+@pytest.mark.parametrize("pods", [8, pytest.param(120, marks=pytest.mark.long)])
+def test_logs_flow_while_pods_end_each_second_and_files_are_rotated(host, pods):
+    with host.receiving() as messages:
+        host.start()
+        for number in range(pods):
+            host.write(line(b"job %d" % number), job := f"log/pods/a_job-{number}_c/d/0.log")
+            host.write(line(b"web %d" % number))
+            (host.folder / POD / "0.log").rename(rotated := host.folder / POD / f"0.log.20260102-{number:06}")
+            wait_for(lambda number=number: {f"job {number}", f"web {number}"} <= set(texts(messages)))
+            host.write(line(b"last words %d" % number)[:-1], job)
+            shutil.rmtree((host.folder / job).parents[1])
+            rotated.unlink()
+        wait_for(lambda: len(messages) >= 3 * pods and not open_logs(host))
+    assert (len(messages), len(set(texts(messages))), host.lost()) == (3 * pods, 3 * pods, NOTHING)
+
+
+def test_the_reader_goes_on_where_rsyslog_and_it_have_stopped(host):
+    host.write(line(b"older"), f"{POD}/0.log.20260101-000000")
+    host.write(line(b"sent by release 1.0.0" * 50))
+    former = host.run(
+        "former",
+        """global(workDirectory="/run/state") module(load="imfile")
+        input(type="imfile" file="/var/log/pods/*/*/*.log" tag="a" ruleset="a")
+        ruleset(name="a") { action(type="omfile" file="/run/sent") }""",
+    )
+    wait_for((host.folder / "run/sent").exists)
+    stop(former)
+    for state in host.folder.glob("run/state/imfile-state:*"):
+        # The reader of this test does not see them in /var.
+        state.write_text(state.read_text().replace(r"\/var\/", ""))
+    host.write(line(b"first"))
+    with host.receiving() as messages:
+        host.start()
+        wait_for(lambda: messages)
+        stop(host.reader)
+        host.write(line(b"second"))
+        (host.folder / POD / "0.log").rename(host.folder / POD / "0.log.20260102-030405")
+        host.write(line(b"third"))
+        host.read()
+        wait_for(lambda: len(messages) >= 3)
+    assert (sorted(texts(messages)), host.lost()) == (["first", "second", "third"], NOTHING)
 
 
 def test_lines_go_only_to_the_right_server_and_survive_its_restart(host):
@@ -229,9 +311,15 @@ def test_lines_go_only_to_the_right_server_and_survive_its_restart(host):
     assert messages + more == []
     with host.receiving("right") as messages:
         wait_for(lambda: messages)
+        check = {"url": f"gelf+tls://127.0.0.1:{host.port}", "ca": f"{host.folder}/ca.crt", "timeout": 30}
+        found = [
+            attempt_log_server({**check, "server_name": f"{name}.example.org"}).state for name in ("logs", "other")
+        ]
+        assert found == ["passed", "failed"]
+    assert "lines wait on the hosts" in attempt_log_server(check).warnings[0]
     for text in (b"second", b"third"):
         host.write(line(text))
-        time.sleep(0.2)
+        time.sleep(1.5)
     with host.receiving("right") as messages:
         wait_for(lambda: {"second", "third"} <= set(texts(messages)))
 

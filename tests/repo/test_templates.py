@@ -206,8 +206,10 @@ def test_only_components_that_run_get_rights(network: str, policies: bool, expec
 def test_every_user_of_a_unit_is_created() -> None:
     texts = "".join(path.read_text(encoding="utf-8") for path in TEMPLATES)
     created = [user["name"] for user in from_records("'users'", "worker-1")]
-    # Prometheus' packages create their own.
-    assert created == sorted(set(re.findall(r"^User=(.+)", texts, flags=re.MULTILINE)) - {"prometheus"})
+    # Prometheus' packages create their own, and systemd that of the logs.
+    assert created == sorted(
+        set(re.findall(r"^User=(.+)", texts, flags=re.MULTILINE)) - {"prometheus", "plainkube-log-shipping"}
+    )
 
 
 @pytest.mark.parametrize("unit", ["node/*/kubelet.service.j2", "container_runtime/*/containerd.service.j2"])

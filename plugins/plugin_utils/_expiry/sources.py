@@ -118,6 +118,8 @@ def _urls(variable: Variable) -> Iterator[tuple[str, str, str, Proxy]]:
     for provider in variable(OIDC, []) if "control_plane" in kinds else ():
         # API servers use no proxy.
         yield "OpenID provider", OIDC, provider["issuer_url"], NONE
+    if log_server := variable("plainkube_log_server", "").partition("+tls://")[2]:
+        yield "log server", "plainkube_log_server", f"https://{log_server}", NONE
     for number, given in enumerate(map(str, variable(FURTHER, []))):
         if "://" in given and not given.lower().startswith("https://"):
             raise PlainkubeError(f"{FURTHER}[{number}] is not an https URL. For other protocols, write host:port")
