@@ -16,6 +16,8 @@
         LAB_INVENTORY: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory"
       register: tests
       changed_when: true
+      # With 5, all tests of the file are long, and were left out on request.
+      failed_when: tests.rc != 0 and not (tests.rc == 5 and 'deselected' in tests.stdout)
     - name: Show which tests passed
       ansible.builtin.debug:
         msg: "{{ tests.stdout_lines | select('search', ' call |passed') }}"

@@ -21,7 +21,9 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         alerts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"]
         with open(sys.argv[2], "a", encoding="utf-8") as file:
-            file.writelines(json.dumps(alert) + "\n" for alert in alerts)
+            file.writelines(
+                json.dumps({**alert, "authorization": self.headers["Authorization"]}) + "\n" for alert in alerts
+            )
         self.answer(200)
 
     def answer(self, status):

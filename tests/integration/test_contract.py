@@ -396,3 +396,49 @@ def test_an_input_of_a_role_that_cannot_be_rendered_is_named(site):
     assert "node_maximum_pods refers to our_pods" in said
     assert "edge_router_password cannot be decrypted" in said
     assert "node_system_reserved" not in said
+
+
+UNRENDERED = """
+kube_monitoring_receivers: [{name: a, pagerduty_configs: [{routing_key: !vault "$ANSIBLE_VAULT;1.1;AES256\\n3030"}]}]
+kube_monitoring_routes: [{receiver: a}]
+node_extra_arguments: {a: "{{ misspelt }}"}
+dns_image: "{{ lookup('file', '/no/such/file') }}"
+etcd_snapshot_dir: "{{ etcd_backup_folder }}/{{ cluster_facts.dns_service_ip }}"
+log_shipping_ca: "{{ option_is_off }}"
+quota_file: "{{ other_playbook }}"
+"""
+
+
+def test_what_this_run_cannot_render_stops_it(site: Site) -> None:
+    groups = {"etcd": hosts(11), "control_plane": hosts(11), "workers": hosts(11), "monitoring": hosts(40)}
+    (site.folder / "more.yml").write_text(UNRENDERED)
+    shared = {"plainkube_monitoring": "true", "plainkube_storage": "yes", "plainkube_firewall": "on"}
+    shared |= {"local_storage_directory": "/data/", "etcd_data_dir": "/data/etcd"}
+    ports = {"host_firewall_ports": [{"port": 1, "from": ["edge", "monitoring"]}]}
+    said = site.run(groups, {**shared, **ports}, "-e", f"@{site.folder}/more.yml")
+    assert sorted(" ".join(fault.split()[:5]) for fault in faults_in(said)) == [
+        "node-11: dns_image: cannot be rendered",
+        'node-11: local_storage_directory: "/data/" overlaps with',
+        "node-11: node_extra_arguments: refers to misspelt,",
+        "node-40: kube_monitoring_receivers: cannot be decrypted.",
+    ]
+    assert "quota_file refers to other_playbook" in said
+    assert set(re.findall(r"admits nobody from (\w+)", said)) == {"edge"}
+
+
+@pytest.mark.long
+def test_a_closed_vault_does_not_stop_a_playbook_that_does_not_need_it(site: Site) -> None:
+    groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers", "monitoring")}
+    (site.folder / "more.yml").write_text(UNRENDERED)
+    said = site.play("restore_etcd", groups, {"plainkube_monitoring": True}, "-e", f"@{site.folder}/more.yml")
+    assert "kube_monitoring_receivers cannot be decrypted" in said
+    assert site.mark.exists(), said
+
+
+@pytest.mark.long
+def test_an_old_role_name_takes_parameters(tmp_path: Path) -> None:
+    role = {"role": "plainkube.cluster.audit", "audit_fail_on": "never"}
+    variables = {"workload_audit_manifests": [str(ROOT / "docs/examples/demo.yml")]}
+    (tmp_path / "old.yml").write_text(json.dumps([{"hosts": "localhost", "vars": variables, "roles": [role]}]))
+    done = subprocess.run([PLAYBOOK, tmp_path / "old.yml"], cwd=ROOT, capture_output=True, text=True, check=False)
+    assert (done.returncode, "workload_audit_fail_on" in done.stderr) == (0, True), done.stdout + done.stderr

@@ -16,6 +16,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import EncryptedString, VaultLib, VaultSecret, VaultSecretsContext
 from ansible.plugins.loader import init_plugin_loader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.hostvars import HostVars
@@ -488,3 +489,58 @@ def test_an_input_has_the_same_effect_under_its_old_name(old: str, new: str) -> 
         uses(role, new, {**variables, **given}) for given in ({old: value}, {new: value}, {})
     )
     assert with_old == with_new != without
+
+
+VAULT_SECRET = VaultSecret(b"only for this test")
+SECRET_INPUTS: dict[str, Any] = {
+    "kube_monitoring_heartbeat_url": "https://pager.example.org/beat/1",
+    "kube_monitoring_receivers": [{"name": "🚨", "pagerduty_configs": [{"routing_key": "1e3"}]}],
+    "kube_monitoring_routes": [{"receiver": "🚨"}],
+    "kube_monitoring_rule_groups": [{"name": "own", "rules": []}],
+}
+
+
+@cache
+def encrypted(text: str) -> EncryptedString:
+    return EncryptedString(ciphertext=VaultLib().encrypt(text, VAULT_SECRET).decode())
+
+
+def in_vault(value: Any) -> Any:
+    """Return a value in which each text is a value of Ansible Vault."""
+    if isinstance(value, dict):
+        return {key: in_vault(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [in_vault(item) for item in value]
+    return encrypted(value) if isinstance(value, str) and value and "{" not in value else value
+
+
+@pytest.mark.parametrize("role", sorted(set(map(role_of, TEMPLATES))))
+def test_vault_values_and_booleans_as_text_change_no_file(role: str) -> None:
+    if not VaultSecretsContext.current(optional=True):
+        VaultSecretsContext.initialize(VaultSecretsContext([("default", VAULT_SECRET)]))
+    plain = {**next(iter(variables_of(role, "single-node").values())), **MAPPINGS, **SECRET_INPUTS}
+    names = [name for name, (owner, _option) in all_inputs().items() if owner in ("cluster", role) and name in plain]
+    plain |= {name: ANY_MAPPING for name in names if plain[name] == {} and name not in MAPPINGS}
+    other = {
+        name: str(plain[name]).lower() if isinstance(plain[name], bool) else in_vault(plain[name]) for name in names
+    }
+    for template in (path for path in TEMPLATES if role_of(path) == role):
+        assert rendered_with(template, {**plain, **other}) == rendered_with(template, plain), template.name
+
+
+def test_nothing_uses_the_filters_that_write_ciphertext() -> None:
+    files = [*TEMPLATES, *ROOT.glob("roles/**/*.yml"), *ROOT.glob("playbooks/**/*.yml")]
+    assert [path for path in files if re.search(r"\bto_(nice_)?yaml\b", path.read_text(encoding="utf-8"))] == []
+
+
+@pytest.mark.parametrize(
+    ("there", "mode"), [("pvc-1_a_b", 0o700), ("lost+found", 0o700), ("etcd", 0o755), (".a", 0o755)]
+)
+def test_a_new_volume_only_closes_a_directory_that_is_for_volumes(there: str, mode: int, tmp_path: Path) -> None:
+    (template,) = (ROOT / "roles/local_storage/templates/objects").iterdir()
+    objects = yaml.safe_load_all(rendered_with(template, next(iter(variables_of("local_storage", "ha").values()))))
+    (script,) = (thing["data"]["setup"] for thing in objects if thing["kind"] == "ConfigMap")
+    (tmp_path / there).mkdir()
+    tmp_path.chmod(0o755)
+    subprocess.run(["env", f"VOL_DIR={tmp_path}/pvc-2_a_b", "sh", "-c", script], check=True)
+    assert [path.stat().st_mode & 0o777 for path in (tmp_path, tmp_path / "pvc-2_a_b")] == [mode, 0o777]

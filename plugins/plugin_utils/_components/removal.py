@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.stat
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import PENDING_SUFFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import DIRECTORY, path_of_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, full_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import LIBRARY, files_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
 
 Record = Mapping[str, Any]
 REASON = "its component is turned off"
@@ -91,8 +91,8 @@ def _files(record: Record) -> list[str]:
 
 
 def _scripts(record: Record) -> list[str]:
-    """Return a component's scripts with those that they import. The library of module_utils belongs to every host."""
-    programs = [item for item in listed(record, "files") if not item.get("entry_point", LIBRARY).startswith(LIBRARY)]
+    """Return a component's programs with the files that they import."""
+    programs = [item for item in listed(record, "files") if "entry_point" in item]
     return [file["path"] for item in programs for file in files_of(item["path"], item["entry_point"])]
 
 

@@ -27,16 +27,17 @@ def judged(errors: Errors, known: Collection[str], state_dir: str, is_read: IsRe
     known: the variables that roles have. A restore must not need the vault with the receivers of alerts.
     """
     failing: dict[tuple[str, str, str], list[str]] = {}
-    warnings = []
+    unread = {}
     for (host, name), error in errors.items():
         # A first run creates the files of the state directory.
         if state_dir not in str(error) and (words := _words(str(error), known)):
             if SYNTAX in str(error) or is_read(host, name):
                 failing.setdefault((name, *words), []).append(host)
             else:
-                warnings.append(f"{name} {words[0]}. A role that reads it will fail.")
+                unread[name] = words[0]
     faults = [Fault(", ".join(sorted(hosts)), name, "", *rest) for (name, *rest), hosts in failing.items()]
-    return faults, list(dict.fromkeys(warnings))
+    names = sorted(unread.keys() - {fault.variable for fault in faults})
+    return faults, [f"{name} {unread[name]}. A role that reads it will fail." for name in names]
 
 
 def _words(error: str, known: Collection[str]) -> tuple[str, str] | None:
