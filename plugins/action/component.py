@@ -83,6 +83,8 @@ class ActionModule(ChangingAction):
             return {}
         required = [name for name in all_records() if name not in optional()]
         staying = {*found, *(name for name in required if host_states.is_wanted(self._renderer, name))} - {*leaving}
+        # Also on a host that has left its groups, their programs share files with those that go.
+        staying |= {name for name in required if all_records()[name]["hosts"] == "and_edge"}
         [there] = self._on_host(partial(optional_io.existing, removal.plan(leaving, staying)))
         if not self._task.check_mode:
             facts_cache.forget(self._host)

@@ -250,7 +250,9 @@ def planned(
     labels = {live.name: live.labels for live in state.values() if live.kind == "Namespace"}
     found, double = tenants.members(document.tenants.values(), document.profiles, labels)
     look = quotas_io.Look(api)
-    plan = quotas.build(document, found, state, options["delete_namespaces"], look.applications(found))
+    plan = quotas.build(
+        document, found, state, options["delete_namespaces"], look.applications(found), bool(options["confinement"])
+    )
     against = [*double, *plan.faults, *tenants.budget_faults(document.tenants, found)]
     # If nothing is written, nodes only matter for the document's own settings, and PriorityClasses not at all.
     matters = bool(plan.items or against)

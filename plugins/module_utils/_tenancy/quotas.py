@@ -341,6 +341,7 @@ def build(
     state: State,
     delete_namespaces: bool = False,
     applications: Mapping[str, Sequence[Application]] | None = None,
+    confined: bool = False,
 ) -> Plan:
     """Return the plan for the members of all tenants. applications, by namespace, get disruption budgets."""
     plan = Plan()
@@ -348,6 +349,7 @@ def build(
     for live in state.values():
         if live.kind == "PodDisruptionBudget" and not live.owned:
             budgets_of_others.setdefault(live.namespace, []).append(live.body["spec"].get("selector"))
+    connected = {one.tenant for one in found if "tenant" in (*one.profile.allow_from, *one.profile.allow_to)}
     wanted_keys: set[Key] = set()
     for member in found:
         live_namespace = state.get(("Namespace", "", member.namespace))
@@ -361,12 +363,12 @@ def build(
             continue
         made = live_namespace is None or MADE_ANNOTATION in live_namespace.annotations
         kinds = [*extra_kinds(member.profile), *(deployers.KINDS if member.deployers else ())]
-        own = namespace_object(member, made, kinds)
+        own = namespace_object(member, made, kinds, confined or member.tenant in connected)
         to_protect = (applications or {}).get(member.namespace, ()) if member.profile.disruption_budget else ()
         made_budgets = budgets(
             member.profile.disruption_budget, to_protect, budgets_of_others.get(member.namespace, ())
         )
-        things = [own, *objects(member, made_budgets)]
+        things = [*([own] if own else ()), *objects(member, made_budgets)]
         for thing in things:
             metadata = thing["metadata"]
             key = (thing["kind"], metadata.get("namespace", ""), metadata["name"])

@@ -50,8 +50,11 @@ def extra_kinds(profile: Profile) -> list[str]:
     return [kind for kind, is_wanted in wanted.items() if is_wanted]
 
 
-def namespace_object(member: Member, make: bool, kinds: Iterable[str]) -> Object:
-    """Return the namespace with its labels and annotations. Policies select it by the label of its tenant."""
+def namespace_object(member: Member, make: bool, kinds: Iterable[str], labelled: bool = False) -> Object | None:
+    """Return the namespace with its labels and annotations, or None if there is nothing to set.
+
+    labelled: a policy selects it by the label of its tenant.
+    """
     labels = {f"{POD_SECURITY}{mode}": level for mode, level in member.profile.pod_security.items()}
     annotations = {}
     listed = ",".join(sorted(kinds))
@@ -59,6 +62,8 @@ def namespace_object(member: Member, make: bool, kinds: Iterable[str]) -> Object
         annotations[KINDS_ANNOTATION] = listed
     if make:
         annotations[MADE_ANNOTATION] = "true"
+    if not (labels or annotations or labelled):
+        return None
     metadata: Object = {"name": member.namespace, "labels": {TENANT_LABEL: member.tenant, **labels}}
     if annotations:
         metadata["annotations"] = annotations

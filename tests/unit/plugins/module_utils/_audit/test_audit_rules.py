@@ -73,7 +73,8 @@ def test_a_shipped_rule_tells_why_what_it_leaves_alone_and_what_to_do(rule: Rule
 
 
 def test_every_predicate_is_used_and_asks_for_known_facts() -> None:
-    assert set(PREDICATES) == {rule.predicate for rule in RULES.values() if rule.predicate}
+    # Another predicate calls this one, and so may the rules of users.
+    assert set(PREDICATES) - {"capabilities_added"} == {rule.predicate for rule in RULES.values() if rule.predicate}
     assert {fact for predicate in PREDICATES.values() for fact in predicate.facts} <= set(FACTS)
 
 

@@ -483,3 +483,13 @@ def test_what_is_promised_is_held_against_losses() -> None:
     (fault,) = quota_checks.capacity_faults(document, [row], known)
     assert "6 promised, 8 available (0.75 times), but at most 0.5 times is allowed" in str(fault)
     assert quota_checks.overcommit(document, found, [])[0]["ratio"] is None
+
+
+def test_a_tenant_that_connects_to_itself_has_its_label_on_all_namespaces() -> None:
+    raw = raw_document({"n1": ("red", {}), "n2": ("red", {"pods": 1}), "n3": ("blue", {"pods": 1})})
+    raw["profiles"]["n1"] = {"default_deny": ["egress"], "allow_to": ["tenant", "192.0.2.7"]}
+    items = quotas.build(*made_of(raw), cluster_of({})).items
+    assert [item.name for item in items if item.kind == "Namespace"] == ["n1", "n2"]
+    peers = [{"ipBlock": {"cidr": "192.0.2.7/32"}}, {"namespaceSelector": {"matchLabels": {TENANT_LABEL: "red"}}}]
+    [policy] = (item.wanted["spec"] for item in items if item.name == "tenant-connections")
+    assert policy == {"podSelector": {}, "policyTypes": ["Egress"], "egress": [{"to": peers}]}
