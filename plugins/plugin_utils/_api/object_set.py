@@ -212,7 +212,7 @@ class ObjectSet:
             and thing["kind"] == "StorageClass"
             and thing.get("reclaimPolicy") not in (None, before["reclaimPolicy"])
         ):
-            return before, self._replace(thing)
+            return before, self._replace(before, thing)
         try:
             after, word = self._api.apply(
                 thing, objects.FIELD_MANAGER, force=True, dry_run=self._check, live=before or {}, path=path
@@ -224,13 +224,13 @@ class ObjectSet:
             raise
         return (before, before) if before and word == "unchanged" else (before, after)
 
-    def _replace(self, thing: Object) -> Object:
+    def _replace(self, before: Object, thing: Object) -> Object:
         """Create an object anew, because a field of it cannot change. The old one stays if the new one is invalid."""
         trial = {**thing, "metadata": {**thing["metadata"], "name": "plainkube-trial"}}
         self._api.apply(trial, objects.FIELD_MANAGER, dry_run=True)
         if self._check:
             return thing
-        self._api.delete(objects.identity(thing))
+        self._api.delete(objects.identity(before))
         return self._api.apply(thing, objects.FIELD_MANAGER)[0]
 
     def resource(self, thing: Object) -> Resource | None:
