@@ -193,8 +193,10 @@ class ActionModule(ActionBase):
         return facts_without(inventory, leaving, facts)
 
     def _role_file(self, role: str, path: str) -> dict[str, Any]:
-        """Return a YAML file of a role. Its templates are trusted: they belong to this collection."""
-        loaded: dict[str, Any] = self._loader.load_from_file(str(ROLES / role / path), trusted_as_template=True)
+        """Return a YAML file of a role, which must not be changed: to copy it takes longer than all checks."""
+        loaded: dict[str, Any] = self._loader.load_from_file(
+            str(ROLES / role / path), unsafe=True, trusted_as_template=True
+        )
         return loaded
 
     def _inputs(self, role: str) -> dict[str, Any]:

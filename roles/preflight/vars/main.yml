@@ -10,7 +10,7 @@ __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
      + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) + (['monitoring'] if 'monitoring' in cluster_kinds else []) }}
 
-__preflight_ports: "{{ cluster_traffic | plainkube.cluster.listeners(inventory_hostname) }}"
+__preflight_ports: "{{ lookup('plainkube.cluster._rendered', 'cluster_traffic') | plainkube.cluster.listeners(inventory_hostname) }}"
 
 __preflight_artifacts_missing: >-
   {{ query('plainkube.cluster.components', 'artifacts') | difference(__cluster_inspected['installed_artifacts'] | default([])) }}

@@ -26,7 +26,7 @@ from pyop.userinfo import Userinfo
 # It is never requested: the client reads its code from the redirect.
 CALLBACK = "http://localhost/callback"
 SECRET = "of the tests"
-CLAIMS = ("groups", "site", "realm_access", "realm_access.roles", "_claim_names")
+CLAIMS = ("groups", "site", "realm_access", "realm_access.roles", "_claim_names", "_claim_sources")
 
 
 class Handler(BaseHTTPRequestHandler):

@@ -40,7 +40,11 @@ SHAPES = {
     "named": {},
     "other": {"realm_access": {"roles": ["guest"]}},
     "empty": {"realm_access": {}},
-    "overage": {"_claim_names": {"groups": "src1"}, "realm_access": {"roles": ["/platform"]}},
+    "overage": {
+        "_claim_names": {"groups": "src1"},
+        "_claim_sources": {"src1": {"endpoint": "https://127.0.0.1:9"}},
+        "realm_access": {"roles": ["/platform"]},
+    },
 }
 TEMPLATES = {"authentication": "etc/kubernetes/authentication.yml.j2", "rights": "objects/control-plane.yml.j2"}
 PODS = {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "web"}]}}
