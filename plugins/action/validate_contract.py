@@ -127,9 +127,11 @@ class ActionModule(ActionBase):
         arguments = ArgumentSpecValidator(ARGUMENTS).validate(self._task.args)
         if arguments.error_messages:
             raise AnsibleError("validate_contract: " + "; ".join(arguments.error_messages))
-
         refuse_strategy(str(self._task.get_play().strategy))
+        return {**result, **self._validate(task_vars, **arguments.validated_parameters)}
 
+    def _validate(self, task_vars: dict[str, Any], require_complete: bool, certificates: bool) -> dict[str, Any]:
+        """Return the facts of the cluster and the warnings. Raises Faults."""
         specification = self._inputs("cluster")
         here, groups = task_vars["inventory_hostname"], task_vars["groups"]
         given_here = task_vars["hostvars"].raw_get(here)
@@ -149,11 +151,7 @@ class ActionModule(ActionBase):
 
         unrendered: list[Fault] = []
         hosts = {name: self._rendered(name, everywhere, given[name], specification, unrendered) for name in given}
-        playing = (
-            frozenset(task_vars["ansible_play_hosts_all"])
-            if arguments.validated_parameters["require_complete"]
-            else None
-        )
+        playing = frozenset(task_vars["ansible_play_hosts_all"]) if require_complete else None
 
         catalogue, wrong_checksums = _catalogue(own.get("plainkube_artifact_checksums"))
         faults = unrendered + wrong_checksums
@@ -162,25 +160,22 @@ class ActionModule(ActionBase):
             Inventory(groups, hosts, set_names, playing),
             lambda version, overrides: version_faults(version, overrides, catalogue),
         )
-        if arguments.validated_parameters["certificates"]:
+        if certificates:
             faults += _certificate_faults(own, hosts, groups, self._values(LOG_FILES, task_vars, hosts, given)[0])
         input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
-        result["changed"] = False
         if faults:
             for warning in warnings:
                 self._display.warning(warning)
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
         inside = members_of(Inventory(groups, hosts, set_names), own, "etcd", "control_plane", "workers")
         warnings += zone_warnings({name: hosts[name] for name in inside}, groups[str(own["plainkube_etcd_group"])])
-        result["warnings"] = [*warnings, *tag_warnings(task_vars["ansible_run_tags"], self._task.tags)]
+        warnings += tag_warnings(task_vars["ansible_run_tags"], self._task.tags)
         # The host that runs this task may not belong to the cluster.
         member = min(groups[str(own["plainkube_control_plane_group"])])
-        result.update(self._facts(task_vars, Inventory(groups, hosts, set_names), member))
-        result["msg"] = (
-            f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
-        )
-        return result
+        facts = self._facts(task_vars, Inventory(groups, hosts, set_names), member)
+        msg = f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
+        return {"changed": False, "warnings": warnings, **facts, "msg": msg}
 
     def _facts(self, task_vars: Mapping[str, Any], inventory: Inventory, member: str) -> dict[str, Any]:
         """Return the facts and groups of the cluster. In remove_node.yml, these are without the host that leaves."""

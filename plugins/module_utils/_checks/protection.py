@@ -52,7 +52,8 @@ def attempt_log_server(definition: Definition) -> Result:
     try:
         with socket.create_connection((url.hostname, url.port), attempt_seconds(definition)) as connection:
             if url.scheme.endswith("+tls"):
-                context = Tls(*(definition.get(name) or None for name in ("ca", "certificate", "key"))).context()
+                ca, certificate, key = (definition.get(name) or None for name in ("ca", "certificate", "key"))
+                context = Tls(ca, certificate, key).context()
                 context.wrap_socket(connection, server_hostname=definition.get("server_name") or url.hostname).close()
     except ssl.SSLCertVerificationError as error:
         return Result(False, reason_of(error), expected)
