@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lookup _require_work: ends a run that has no hosts or no tasks with an error."""
+"""Lookup _require_work: ends a run that has no hosts, no tasks or a mistake in -e."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ description:
   - Internal. For C(hosts) of a play without tasks. Ansible evaluates that keyword with any inventory, limit and
     tags, each of which can skip a task.
   - Fails if the tags select no task of the whole run. A playbook that imports ours can still select only its own tasks.
+  - Fails if C(-e) has words that Ansible drops, or a misspelt input of the playbook.
 options:
   _terms:
     description: The groups that must have hosts.
@@ -40,7 +41,9 @@ from typing import Any
 from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection
+from ansible.utils.vars import load_extra_vars
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import command_line, selection
 
 # With these options, ansible-playbook runs no task anyway.
 LISTINGS = ("syntax", "listhosts", "listtasks", "listtags")
@@ -50,10 +53,14 @@ class LookupModule(LookupBase):
     """The lookup plugin."""
 
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
-        """Return a pattern for the play. Raises AnsibleError if the run has nothing to do."""
+        """Return a pattern for the play. Raises AnsibleError if the run cannot do what was asked."""
         variables = variables or {}
         if any(context.CLIARGS.get(option) for option in LISTINGS):
             return ["all"]
+        if faults := command_line.faults(
+            self._loader, variables, [str(name) for name in load_extra_vars(self._loader)]
+        ):
+            raise AnsibleError(printable(" ".join([*faults, "Nothing was done."])))
         for group in filter(None, terms):
             if message := selection.missing_hosts(group, variables["groups"], variables["ansible_inventory_sources"]):
                 raise AnsibleError(message)
