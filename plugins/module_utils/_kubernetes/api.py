@@ -471,12 +471,16 @@ class Api:
 
     def silence(self, seconds: float = CONNECT_SECONDS) -> str:
         """Return why the API server does not answer, or nothing if it does. Tries once. seconds: to connect."""
+        return self.probe(seconds)[0]
+
+    def probe(self, seconds: float) -> tuple[str, bool]:
+        """Return why the API server does not answer, if so, and whether it is ready."""
         timeout = urllib3.Timeout(connect=seconds, read=PROBE_SECONDS)
         try:
-            self.pool.request("GET", f"{self._host}/readyz", retries=False, timeout=timeout)
+            answer = self.pool.request("GET", f"{self._host}/readyz", retries=False, timeout=timeout)
         except urllib3.exceptions.HTTPError as error:
-            return "timed out" if "timed out" in str(error) else plain(error)
-        return ""
+            return "timed out" if "timed out" in str(error) else plain(error), False
+        return "", answer.status < 500
 
     def get_text(self, path: str) -> str:
         """Return a plain-text answer of the API server, such as its metrics or a log. Raises ApiError."""

@@ -181,6 +181,11 @@ def stages_left(rotation: Rotation | None, stop_after: str, roll_back: bool) -> 
     return order[here : max(here, goal) + 1]
 
 
+def stages_done(rotation: Rotation) -> list[str]:
+    """Return the stages on the way forward that all hosts have been through."""
+    return ORDER[1 : ORDER.index(rotation.stage) + bool(rotation.proven_at)]
+
+
 def _place(stop_after: str) -> int:
     return ORDER.index("drop" if stop_after == END else stop_after)
 

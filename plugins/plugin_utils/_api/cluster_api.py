@@ -106,9 +106,13 @@ def _search(kubeconfig: str, login: Login, known: Way, check: bool) -> tuple[Way
     for last in attempts(PATIENCE_SECONDS, PAUSE_SECONDS):
         silences = {}
         for server in servers:
-            silences[server] = (_client(kubeconfig, f"{DIRECT} {server}") if server else api).silence(DIRECT_SECONDS)
-            if not silences[server]:
+            client = _client(kubeconfig, f"{DIRECT} {server}") if server else api
+            silences[server], is_ready = client.probe(DIRECT_SECONDS)
+            if is_ready:
                 return Way(server=server), []
+        # One that is not ready may still answer, or else its error says more than ours could.
+        if unready := [server for server in servers if not silences[server]]:
+            return Way(server=unready[0]), []
         host, command, misses = login.relay_to(api.url)
         if host:
             return Way(host), command

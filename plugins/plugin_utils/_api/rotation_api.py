@@ -70,9 +70,14 @@ def prove(api: Api, folder: StateFolder, seconds: float, extensions: bool = True
 
 
 def knows_former_ca(api: Api, folder: StateFolder) -> bool:
-    """Return whether the data is from before a rotation of the cluster's CA, and its extensions are not tidied yet."""
+    """Return whether the data is from before the cluster's present CA, and its extensions are not tidied yet."""
     listed = x509.load_certificates((api.get(EXTENSIONS) or {}).get("data", {}).get("client-ca-file", "").encode())
-    return any(x509.public_digest(one.public_key()) in folder.generations.former for one in listed)
+    known = {x509.public_digest(one.public_key()) for one in listed}
+    if not known.isdisjoint(folder.generations.former):
+        return True
+    # During a rotation, the API servers have added both generations to that list. So any backup may be too old.
+    rotation = folder.generations.rotation
+    return bool(rotation and "cluster" in rotation.new and rotation.issues_new)
 
 
 def _unpublished(api: Api, folder: StateFolder) -> Iterator[str]:
@@ -176,6 +181,10 @@ def rewrite_secrets(api: Api) -> None:
     def write(secret: Mapping[str, Any]) -> None:
         whole = {**secret, "apiVersion": "v1", "kind": "Secret"}
         status, answer = api.ask("update", path_of(whole), whole)
+        if status == 404 and api.get(path_of(whole)):
+            namespace = whole["metadata"]["namespace"]
+            cure = f"its namespace was deleted by force. Run kubectl create namespace {namespace}, then run this again"
+            raise ApiError(request_of("update", path_of(whole)), cure, status)
         # The last two: somebody else has deleted or written it.
         if status not in (200, 404, 409):
             raise ApiError(request_of("update", path_of(whole)), str(answer.get("message") or status), status)

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     KEYS,
     STAGES,
     outcome,
+    stages_done,
     stages_left,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
@@ -66,7 +67,11 @@ def run(
     refuse("The rotation", refusals)
     refuse_to_lose(folder, passphrases_of(task.variables, task.templar)[0], task.variables)
     ends = bool(stages) and (roll_back or stop_after == END)
-    lines = [f"Keys: {', '.join(kinds)}", *(f"Stage {stage}: {STAGES[stage]}" for stage in stages)]
+    done = stages_done(rotation) if rotation and not roll_back else []
+    lines = [f"Keys: {', '.join(kinds)}", *([f"Done by an earlier run: {', '.join(done)}"] if done else [])]
+    lines += [
+        f"Stage {stage}: {STAGES[stage]}{' (done, and only checked again)' * (stage in done)}" for stage in stages
+    ]
     if ends:
         kept = ", but keep the encryption key for backups" if ENCRYPTION in kinds else ""
         lines.append(f"End: delete the {'new' if roll_back else 'old'} keys{kept}")

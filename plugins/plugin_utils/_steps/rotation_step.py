@@ -41,7 +41,7 @@ KUBECONFIGS = (
     "directory has the present admin.conf."
 )
 RESTORED = (
-    "The backup is from before the cluster's CA was rotated. Pods that the restore has started may have read the old "
+    "The cluster's CA was rotated after this backup, or is being rotated. Restored pods may have read only the old "
     "CA: restart those that use the API. Only the cluster's own workloads are being restarted: {}."
 )
 
