@@ -7,6 +7,7 @@
 
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
+  vars: {__cluster_keeps_versions: true}
 
 - name: Plan the maintenance
   hosts: _plainkube_and_edge

@@ -1,5 +1,5 @@
 ---
-# Removes one host from the cluster, also one that is lost:
+# Removes one host from the cluster, or any number of lost ones, with commas between their names:
 #
 #   ansible-playbook playbooks/remove_node.yml -e host=HOST -e confirm=NAME
 #
@@ -8,10 +8,13 @@
 # From here on, the groups and facts of the cluster are those without the host.
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
-  vars: &leaving {__cluster_leaving: "{{ remove_node_host | default(host | default(''), true) }}"}
+  vars: &leaving
+    __cluster_leaving: "{{ remove_node_host | default(host | default(''), true) }}"
+    __cluster_keeps_versions: true
 
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
+  vars: *leaving
 
 - name: Take the host out of the cluster
   hosts: _plainkube_and_edge:_plainkube_leaving
@@ -44,7 +47,7 @@
   tasks:
     - name: End the silence
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
-      vars: {__cluster_silence: "", __cluster_silenced: "{{ cluster_facts['_leaving'].name }}"}
+      vars: {__cluster_silence: "", __cluster_silenced: "{{ cluster_facts['_leaving'].names }}"}
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __remove_node_plan.outcome }}"

@@ -10,13 +10,15 @@
 
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
-  vars: {__cluster_recovering: "{{ rotate_keys_lost | default(false) | bool }}"}
+  vars: {__cluster_recovering: "{{ rotate_keys_lost | default(false) | bool }}", __cluster_keeps_versions: true}
 
 - name: Rotate the keys
   hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
   any_errors_fatal: true
+  # Each stage runs preflight again.
+  vars: {__cluster_keeps_versions: true}
   tasks:
     - name: Plan the rotation
       ansible.builtin.import_role: {name: plainkube.cluster.rotate_keys, public: true}

@@ -10,7 +10,7 @@
 
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
-  vars: {__cluster_upgrading: true}
+  vars: {__cluster_upgrading: true, __cluster_keeps_versions: true}
 
 - name: Plan the upgrade, and upgrade the control plane
   hosts: _plainkube_hosts

@@ -5,17 +5,12 @@
 from __future__ import annotations
 
 import sys
-from dataclasses import replace
 from importlib.util import find_spec
 from typing import Any
 
 from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import with_checksums
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
-    component_versions,
-    kubernetes_versions,
-    shipped_catalogue,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import (
@@ -26,10 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.stat
     kept_warning,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import site_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import Choice, choose
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import running_versions, site_roles
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
     compare,
     format_faults,
@@ -52,16 +45,18 @@ ARGUMENTS = {
     "component_versions": {"type": "dict", "default": {}},
     "checksums": {"type": "dict", "default": {}},
     "controller_packages": {"type": "list", "elements": "str", "default": []},
+    "_keep_versions": {"type": "bool", "default": False},
+    "_left_out": {"type": "list", "elements": "dict", "default": []},
 }
 TOGETHER = [["hosts", "cluster_name", "state_dir"]]
 
 
-def _without(leaving: dict[str, str] | None, facts: dict[str, Any] | None) -> dict[str, Any] | None:
-    """Return a host's facts without what it still knows of the host that this run removes."""
+def _without(leaving: dict[str, Any] | None, facts: dict[str, Any] | None) -> dict[str, Any] | None:
+    """Return a host's facts without what it still knows of the hosts that this run removes."""
     if not (leaving and facts):
         return facts
-    peers = [address for address in facts["etcd_peers"] if address != leaving["address"]]
-    nodes = {name: leads for name, leads in facts["cluster_nodes"].items() if name != leaving["name"]}
+    peers = [address for address in facts["etcd_peers"] if address not in leaving["addresses"].values()]
+    nodes = {name: leads for name, leads in facts["cluster_nodes"].items() if name not in leaving["names"]}
     return {**facts, "etcd_peers": peers, "cluster_nodes": nodes}
 
 
@@ -84,11 +79,14 @@ class ActionModule(BaseAction):
         # Only the validation of remove_node.yml sets it, as a fact.
         leaving = hostvars[names[0]].get("cluster_facts", {}).get("_leaving")
         hosts = {host: _without(leaving, said[host].get("facts")) for host in names if host not in left_out}
-        report = evaluate(hosts, left_out, arguments["hosts"])
-        choice, held = self._versions(arguments, hosts)
+        outside = {one["host"]: one["versions"] for one in arguments["_left_out"] if one["versions"]}
+        report = evaluate(hosts, left_out, arguments["hosts"], outside)
+        choice = self._versions(arguments, {**outside, **hosts})
         # rotate_keys.yml then proves in its own way that the hosts are one cluster.
         recovers = "__cluster_recovering" in task_vars and self._templar.template(task_vars["__cluster_recovering"])
         faults = [*map(str, report.faults), *choice.faults, *self._state_faults(arguments, hostvars, recovers)]
+        if leaving and (silent := [host for host, facts in hosts.items() if facts is None]):
+            faults.append(f"If more hosts are lost, remove all together: -e host={','.join(leaving['names'] + silent)}")
         # The upgrade says more about versions itself.
         about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer
         components = {host: said[host].get("inspected", {}).get("_states", {}) for host in hosts}
@@ -100,7 +98,7 @@ class ActionModule(BaseAction):
         msg = f"{number_of(len(hosts), 'host')} checked without errors."
         complete = [host for host in hosts if said[host].get("complete")]
         internal = {
-            "_held": held,
+            "_held": {host: release._asdict() for host, release in choice.held.items()},
             # Plays skip the roles of optional components that have nothing to install or remove.
             "_roles": site_roles.running(hosts_by_component(components, WANTED, LEAVING)),
             "_turned_off": list(hosts_by_component(components, LEAVING)),
@@ -108,27 +106,13 @@ class ActionModule(BaseAction):
         return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, **internal}
 
     @staticmethod
-    def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> tuple[Choice, dict[str, dict[str, str]]]:
-        """Return the version of each component: the requested ones, or those that the cluster runs.
-
-        While an upgrade is paused, also the Kubernetes that each host keeps.
-        """
-        wanted, overrides = arguments["kubernetes_version"], arguments["component_versions"]
+    def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> running_versions.Choice:
+        """Return the version of each component: the requested ones, or those that the cluster runs."""
+        if arguments["kubernetes_version"] is None or None in hosts.values():  # nobody asks, or the run ends anyway
+            return running_versions.Choice()
+        wanted = (arguments[name] for name in ("kubernetes_version", "component_versions", "_keep_versions"))
         catalogue = with_checksums(shipped_catalogue(), arguments["checksums"])
-        if wanted is None or None in hosts.values():  # nobody asks, or the run ends here anyway
-            return Choice(), {}
-        running = {name: releases.release_of(facts) for name, facts in hosts.items()}
-        paused = releases.is_paused(running.values())
-        if wanted and not paused:
-            return Choice(component_versions(wanted, overrides, catalogue)), {}
-        left_out = sorted(set(arguments["needed"] or ()) - set(hosts))
-        choice = choose(list(hosts.values()), left_out, overrides, catalogue)
-        if not paused:
-            return choice, {}
-        known = kubernetes_versions(catalogue)
-        versions = {**choice.versions, "kubernetes": releases.served_version(running.values(), known)}
-        held = {name: release._asdict() for name, release in releases.held(running, known).items()}
-        return replace(choice, versions=versions, newer=releases.pause_warning(running.values())), held
+        return running_versions.for_run(running_versions.Request(*wanted), hosts, arguments["needed"] or (), catalogue)
 
     @staticmethod
     def _state_faults(arguments: dict[str, Any], hostvars: Any, recovers: bool) -> tuple[str, ...]:

@@ -65,6 +65,7 @@ HOST = {
     "ports": {"type": "list", "elements": "dict", "options": PORT, "default": []},
     "etcd_members": {"type": "list", "elements": "str", "default": []},
     "etcd_data_dir": {"type": "str", "default": "/var/lib/etcd"},
+    "_etcd_quota_bytes": {"type": "int", "default": 0},
     "network": {"type": "dict", "required": True, "options": NETWORK},
     "kernel_modules": {"type": "list", "elements": "str", "default": []},
     "programs": {"type": "list", "elements": "str", "default": []},

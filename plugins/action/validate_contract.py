@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from datetime import datetime, timezone
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -44,7 +45,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     play_groups,
     zone_warnings,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import facts_without, leaving_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import (
+    facts_without,
+    hosts_in,
+    leaving_faults,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import reservation_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import LOG_FILES, log_server_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.monitoring import monitoring_faults
@@ -155,11 +160,12 @@ class ActionModule(ActionBase):
 
         catalogue, wrong_checksums = _catalogue(own.get("plainkube_artifact_checksums"))
         faults = unrendered + wrong_checksums
-        faults += contract_faults(
+        faults_of = partial(
+            contract_faults,
             specification,
-            Inventory(groups, hosts, set_names, playing),
-            lambda version, overrides: version_faults(version, overrides, catalogue),
+            version_faults=lambda version, overrides: version_faults(version, overrides, catalogue),
         )
+        faults += faults_of(Inventory(groups, hosts, set_names, playing))
         if certificates:
             faults += _certificate_faults(own, hosts, groups, self._values(LOG_FILES, task_vars, hosts, given)[0])
         input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
@@ -173,17 +179,23 @@ class ActionModule(ActionBase):
         warnings += tag_warnings(task_vars["ansible_run_tags"], self._task.tags)
         # The host that runs this task may not belong to the cluster.
         member = min(groups[str(own["plainkube_control_plane_group"])])
-        facts = self._facts(task_vars, Inventory(groups, hosts, set_names), member)
+        facts = self._facts(task_vars, Inventory(groups, hosts, set_names), member, faults_of)
         msg = f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
         return {"changed": False, "warnings": warnings, **facts, "msg": msg}
 
-    def _facts(self, task_vars: Mapping[str, Any], inventory: Inventory, member: str) -> dict[str, Any]:
+    def _facts(
+        self,
+        task_vars: Mapping[str, Any],
+        inventory: Inventory,
+        member: str,
+        faults_of: Callable[[Inventory], list[Fault]],
+    ) -> dict[str, Any]:
         """Return the facts and groups of the cluster. In remove_node.yml, these are without the host that leaves."""
         facts = derived_facts(inventory.hosts[member], inventory.hosts, inventory.groups)
         if "__cluster_leaving" not in task_vars:
             return {**facts, "_groups": play_groups(facts["topology"]["kinds"], inventory.groups)}
-        leaving = str(self._templar.template(task_vars["__cluster_leaving"]))
-        if faults := leaving_faults(inventory, leaving):
+        leaving = hosts_in(str(self._templar.template(task_vars["__cluster_leaving"])))
+        if faults := leaving_faults(inventory, leaving, faults_of):
             raise Faults("The host cannot be removed; nothing was changed.", faults)
         return facts_without(inventory, leaving, facts)
 

@@ -199,6 +199,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_host_io as host
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
@@ -206,11 +207,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     CONNECTION_ARGUMENTS,
     connection_from,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.condition_io import connected_members
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import replace_refusal
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import digest_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import OPEN, RestoreError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import identity
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "kept": {"type": "str", "default": "latest"},
@@ -231,6 +232,12 @@ def compared(snapshot: str, data_dir: str) -> dict[str, Any]:
     return {"snapshot_sha256": digest, "other_snapshot": journal.phase in OPEN and digest != journal.sha256}
 
 
+def peers(params: dict[str, Any]) -> list[str]:
+    """Return the addresses of the members to which this host's member is connected."""
+    tls = Tls(params["ca_cert"], params["client_cert"], params["client_key"])
+    return connected_members(params["peer_port"], params["endpoints"][0], tls)
+
+
 def gather(params: dict[str, Any]) -> dict[str, Any]:
     """Return the state of this host. Raises PlainkubeError."""
     answer = host.standing(params)
@@ -248,7 +255,7 @@ def gather(params: dict[str, Any]) -> dict[str, Any]:
         **compared(params["snapshot"] if params["member"] else "", params["data_dir"]),
         "revision": 0 if answer["running"] else host.revision_of(params["data_dir"]),
         **said,
-        "peers": etcd_peers(params["peer_port"]) if params["member"] and params["peer_port"] else [],
+        "peers": peers(params) if params["member"] and params["peer_port"] else [],
         "identity": identity(text_of),
     }
 

@@ -60,6 +60,17 @@ options:
     elements: str
     default: []
     version_added: 1.0.0
+  _keep_versions:
+    description: Internal. A running cluster keeps its versions, whatever the other options say.
+    type: bool
+    default: false
+    version_added: 1.1.0
+  _left_out:
+    description: Internal. The versions of the hosts of O(needed) that are not in the play.
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.1.0
 attributes:
   check_mode:
     description: Does the same in check mode.

@@ -67,6 +67,11 @@ options:
         description: Data folder of the etcd member.
         type: str
         default: /var/lib/etcd
+      _etcd_quota_bytes:
+        description: Internal. The quota that the inventory sets for etcd, or 0.
+        type: int
+        default: 0
+        version_added: 1.1.0
       network:
         description: The pod network of the cluster.
         type: dict

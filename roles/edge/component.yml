@@ -89,6 +89,7 @@ keepalived:
   kept_for: clients that still use the shared address
   # Up to release 1.0.0, it ran on without its option.
   kept_without: &follows /etc/plainkube/edge/keepalived.follows-option
+  holds_addresses: true
   verify: [edge-address]
   packages: "{{ edge_address_packages }}"
   ports:

@@ -8,7 +8,7 @@ import json
 import threading
 from contextlib import contextmanager, suppress
 
-from faults_lab import api_at, wait_for
+from faults_lab import FOLDER, api_at, wait_for
 from kubernetes import client
 from urllib3.exceptions import HTTPError
 
@@ -28,6 +28,9 @@ dpkg --install 1.deb
 { cat package/DEBIAN/control; echo "Filename: ./2.deb"; stat -c 'Size: %s' 2.deb; } >Packages
 echo "SHA256: $(sha256sum <2.deb | cut -c-64)" >>Packages
 """
+# As a package manager replaces a library that HAProxy uses.
+NEW_LIBRARY = "cd /usr/lib/*-linux-gnu && cp --preserve libssl.so.3 new && mv new libssl.so.3"
+LIBRARY_IN_USE = "for id in $(pidof haproxy); do grep -o 'libssl.*' /proc/$id/maps; done | uniq"
 SOURCES = "rm -f /etc/apt/sources.list.d/*; echo '{}' >/etc/apt/sources.list"
 ANNOTATION = "plainkube.io/drained-for"
 
@@ -114,6 +117,32 @@ def no_write_lost(lab, host, name):
     print(f"{name}: {len(acknowledged)} acknowledged writes")
     assert len(acknowledged) > 10
     assert acknowledged <= {item.metadata.name for item in listed}
+
+
+@contextmanager
+def slow_database(lab, host):
+    """Run a database with two replicas that start slowly. At no time may both be missing."""
+    kubectl, counts, ended = "kubectl --kubeconfig=/etc/kubernetes/admin.conf", [], threading.Event()
+    apps = client.AppsV1Api(api_at(lab, host).api_client)
+
+    def ready():
+        return apps.read_namespaced_stateful_set("db", "slow", _request_timeout=5).status.ready_replicas or 0
+
+    def count():
+        while not ended.wait(1):
+            with suppress(HTTPError, client.ApiException):
+                counts.append(ready())
+
+    lab.ssh(host, f"{kubectl} apply -f -", (FOLDER / "manifests/slow.yml").read_text())
+    wait_for("the database", lambda: ready() == 2, 300)
+    counter = threading.Thread(target=count, daemon=True)
+    counter.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        counter.join()
+    assert (min(counts), ready()) == (1, 2)
 
 
 def members(lab, host):

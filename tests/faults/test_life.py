@@ -24,7 +24,17 @@ from etcd_faults import STORE_ACCESS, backup_store, hashes, names, put, restore
 from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, is_ready, wait_for
 from plainkube_lab import podman
 from plainkube_lab.access import lab_folder
-from procedures import OFFER, SOURCES, cordoned, members, no_write_lost, said
+from procedures import (
+    LIBRARY_IN_USE,
+    NEW_LIBRARY,
+    OFFER,
+    SOURCES,
+    cordoned,
+    members,
+    no_write_lost,
+    said,
+    slow_database,
+)
 
 OLD, NEW = "1.36.7", "1.37.3"
 SHARED, OF_POOL = "10.89.97.100", "10.89.97.101"
@@ -149,9 +159,13 @@ def test_the_list_of_certificates_has_every_host(lab, tmp_path):
 
 def test_kubernetes_is_upgraded_and_the_other_components_follow(lab):
     wanted, password = {"plainkube_kubernetes_version": NEW}, till(lab)[0]
-    with served(lab, "upgrade"):
-        run = lab.converge(extra={**wanted, "upgrade_soak_seconds": 20}, playbook="playbooks/upgrade_cluster.yml")
+    with slow_database(lab, "control-1"), served(lab, "upgrade"):
+        run = lab.converge(
+            extra={**wanted, "upgrade_soak_seconds": 20, "upgrade_batch_size": 2},
+            playbook="playbooks/upgrade_cluster.yml",
+        )
         assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(run)
+        assert "control-2, control-3 (node 5 of 5)" in said(run)
         said(lab.converge(extra=wanted))
     assert {node.status.node_info.kubelet_version for node in nodes(lab)} == {f"v{NEW}"}
     assert cordoned(lab) == {}
@@ -171,14 +185,24 @@ def test_a_rotation_names_an_application_and_does_not_restart_it(lab):
     pages_answer()
 
 
-def test_a_worker_is_maintained(lab):
+def test_both_workers_and_edge_hosts_are_maintained(lab):
     lab.each([*lab.nodes], SOURCES.format(""))
     lab.ssh("worker-1", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
-    with served(lab, "maintenance"):
+    lab.each([*WORKERS, *EDGES], NEW_LIBRARY)
+    with slow_database(lab, "control-1"), served(lab, "maintenance"):
         # A container cannot reboot.
         run = lab.converge("-e", "maintain_reboot=never", playbook="playbooks/maintain_hosts.yml")
     assert "worker-1: drain, install updates" in said(run)
     assert (lab.ssh("worker-1", "dpkg-query --show --showformat='${Version}' drill"), cordoned(lab)) == ("2", {})
+    assert {*lab.each([*WORKERS, *EDGES], LIBRARY_IN_USE).values()} == {"libssl.so.3\n"}
+    lab.ssh("control-1", f"{KUBECTL} delete namespace slow", timeout=180)
+
+
+def test_the_last_working_edge_host_is_not_maintained(lab):
+    lab.ssh("edge-2", "systemctl stop plainkube-edge-address")
+    run = lab.site("--check", "--limit=edge-1", "-e", "maintain_reboot=always", playbook="playbooks/maintain_hosts.yml")
+    lab.ssh("edge-2", "systemctl start plainkube-edge-address")
+    assert (run.code != 0, "Without edge-1, no edge host would answer" in said(run)) == (True, True)
 
 
 def test_the_drift_of_every_record_is_found_and_repaired(lab, tmp_path, monkeypatch):

@@ -5,15 +5,17 @@
 from __future__ import annotations
 
 from faults_lab import api_at
-from procedures import OFFER, RESTARTING, SOURCES, cordoned, members, no_write_lost, said
+from procedures import LIBRARY_IN_USE, NEW_LIBRARY, OFFER, RESTARTING, SOURCES, cordoned, members, no_write_lost, said
 
 
-def test_a_host_is_drained_and_gets_its_update(lab):
+def test_a_host_is_drained_and_gets_its_update_and_uses_it(lab):
     lab.each(["alpha", "gamma"], SOURCES.format(""))
     lab.ssh("beta", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
+    lab.ssh("beta", NEW_LIBRARY)
     # A container cannot reboot. tests/faults/test_maintenance.py does that with a virtual machine.
     run = lab.converge("-e", "maintain_reboot=never", playbook="playbooks/maintain_hosts.yml")
-    assert "beta: drain, install updates" in said(run)
+    assert "beta: drain, install updates, restart " in said(run)
+    assert lab.ssh("beta", LIBRARY_IN_USE) == "libssl.so.3\n"
     assert [task for task in run.changed_tasks("beta") if "Drain" in task]
     assert lab.ssh("beta", "dpkg-query --show --showformat='${Version}' drill") == "2"
     assert cordoned(lab) == {}

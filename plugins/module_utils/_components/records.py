@@ -136,3 +136,9 @@ def lasting_units() -> list[str]:
     """Return the units of all components that must run wherever they are installed."""
     units = [unit for record in records().values() for unit in listed(record, "units")]
     return sorted(unit["name"] for unit in units if unit.get("enabled", True) and unit.get("state") != "stopped")
+
+
+def address_units() -> list[str]:
+    """Return the units that hold addresses which other hosts can take over."""
+    holders = (record for record in records().values() if record.get("holds_addresses"))
+    return sorted(unit["name"] for record in holders for unit in listed(record, "units"))

@@ -1,17 +1,21 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the role etcd has to repair on a member besides its files: expired certificates, and a full database."""
+"""What preflight asks about an etcd member: expired certificates, a full database, and its peers."""
 
 from __future__ import annotations
 
 import contextlib
+import json
 import time
 from pathlib import Path
+from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import ask
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers
 
 CERTIFICATES = "/etc/etcd/pki"
+HEALTH = Tls(f"{CERTIFICATES}/ca.crt", f"{CERTIFICATES}/health.crt", f"{CERTIFICATES}/health.key")
 # A certificate must not expire while the members take their turns.
 MARGIN_SECONDS = 3600
 
@@ -30,3 +34,18 @@ def is_full(metrics_port: int) -> bool:
     with contextlib.suppress(OSError, ValueError):
         return "NOSPACE" in ask(f"http://127.0.0.1:{metrics_port}/health?serializable=true", 2)[1]
     return False
+
+
+def connected_members(peer_port: int, endpoint: str, tls: Tls = HEALTH) -> list[str]:
+    """Return the addresses of the members to which this host's member is connected. endpoint: its client URL.
+
+    The connections to a host that has lost its power linger for a quarter of an hour, also after its removal. So those
+    that the member's own list lacks are left out.
+    """
+    connected = etcd_peers(peer_port)
+    with contextlib.suppress(OSError, ValueError, KeyError):
+        if connected:
+            _status, body = ask(f"{endpoint}/v3/cluster/member/list", 2, tls, "{}")
+            listed = {urlsplit(url).hostname for member in json.loads(body)["members"] for url in member["peerURLs"]}
+            return [address for address in connected if address in listed]
+    return connected

@@ -70,6 +70,8 @@ def etcd_data(path: str) -> dict[str, Any]:
         "unmounted": missing_mount(str(Path(path).resolve()), text_of(FSTAB), text_of(MOUNTS)) if path else "",
         "log": bool(path) and Path(log_directory(unit, path)).exists(),
         "database": bool(path) and database,
+        "_database_bytes": (snap / "db").stat().st_size if path and database else 0,
+        "_quota_bytes": int(quota[1]) if (quota := re.search(r"--quota-backend-bytes=(\d+)", unit)) else 0,
         "version_2": bool(path)
         and not database
         and (snap.exists() or Path(path, "member", "wal").exists() or old_root),

@@ -8,13 +8,19 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import Object, is_ready
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
+    Object,
+    how_to_accept,
+    is_ready,
+)
 
 # On a node that we have cordoned, so that we never uncordon one that somebody else has. Its value says what for.
 ANNOTATION = "plainkube.io/drained-for"
 SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 # The pods that a killed smoke test has left.
 OWN_NAMESPACES = ("plainkube-verify*",)
+# The storage provisioner starts pods without a controller there, to create or delete a volume.
+STORAGE_NAMESPACE = "plainkube-storage"
 
 
 def title(thing: Object) -> str:
@@ -32,9 +38,35 @@ def is_leaving(pod: Object) -> bool:
     return "deletionTimestamp" in pod["metadata"]
 
 
+def serves(pod: Object) -> bool:
+    """Return whether a pod is ready, and is not being deleted."""
+    return is_ready(pod) and not is_leaving(pod)
+
+
+def has_ended(pod: Object) -> bool:
+    """Return whether all containers of a pod have ended for good."""
+    return pod["status"].get("phase") in ("Succeeded", "Failed")
+
+
+def is_storage_helper(pod: Object) -> bool:
+    """Return whether a pod works on a local volume. It ends by itself within seconds."""
+    return pod["metadata"]["namespace"] == STORAGE_NAMESPACE and not owner_of(pod)
+
+
 def is_marked(node: Object) -> bool:
     """Return whether a drain of ours has cordoned a node."""
     return ANNOTATION in node["metadata"].get("annotations", {})
+
+
+def is_unsettled(node: Object) -> bool:
+    """Return whether a node would take pods again if a killed run had not left it cordoned."""
+    return is_marked(node) and is_ready(node) and not is_reserved(node)
+
+
+def is_reserved(node: Object) -> bool:
+    """Return whether a node has a taint that keeps ordinary pods away, and that does not come from its condition."""
+    taints = (taint for taint in node["spec"].get("taints") or () if taint["effect"] != "PreferNoSchedule")
+    return any(not taint.get("key", "").startswith("node.kubernetes.io/") for taint in taints)
 
 
 def takes_pods(node: Object) -> bool:
@@ -46,7 +78,7 @@ def takes_pods(node: Object) -> bool:
 
 def drainable(names: Iterable[str], nodes: Mapping[str, Object]) -> list[str]:
     """Return those of these nodes whose pods have another node to go to."""
-    room = {name for name, node in nodes.items() if takes_pods(node) or is_marked(node)}
+    room = {name for name, node in nodes.items() if takes_pods(node) or is_unsettled(node)}
     return [name for name in names if name in nodes and room - {name}]
 
 
@@ -56,12 +88,13 @@ def to_evict(pods: Iterable[Object], nodes: Collection[str]) -> list[Object]:
         pod
         for pod in pods
         if pod["spec"].get("nodeName") in nodes
-        and pod["status"].get("phase") not in ("Succeeded", "Failed")
+        and not (has_ended(pod) or is_storage_helper(pod))
         and owner_of(pod).get("kind") not in ("DaemonSet", "Node")
     ]
 
 
-def _may_go(namespace: str, discard: Sequence[str]) -> bool:
+def may_go(namespace: str, discard: Sequence[str]) -> bool:
+    """Return whether a drain may lose pods and data of a namespace. discard: the patterns of the operator."""
     return any(fnmatchcase(namespace, pattern) for pattern in (*OWN_NAMESPACES, *discard))
 
 
@@ -75,7 +108,7 @@ def losses(pods: Iterable[Object], discard: Sequence[str]) -> list[str]:
     for pod in pods:
         metadata = pod["metadata"]
         accepted = metadata.get("annotations", {}).get(SAFE_TO_EVICT) == "true"
-        if accepted or is_leaving(pod) or _may_go(metadata["namespace"], discard):
+        if accepted or is_leaving(pod) or may_go(metadata["namespace"], discard):
             continue
         where, advice = f"{title(pod)} on {pod['spec']['nodeName']}", _advice(metadata["namespace"])
         if not owner_of(pod):
@@ -85,15 +118,40 @@ def losses(pods: Iterable[Object], discard: Sequence[str]) -> list[str]:
     return found
 
 
-def stranded_volumes(volumes: Iterable[Object], node: str, discard: Sequence[str]) -> list[str]:
-    """Return the PersistentVolumes in use that only this node can mount."""
-    found = []
+def _claims(pods: Iterable[Object], kind: str) -> set[tuple[str, str]]:
+    """Return namespace and name of the claims behind these pods' volumes of one kind."""
+    return {
+        (pod["metadata"]["namespace"], volume[kind].get("claimName") or f"{pod['metadata']['name']}-{volume['name']}")
+        for pod in pods
+        for volume in pod["spec"].get("volumes", ())
+        if kind in volume
+    }
+
+
+def _claim_of(volume: Object) -> tuple[str, str]:
+    claim = volume["spec"].get("claimRef", {})
+    return claim.get("namespace", ""), claim.get("name", "")
+
+
+def still_attached(attachments: Iterable[Object], volumes: Iterable[Object], staying: Sequence[Object]) -> list[str]:
+    """Return the PersistentVolumes of these attachments that none of the pods that stay on their node uses."""
+    in_use = _claims(staying, "persistentVolumeClaim") | _claims(staying, "ephemeral")
+    attached = {one["spec"]["source"].get("persistentVolumeName") for one in attachments}
+    return sorted(attached & {volume["metadata"]["name"] for volume in volumes if _claim_of(volume) not in in_use})
+
+
+def stranded_volumes(
+    volumes: Iterable[Object], node: str, discard: Sequence[str], pods: Iterable[Object] = ()
+) -> list[str]:
+    """Return the PersistentVolumes in use that only this node can mount. The ephemeral ones of pods go anyway."""
+    found, ephemeral = [], _claims(pods, "ephemeral")
     for volume in volumes:
         claim = volume["spec"].get("claimRef")
         terms = volume["spec"].get("nodeAffinity", {}).get("required", {}).get("nodeSelectorTerms", ())
         rules = [rule for term in terms for rule in (*term.get("matchExpressions", ()), *term.get("matchFields", ()))]
         only_here = any(rule["operator"] == "In" and rule["values"] == [node] for rule in rules)
-        if only_here and volume["status"].get("phase") == "Bound" and not _may_go(claim["namespace"], discard):
+        lasts = volume["status"].get("phase") == "Bound" and _claim_of(volume) not in ephemeral
+        if only_here and lasts and not may_go(claim["namespace"], discard):
             found.append(
                 f"The claim {claim['namespace']}/{claim['name']} has local data on {node}, which no other node can "
                 f"mount. {_advice(claim['namespace'])}"
@@ -110,35 +168,48 @@ def budgets_of(pod: Object, budgets: Iterable[Object]) -> list[Object]:
     return [budget for budget in near if selects(budget["spec"].get("selector"), labels)]
 
 
-def budget_refusal(budgets: Sequence[Object]) -> str:
-    """Return why a pod with these budgets can never be evicted, or an empty string."""
-    if len(budgets) > 1:
-        names = " and ".join(sorted(map(title, budgets)))
-        return f"The PodDisruptionBudgets {names} select the same pods, which the API then never evicts. Delete one."
-    status = budgets[0].get("status", {}) if budgets else {}
+def overlap_refusal(budgets: Sequence[Object]) -> str:
+    """Return why the API never evicts a pod with these budgets, or an empty string."""
+    if len(budgets) < 2:
+        return ""
+    names = " and ".join(sorted(map(title, budgets)))
+    return f"The PodDisruptionBudgets {names} select the same pods, which the API then never evicts. Delete one."
+
+
+def budget_refusal(budget: Object) -> str:
+    """Return why a budget allows no eviction as it is, or an empty string. An operator may still change its pods."""
+    status = budget.get("status", {})
     if 0 < status.get("expectedPods", 0) <= status.get("desiredHealthy", 0):
         return (
-            f"The PodDisruptionBudget {title(budgets[0])} needs all of its {status['expectedPods']} pods, so it never "
-            "allows an eviction. Add a replica, or allow one unavailable pod."
+            f"The PodDisruptionBudget {title(budget)} needs all of its {status['expectedPods']} pods, so it allows no "
+            "eviction. Add a replica, or allow one unavailable pod. Some database operators move the pod by themselves "
+            f"once its node is cordoned. {how_to_accept('budgets')}"
         )
     return ""
 
 
-def next_evictions(leaving: Sequence[Object], pods: Sequence[Object]) -> list[Object]:
-    """Return the pods to evict now: not yet the last ready replica of a workload that has others on their way.
+def next_evictions(
+    leaving: Sequence[Object], pods: Sequence[Object], replicated: Collection[str] = (), patient: bool = True
+) -> list[Object]:
+    """Return the pods to evict now: not yet the last ready replica of a workload that should have others.
 
     So a replicated workload without a budget keeps serving too. pods: all in the namespaces of those that leave.
+    replicated: the UIDs of workloads that had several ready pods. patient: also wait for replicas that were not ready.
     """
     replicas: dict[str, list[Object]] = {}
     for pod in pods:
-        if pod["status"].get("phase") not in ("Succeeded", "Failed"):
+        if not has_ended(pod):
             replicas.setdefault(owner_of(pod).get("uid") or pod["metadata"]["uid"], []).append(pod)
     chosen: dict[str, Object] = {}
     for pod in (pod for pod in leaving if not is_leaving(pod)):
         own = pod["metadata"]["uid"]
-        others = [one for one in replicas[owner_of(pod).get("uid") or own] if one["metadata"]["uid"] != own]
-        stay = [one for one in others if is_ready(one) and not is_leaving(one) and one["metadata"]["uid"] not in chosen]
-        if stay or not is_ready(pod) or all(map(_has_no_node, others)):
+        workload = owner_of(pod).get("uid") or own
+        others = [one for one in replicas[workload] if one["metadata"]["uid"] != own]
+        stay = [one for one in others if serves(one) and one["metadata"]["uid"] not in chosen]
+        # Replacements that wait for this very node cannot start before its drain is over.
+        is_hopeless = bool(others) and all(map(_has_no_node, others))
+        waits = (workload in replicated or (patient and bool(others))) and not is_hopeless
+        if stay or not is_ready(pod) or not waits:
             chosen[own] = pod
     return list(chosen.values())
 

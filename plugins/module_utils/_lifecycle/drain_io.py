@@ -5,25 +5,31 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts, wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, workloads_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
     Object,
     blocking_webhooks,
+    how_to_accept,
     is_ready,
 )
 
 # It owns only the cordon and its annotation, so applying nothing takes both away.
-FIELD_MANAGER = "plainkube-drain"
+FIELD_MANAGER = workloads_io.FIELD_MANAGER
 PAUSE_SECONDS = 1.0
-# How long a budget that refuses now may take to recover, and how long the last ready replica waits for another.
+# How long a budget that refuses now may take to recover, and how long a ready replica waits for one that never was.
 PATIENCE_SECONDS = 60.0
+# In characters.
+LONGEST_WAIT = 800
 WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations"
+ATTACHMENTS = "/apis/storage.k8s.io/v1/volumeattachments"
+# Tells Kubernetes that a host is off, so that it detaches the volumes at once instead of after six minutes.
+OUT_OF_SERVICE = {"key": "node.kubernetes.io/out-of-service", "value": "nodeshutdown", "effect": "NoExecute"}
 
 
 def read_nodes(api: Api) -> dict[str, Object]:
@@ -31,13 +37,20 @@ def read_nodes(api: Api) -> dict[str, Object]:
     return {node["metadata"]["name"]: node for node in api.list(RESOURCES["Node"].path())}
 
 
-def webhook_refusals(api: Api) -> list[str]:
-    """Return the webhooks that would block."""
+def webhook_refusals(api: Api, accepted: Collection[str] = ()) -> list[str]:
+    """Return the webhooks that would block. accepted: the risks that the operator takes."""
+    if "webhooks" in accepted or _awaits_release(api):
+        return []
     found = [item for kind in ("validating", "mutating") for item in api.list(WEBHOOKS.format(kind))]
     return blocking_webhooks(found, api.list(RESOURCES["EndpointSlice"].path())) if found else []
 
 
-def refusals(api: Api, names: Sequence[str], discard: Sequence[str]) -> list[str]:
+def _awaits_release(api: Api) -> bool:
+    """Return whether a killed run has left a node cordoned. That may be why pods are missing, until a run goes on."""
+    return any(drain.is_marked(node) and is_ready(node) for node in read_nodes(api).values())
+
+
+def refusals(api: Api, names: Sequence[str], discard: Sequence[str], accepted: Collection[str] = ()) -> list[str]:
     """Return everything that stands in the way of draining these nodes. Changes nothing."""
     if not names:
         return []
@@ -48,12 +61,14 @@ def refusals(api: Api, names: Sequence[str], discard: Sequence[str]) -> list[str
     samples = {}
     for pod in sorted(pods, key=is_ready, reverse=True):
         own = drain.budgets_of(pod, budgets)
-        if never := drain.budget_refusal(own):
-            found.append(never)
-        elif own:
-            samples[drain.title(own[0])] = pod
-    # A node that a killed run has left cordoned may be why a budget refuses, and only a run releases it.
-    if not any(map(drain.is_marked, read_nodes(api).values())):
+        if overlap := drain.overlap_refusal(own):
+            found.append(overlap)
+        elif own and "budgets" not in accepted:
+            if never := drain.budget_refusal(own[0]):
+                found.append(never)
+            else:
+                samples[drain.title(own[0])] = pod
+    if not _awaits_release(api):
         found += wait_for(lambda: _refused_now(api, samples), 0 if found else PATIENCE_SECONDS, 2 * PAUSE_SECONDS)
     return list(dict.fromkeys(found))
 
@@ -61,7 +76,7 @@ def refusals(api: Api, names: Sequence[str], discard: Sequence[str]) -> list[str
 def _refused_now(api: Api, samples: dict[str, Object]) -> list[str]:
     return [
         f"The PodDisruptionBudget {budget} does not allow the eviction of {drain.title(pod)} now ({said}). Repair its "
-        "pods that are not ready, or set unhealthyPodEvictionPolicy: AlwaysAllow."
+        f"pods that are not ready, or set unhealthyPodEvictionPolicy: AlwaysAllow. {how_to_accept('budgets')}"
         for budget, pod in sorted(samples.items())
         if (said := evict(api, pod, dry_run=True))
     ]
@@ -120,45 +135,79 @@ def empty(
         if not node["spec"].get("unschedulable"):
             _apply(api, node, {"annotations": {drain.ANNOTATION: reason}}, {"unschedulable": True})
     # A kubelet that does not report never confirms that a pod has ended.
-    confirming = {name for name, node in nodes.items() if is_ready(node)}
+    confirming = [name for name, node in nodes.items() if is_ready(node)]
+    first = drain.to_evict(_pods_on(api, list(nodes)), nodes)
+    # Pods may have arrived since the plan.
+    if lost := drain.losses(first, discard):
+        raise PlainkubeError(" ".join(lost))
+    # Only these, as with kubectl: the replacement of a pod that tolerates all taints may return to its node.
+    uids = {pod["metadata"]["uid"] for pod in first}
     evicted: list[str] = []
     progress, last = time.monotonic(), ""
     for _last in attempts(seconds, PAUSE_SECONDS):
         meanwhile()
-        here = drain.to_evict(_pods_on(api, list(nodes)), nodes)
-        here = [pod for pod in here if not drain.is_leaving(pod) or pod["spec"]["nodeName"] in confirming]
-        if not here:
-            return evicted
-        # Pods may have arrived since the plan.
-        if lost := drain.losses(here, discard):
-            raise PlainkubeError(" ".join(lost))
+        pods = [pod for pod in _pods_on(api, list(nodes)) if not drain.has_ended(pod)]
+        here = [pod for pod in pods if pod["metadata"]["uid"] in uids and not drain.is_leaving(pod)]
         done, waits = _evict_some(api, here, patient=time.monotonic() - progress < PATIENCE_SECONDS)
         evicted += done
         progress = time.monotonic() if done else progress
-        if waits != last:
-            say(f"{', '.join(nodes)}: waiting for {waits}")
-            last = waits
+        ending = [pod for pod in pods if pod["metadata"]["uid"] in uids or drain.is_storage_helper(pod)]
+        ending = [pod for pod in ending if pod["spec"]["nodeName"] in confirming]
+        waits = waits or [f"the end of {drain.title(pod)}" for pod in ending] or _attached(api, confirming, pods)
+        if not waits:
+            return evicted
+        if shortened(", ".join(waits), LONGEST_WAIT) != last:
+            last = shortened(", ".join(waits), LONGEST_WAIT)
+            say(f"{', '.join(nodes)}: waiting for {last}")
     raise PlainkubeError(
         f"The drain of {', '.join(nodes)} has not ended within {seconds:g} s. It waited for {last}. Fix that, or raise "
         "plainkube_drain_seconds."
     )
 
 
+def give_up(api: Api, name: str, seconds: float) -> list[str]:
+    """Free the pods and volumes of a node whose host is off. Return what is still attached after the given time."""
+    path = RESOURCES["Node"].path(name=name)
+    for is_last in attempts(seconds, PAUSE_SECONDS):
+        node = api.get(path)
+        if not node or any(taint["key"] == OUT_OF_SERVICE["key"] for taint in node["spec"].get("taints") or ()):
+            break
+        # Controllers change taints too, and the whole list has one owner.
+        spec = {**node["spec"], "taints": [*(node["spec"].get("taints") or ()), OUT_OF_SERVICE]}
+        status, answer = api.ask("update", path, {**node, "spec": spec})
+        if status != 200 and (is_last or status not in (404, 409)):
+            raise PlainkubeError(f"The node {name} cannot be marked as out of service: {answer.get('message')}")
+    for pod in _pods_on(api, [name]):
+        options = {"gracePeriodSeconds": 0, "preconditions": {"uid": pod["metadata"]["uid"]}}
+        api.ask("delete", RESOURCES["Pod"].path(pod["metadata"]["namespace"], pod["metadata"]["name"]), options)
+    return wait_for(lambda: _attached(api, [name], []), seconds, PAUSE_SECONDS)
+
+
+def _attached(api: Api, names: Sequence[str], staying: Sequence[Object]) -> list[str]:
+    attachments = [one for one in api.list(ATTACHMENTS) if one["spec"]["nodeName"] in names]
+    volumes = api.list(RESOURCES["PersistentVolume"].path()) if attachments else ()
+    return [f"the volume {name} to detach" for name in drain.still_attached(attachments, volumes, staying)]
+
+
 def _pods_on(api: Api, names: Sequence[str]) -> list[Object]:
     return [pod for name in names for pod in api.list(RESOURCES["Pod"].path(), fieldSelector=f"spec.nodeName={name}")]
 
 
-def _evict_some(api: Api, here: Sequence[Object], patient: bool) -> tuple[list[str], str]:
-    """Evict the pods whose turn it is. Return these, and what the drain waits for."""
-    namespaces = {pod["metadata"]["namespace"] for pod in here if not drain.is_leaving(pod)}
+def _evict_some(api: Api, here: Sequence[Object], patient: bool) -> tuple[list[str], list[str]]:
+    """Evict the pods whose turn it is. Return these, and what the others wait for."""
+    if not here:
+        return [], []
+    namespaces = {pod["metadata"]["namespace"] for pod in here}
     pods = [pod for namespace in sorted(namespaces) for pod in api.list(RESOURCES["Pod"].path(namespace))]
     # The later list counts.
     uids = {pod["metadata"]["uid"] for pod in here}
-    still = [pod for pod in pods if pod["metadata"]["uid"] in uids and not drain.is_leaving(pod)]
-    staying = drain.to_evict(still, {pod["spec"]["nodeName"] for pod in here})
-    answers = {
-        drain.title(pod): evict(api, pod) for pod in (drain.next_evictions(staying, pods) if patient else staying)
-    }
+    staying = [
+        pod for pod in pods if pod["metadata"]["uid"] in uids and not (drain.is_leaving(pod) or drain.has_ended(pod))
+    ]
+    chosen = drain.next_evictions(staying, pods, workloads_io.replicated(api), patient)
+    answers = {drain.title(pod): evict(api, pod) for pod in chosen}
     waits = [f"{name} ({said})" for name, said in answers.items() if said]
-    waits += [f"another ready replica of {drain.title(pod)}" for pod in staying if drain.title(pod) not in answers]
-    return [name for name, said in answers.items() if not said], shortened(", ".join(waits)) or "evicted pods to end"
+    for pod in (pod for pod in staying if drain.title(pod) not in answers):
+        why = workloads_io.trouble(api, pod["metadata"]["namespace"], drain.owner_of(pod)["uid"], pods)
+        waits.append(f"another ready replica of {drain.title(pod)} ({why})")
+    return [name for name, said in answers.items() if not said], waits

@@ -47,6 +47,13 @@ def newest_snapshot(folder: str) -> str:
     return max(map(str, Path(folder).glob("etcd-*.db")), default="")
 
 
+def replaced_version(program: str) -> str:
+    """Return the version of a program that is kept beside the one in use, or an empty string."""
+    in_use = Path("/usr/local/bin", program).resolve().parent
+    kept = [folder for folder in Path(ROOT, program).glob("[0-9]*") if folder != in_use]
+    return max(kept, key=lambda folder: folder.stat().st_mtime).name if kept else ""
+
+
 def api_server(url: str) -> dict[str, Any]:
     """Return why this host's API server is not ready, and the lines of its metrics about deprecated APIs."""
     tls = Tls(f"{PKI}/ca.crt", f"{PKI}/admin.crt", f"{PKI}/admin.key")

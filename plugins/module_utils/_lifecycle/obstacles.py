@@ -18,6 +18,11 @@ def is_ready(thing: Object) -> bool:
     return any(entry["type"] == "Ready" and entry["status"] == "True" for entry in conditions)
 
 
+def how_to_accept(risk: str) -> str:
+    """Return how to go on despite a refusal."""
+    return f'To go on anyway, add -e \'{{"plainkube_accept_risks": ["{risk}"]}}\'.'
+
+
 def blocking_webhooks(configurations: Iterable[Object], slices: Iterable[Object]) -> list[str]:
     """Return the webhooks that refuse requests because nothing answers them. slices: all EndpointSlices."""
     served = {
@@ -28,7 +33,7 @@ def blocking_webhooks(configurations: Iterable[Object], slices: Iterable[Object]
     return [
         f"The webhook {hook['name']} of {configuration['metadata']['name']} fails closed, and its Service "
         f"{service['namespace']}/{service['name']} has no ready endpoint. It could block evictions and new pods. "
-        "Repair it, or delete the configuration."
+        f"Repair it, or delete the configuration. {how_to_accept('webhooks')}"
         for configuration in configurations
         for hook in configuration.get("webhooks") or ()
         for service in [hook["clientConfig"].get("service")]

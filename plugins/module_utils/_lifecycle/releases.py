@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 
@@ -55,10 +55,12 @@ def release_of(facts: Mapping[str, Any]) -> Release:
     return Release(control_plane, emulated if control_plane and emulated != minor(control_plane) else "", node)
 
 
-def is_paused(releases: Iterable[Release]) -> bool:
-    """Return whether an upgrade to another minor release has begun and is not finished."""
-    parts = (part for release in releases for part in release if part)
-    return len({minor(part) for part in parts}) > 1
+def is_paused(releases: Iterable[Release], patch_upgrades: Collection[str] = ()) -> bool:
+    """Return whether an upgrade has begun and is not finished. patch_upgrades: the targets that hosts have noted."""
+    listed = list(releases)
+    versions = {version for release in listed for version in (release.control_plane, release.node) if version}
+    minors = {minor(part) for release in listed for part in release if part}
+    return len(minors) > 1 or (len(versions) > 1 and not versions.isdisjoint(patch_upgrades))
 
 
 def served_version(releases: Iterable[Release], known: Sequence[str]) -> str:

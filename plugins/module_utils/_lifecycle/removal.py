@@ -7,9 +7,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import sparing
+
 # In their order, with what they do. The role remove_node carries them out, and site.yml the last one.
 STAGES = {
-    "drain": "drain the node",
+    "drain": "drain the node, and wait until its pods run elsewhere",
+    "addresses": "hand its shared addresses over to the other edge hosts",
     "member": "remove it from etcd's member list",
     "kubelet": "stop its kubelet, which would register again",
     "node": "delete its Node object",
@@ -31,12 +34,14 @@ class Leaving(NamedTuple):
     has_node: bool
     node_is_ready: bool
     member: Mapping[str, Any]
+    is_edge: bool = False
 
 
 def stages(host: Leaving) -> list[str]:
     """Return the stages that are left. A reset and site.yml change nothing where they are done."""
     needed = {
         "drain": host.answers and host.has_node,
+        "addresses": host.answers and host.is_edge,
         "member": bool(host.member),
         "kubelet": host.answers and host.has_node,
         "node": host.has_node,
@@ -46,8 +51,17 @@ def stages(host: Leaving) -> list[str]:
     return [name for name in STAGES if needed[name]]
 
 
-def refusals(host: Leaving, members: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Return why the host must not be removed now. members: all of etcd's, as etcd_info returns them."""
+def refusals(hosts: Sequence[Leaving], members: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return why these hosts must not be removed now. members: all of etcd's, as etcd_info returns them."""
+    found = [refusal for host in hosts for refusal in _doubts(host)]
+    if len(hosts) > 1 and (living := [host.name for host in hosts if host.answers]):
+        found.append(f"Only lost hosts can be removed together. Remove {' and '.join(living)} in a run of its own.")
+    names = [host.member["name"] for host in hosts if host.member]
+    return found + sparing.refusals(names, [sparing.of_etcd(members)], for_good=True)
+
+
+def _doubts(host: Leaving) -> list[str]:
+    """Return why a host that does not answer may still be at work."""
     found = []
     signs = [
         *(["its Node is Ready"] if host.node_is_ready else []),
@@ -63,18 +77,16 @@ def refusals(host: Leaving, members: Sequence[Mapping[str, Any]]) -> list[str]:
             f"{host.name} does not answer. If it is powered off for good, add -e remove_node_lost=true. Its pods then "
             "start elsewhere, with their volumes."
         )
-    stay = [member for member in members if member != host.member and not member["learner"]]
-    down = [member["name"] for member in stay if not member["healthy"]]
-    if host.member and not host.member["learner"] and len(stay) - len(down) <= len(stay) // 2:
-        found.append(f"etcd would lose its quorum without {host.name}. Repair {', '.join(down)} first.")
     return found
 
 
-def outcome(host: Leaving, left: Sequence[Mapping[str, Any]]) -> str:
+def outcome(hosts: Sequence[Leaving], left: Sequence[Mapping[str, Any]]) -> str:
     """Return what a run says at its end. left: the other members of etcd."""
-    words = [f"{host.name} is no longer part of the cluster. Delete it from the inventory, or site.yml adds it again."]
-    if not host.answers:
-        words.append("It still has its keys and data: erase its disks before it starts again.")
+    words = []
+    for host in hosts:
+        words.append(f"{host.name} is no longer part of the cluster.")
+        words.append("Delete it from the inventory, or site.yml adds it again.")
+        words += [] if host.answers else ["It still has its keys and data: erase its disks before it starts again."]
     if len(left) % 2 == 0:
         words.append(f"etcd has {len(left)} members now: add a host, or remove another one.")
     return " ".join(words)

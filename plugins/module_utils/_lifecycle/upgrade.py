@@ -7,7 +7,7 @@ There is no journal: the stage follows from what the hosts run. The role upgrade
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -36,11 +36,15 @@ NODE_SKEW = 3
 
 
 class Request(NamedTuple):
-    """What the operator asks for. Without a target, a paused upgrade goes on. With roll_back, nothing ever does."""
+    """What the operator asks for. Without a target, a paused upgrade goes on. With roll_back, nothing ever does.
+
+    replaced: the version that the control plane ran before its present one, if that is known.
+    """
 
     target: str = ""
     stop_after: str = "nodes"
     roll_back: bool = False
+    replaced: str = ""
 
 
 class Host(NamedTuple):
@@ -63,7 +67,8 @@ class Plan:
     """What a run does, or why it must not start.
 
     former: the version to which a failure takes the control plane back, empty if that is no longer possible.
-    later: the stages that are left after this run.
+    later: the stages that are left after this run. done: those that earlier runs have finished.
+    is_patch: some hosts get another patch release, and none another minor release.
     """
 
     target: str = ""
@@ -71,6 +76,8 @@ class Plan:
     stages: dict[str, Stage] = field(default_factory=dict)
     later: list[str] = field(default_factory=list)
     refusals: list[str] = field(default_factory=list)
+    done: list[str] = field(default_factory=list)
+    is_patch: bool = False
 
     @property
     def nodes(self) -> list[str]:
@@ -98,15 +105,31 @@ def plan(request: Request, hosts: Mapping[str, Host], known: Sequence[str], snap
         return _way_back(request, target, masters, snapshot)
     if refusal := _step_refusal(served, installed, target, known):
         return Plan(target, refusals=[refusal])
-    if request.roll_back and (others := {part for release in releases for part in release if part} - {target}):
-        is_patch = all(minor(version) == minor(target) for version in others)
+    others = {part for release in releases for part in release if part} - {target}
+    is_patch = bool(others) and all(minor(version) == minor(target) for version in others)
+    has_finished = bool(snapshot and request.replaced) and minors_between(request.replaced, target) > 0
+    if request.roll_back and (others or has_finished):
         return Plan(target, refusals=[PATCH_BACK if is_patch else closed(installed, snapshot)])
     former = _former(target, served, list(masters.values()))
     emulated = minor(served) if minor(served) != minor(target) else ""
     stages = _forward(target, former, emulated, list(masters), hosts)
     allowed = list(STAGES)[: list(STAGES).index(request.stop_after) + 1]
     later = [name for name in stages if name not in allowed and (name != "finalize" or emulated)]
-    return Plan(target, former, {name: stage for name, stage in stages.items() if name in allowed}, later)
+    chosen = {name: stage for name, stage in stages.items() if name in allowed}
+    return Plan(target, former, chosen, later, done=_done(target, former, masters.values(), stages), is_patch=is_patch)
+
+
+def _done(target: str, former: str, masters: Collection[Release], left: Collection[str]) -> list[str]:
+    """Return the stages that earlier runs have finished, if nodes are still waiting. A soak leaves no trace."""
+    running = [release.control_plane == target for release in masters]
+    found = {
+        "snapshot": any(running),
+        "control_plane": all(running),
+        "soak": not former,
+        "finalize": not former and all(release.serves == minor(target) for release in masters),
+        "canary": "canary" not in left,
+    }
+    return [name for name, is_done in found.items() if is_done] if {"canary", "nodes"} & set(left) else []
 
 
 def _step_refusal(served: str, installed: str, target: str, known: Sequence[str]) -> str:

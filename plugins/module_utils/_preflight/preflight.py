@@ -32,12 +32,15 @@ class Report:
 
 
 def evaluate(
-    hosts: Mapping[str, Facts | None], left_out: Iterable[str] = (), inventory: Iterable[str] | None = None
+    hosts: Mapping[str, Facts | None],
+    left_out: Iterable[str] = (),
+    inventory: Iterable[str] | None = None,
+    outside: Mapping[str, Facts] | None = None,
 ) -> Report:
     """Return everything that would fail later. A host without facts did not answer, which is a fault.
 
     left_out: unreachable hosts that the others do not depend on. inventory: all hosts of the cluster, also those that
-    are not in this run.
+    are not in this run. outside: the versions of such hosts.
     """
     report = Report()
     for name in left_out:
@@ -52,7 +55,7 @@ def evaluate(
         report.faults += [Finding(name, *words) for words in _name_words(name)]
         report.warnings += [Finding(name, *words) for check in WARNING_CHECKS for words in check(facts)]
     answering = {name: facts for name, facts in hosts.items() if facts is not None}
-    report.faults += _another_minor(answering)
+    report.faults += _another_minor(answering, outside or {})
     for check in SHARED_FAULT_CHECKS:
         report.faults += _together(answering, check)
     report.warnings += _together(answering, distributions.untested)
@@ -193,6 +196,16 @@ def _etcd_data(facts: Facts) -> Iterator[Words]:
         yield problem, data["open_restore"]
 
 
+def _etcd_quota(facts: Facts) -> Iterator[Words]:
+    """The check after a restart tolerates a full database, so that a larger quota can cure one."""
+    data, wanted = facts["etcd_data"], facts["asked"].get("_etcd_quota_bytes", 0)
+    if 0 < wanted < data.get("_quota_bytes", 0) and wanted <= data["_database_bytes"]:
+        problem = (
+            f"etcd_quota_bytes is {wanted}, but the database has {data['_database_bytes']}: every write would fail"
+        )
+        yield problem, "Raise it, or shrink the database with playbooks/defragment_etcd.yml first."
+
+
 def _remnants(facts: Facts) -> Iterator[Words]:
     by_installer: dict[str, list[str]] = {}
     for remnant in facts["remnants"]:
@@ -253,6 +266,7 @@ FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _address,
     _packages,
     _etcd_data,
+    _etcd_quota,
     _remnants,
     _networks,
     _node_dns,
@@ -370,17 +384,19 @@ NETWORK_VARIABLES = {
 }
 
 
-def _another_minor(hosts: Mapping[str, Facts]) -> Iterator[Finding]:
+def _another_minor(hosts: Mapping[str, Facts], outside: Mapping[str, Facts]) -> Iterator[Finding]:
     """A minor release needs more than new binaries. While an upgrade is paused, either version holds it."""
     running = [
         version
-        for facts in hosts.values()
+        for facts in (*hosts.values(), *outside.values())
         for version in (facts["kubernetes_version"], facts.get("versions", {}).get("kubernetes", ""))
     ]
     minors = {_numbers(version) for version in running}
 
     def check(facts: Facts) -> Iterator[Words]:
-        installed, wanted = facts["kubernetes_version"], facts["asked"]["kubernetes_version"]
+        # A new host joins the release of the others.
+        elsewhere = next(filter(None, (other["kubernetes_version"] for other in outside.values())), "")
+        installed, wanted = facts["kubernetes_version"] or elsewhere, facts["asked"]["kubernetes_version"]
         if installed and wanted and _numbers(wanted) not in minors:
             upgrade = (
                 ", or upgrade with playbooks/upgrade_cluster.yml" if _numbers(wanted) > _numbers(installed) else ""

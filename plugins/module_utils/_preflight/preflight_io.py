@@ -35,11 +35,16 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
     sysctls,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers, listeners
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import listeners
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.system_io import (
     control_groups,
     kernel_module_states,
     system_facts,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.versions_io import (
+    api_server_argument,
+    version_behind,
+    versions,
 )
 
 RESOLVE_SECONDS = 5.0
@@ -215,34 +220,6 @@ def present_network(foreign: list[str]) -> dict[str, str]:
     )
 
 
-def version_behind(link: str) -> str:
-    """Return the version to which the link of an installed artifact points, or an empty string."""
-    path = Path(link)
-    return path.readlink().parent.name if path.is_symlink() else ""
-
-
-def installed_version(*programs: str) -> str:
-    """Return the version of the first installed program, "unknown" if it is not ours, or an empty string."""
-    links = (Path("/usr/local/bin", program) for program in programs)
-    return next((version_behind(str(link)) or "unknown" for link in links if os.path.lexists(link)), "")
-
-
-def api_server_argument(name: str) -> str:
-    """Return the value of an argument of the running API server, or an empty string."""
-    for path in sorted(Path("/proc").glob("[0-9]*/cmdline")):
-        program, *arguments = text_of(str(path)).split("\0")
-        if program == "/usr/local/bin/kube-apiserver":
-            given = (word.partition("=") for word in arguments)
-            return next((value for flag, _equals, value in given if flag == f"--{name}"), "")
-    return ""
-
-
-def emulated_version() -> str:
-    """Return the minor release that the API server emulates: by its unit or, after a killed run, by its process."""
-    found = re.search(r"--emulated-version=([0-9.]+)", our_text("/etc/systemd/system/kube-apiserver.service"))
-    return found[1] if found else api_server_argument("emulated-version").rpartition("=")[2]
-
-
 def _ask_api(path: str, folder: str = "/etc/kubernetes") -> tuple[int, str]:
     """Return the status and the body with which this host's API server answers. Raises OSError."""
     server = re.search(r"server: (https://\S+)", text_of(f"{folder}/admin.conf"))
@@ -279,6 +256,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     foreign = foreign_networks()
     network = present_network(foreign)
     link = host_links.link_of(host["address"])
+    own_member = f"https://127.0.0.1:{order['etcd_ports']['client']}"
     measure = host["etcd"] and not check_mode and not (data["database"] or data["version_2"] or data["proxy"])
     facts = {
         **system_facts(),
@@ -294,17 +272,9 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "resolver_file": resolver,
         "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
         "node_dns_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
-        "kubernetes_version": version_behind("/usr/local/bin/kubelet"),
-        "kube_proxy_version": version_behind("/usr/local/bin/kube-proxy"),
-        "emulated_version": emulated_version() if host["control_plane"] else "",
-        "versions": {
-            # API servers are upgraded first. After an interrupted upgrade, the kubelets are older.
-            "kubernetes": installed_version("kube-apiserver", "kubelet"),
-            "etcd": installed_version("etcd"),
-            "containerd": installed_version("containerd"),
-        },
+        **versions(host["control_plane"]),
         "etcd_data": data,
-        "etcd_peers": etcd_peers(order["etcd_ports"]["peer"]) if host["etcd"] else [],
+        "etcd_peers": condition_io.connected_members(order["etcd_ports"]["peer"], own_member) if host["etcd"] else [],
         "cluster_nodes": cluster_nodes() if host["control_plane"] else {},
         "stopped_by_restore": host["control_plane"] and stopped_by_restore(host["etcd_data_dir"]),
         "remnants": remnants(order["own_units"]),

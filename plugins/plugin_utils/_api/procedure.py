@@ -9,7 +9,8 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible.utils.display import Display
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
@@ -18,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
 
 
 class ProcedureAction(ApiAction, ChangingAction):
@@ -61,6 +63,11 @@ class Task:
         """The ID of this run."""
         return str(self.action.run_of(self.variables)["id"])
 
+    @property
+    def accepted(self) -> list[str]:
+        """The risks that the operator takes."""
+        return list(self.variable("plainkube_accept_risks"))
+
     def login(self) -> Login:
         """Return the control-plane hosts, for a tunnel to the API."""
         return self.action.login(self.variables)
@@ -70,6 +77,12 @@ class Task:
         """Yield a connection to an API server that answers. Raises PlainkubeError, also in check mode."""
         with connect(self.variable("cluster_admin_kubeconfig"), False, self.login()) as api:
             yield present(api)
+
+
+def say(words: str) -> None:
+    """Show what a step waits for."""
+    end_if_orphaned()
+    Display().display(printable(words))
 
 
 def refuse(what: str, refusals: list[str]) -> None:

@@ -32,7 +32,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
     StateFolder,
     authority_certificate,
 )
-from cryptography.x509 import Certificate
+
+NO_OVERRIDE = "Correct the inventory or plainkube_state_dir, or power the host off and remove it as a lost one."
 
 
 @dataclass(frozen=True)
@@ -80,21 +81,22 @@ def override(names: Iterable[str]) -> str:
 
 
 def identity_faults(
-    folder: StateFolder, cluster: str, hosts: Sequence[Doomed], unverified: Iterable[str] = ()
+    folder: StateFolder, cluster: str, hosts: Sequence[Doomed], unverified: Iterable[str] = (), advise: bool = True
 ) -> list[str]:
     """Return why hosts may belong to another cluster.
 
     unverified: hosts that the user has named. Even these must not belong to a cluster with another name.
+    advise: say how to name them.
     """
     if unreadable := format_faults(asked.host for asked in hosts):
         return unreadable
-    own = {name: _authority(folder, name) for name in AUTHORITIES}
+    own = {name: _authorities(folder, name) for name in AUTHORITIES}
     foreign: dict[str, list[str]] = {}
     doubtful: dict[str, list[str]] = {}
     for asked in hosts:
         host = asked.host
         strangers = {
-            name: certificate for name, certificate in host.authorities.items() if not _same(certificate, own[name])
+            name: certificate for name, certificate in host.authorities.items() if shown(certificate) not in own[name]
         }
         others = {cluster_of(certificate, name) for name, certificate in strangers.items()} - {cluster}
         doubt = ""
@@ -112,7 +114,10 @@ def identity_faults(
         f"{listed(names)}: part of the cluster '{other}', not of '{cluster}'. To remove '{other}', use its inventory."
         for other, names in sorted(foreign.items())
     ]
-    return faults + [f"{listed(names)}: {doubt}. {override(names)}" for doubt, names in sorted(doubtful.items())]
+    return faults + [
+        f"{listed(names)}: {doubt}. {override(names) if advise else NO_OVERRIDE}"
+        for doubt, names in sorted(doubtful.items())
+    ]
 
 
 def _other_name(asked: Doomed) -> str:
@@ -123,14 +128,12 @@ def _other_name(asked: Doomed) -> str:
     return "" if asked.host.name in names else min(names, default="")
 
 
-def _authority(folder: StateFolder, name: str) -> Certificate | None:
-    path = authority_certificate(name)
-    certificates = x509.load_certificates(folder.read(path)) if folder.exists(path) else []
-    return certificates[0] if certificates else None
-
-
-def _same(one: Certificate, other: Certificate | None) -> bool:
-    return other is not None and shown(one) == shown(other)
+def _authorities(folder: StateFolder, name: str) -> set[str]:
+    """Return the folder's CA, and during a rotation both of its generations."""
+    path, rotation = authority_certificate(name), folder.generations.rotation
+    texts = [folder.read(path)] if folder.exists(path) else []
+    texts += [side[name].public.encode() for side in (rotation.old, rotation.new) if name in side] if rotation else []
+    return {shown(certificate) for text in texts for certificate in x509.load_certificates(text)[:1]}
 
 
 def _doubt(folder: StateFolder, cluster: str, has_own: bool) -> str:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import can_be_added, release_line
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
@@ -19,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     newest_version,
     version_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases
 
 Facts = Mapping[str, Any]
 Catalogue = dict[str, Any]
@@ -30,11 +31,44 @@ USERS = {"kubernetes": ("control_plane", "worker"), "etcd": ("etcd",), "containe
 
 @dataclass(frozen=True)
 class Choice:
-    """The version of each component, or faults. newer: a sentence about newer versions, empty if there are none."""
+    """The version of each component, or faults. newer: a sentence about newer versions, empty if there are none.
+
+    held: the Kubernetes of each host, if all must stay as they are.
+    """
 
     versions: Mapping[str, str] = field(default_factory=dict)
     faults: Sequence[str] = ()
     newer: str = ""
+    held: Mapping[str, releases.Release] = field(default_factory=dict)
+
+
+class Request(NamedTuple):
+    """What the inventory sets. keep: the run is a procedure that is about something else than these versions."""
+
+    kubernetes: str
+    overrides: Mapping[str, str]
+    keep: bool = False
+
+
+def for_run(request: Request, hosts: Mapping[str, Facts], needed: Sequence[str], catalogue: Catalogue) -> Choice:
+    """Return the requested versions, or those that the cluster runs if it must keep them.
+
+    hosts: all whose versions are known, also outside the run. needed: those of etcd and of the control plane.
+    """
+    running = {name: releases.release_of(facts) for name, facts in hosts.items()}
+    paused = releases.is_paused(running.values(), {facts.get("_patch_upgrade", "") for facts in hosts.values()})
+    holds = paused or (request.keep and any(map(any, running.values())))
+    if request.kubernetes and not holds:
+        return Choice(component_versions(request.kubernetes, request.overrides, catalogue))
+    installed = {name for facts in hosts.values() for name in NAMES if facts["versions"][name]} if holds else set()
+    overrides = {name: version for name, version in request.overrides.items() if name not in installed}
+    choice = choose(list(hosts.values()), sorted(set(needed) - set(hosts)), overrides, catalogue)
+    if not holds:
+        return choice
+    known = kubernetes_versions(catalogue)
+    versions = {**choice.versions, "kubernetes": releases.served_version(running.values(), known)}
+    newer = releases.pause_warning(running.values()) if paused else ""
+    return Choice(versions, choice.faults, newer, releases.held(running, known))
 
 
 def choose(

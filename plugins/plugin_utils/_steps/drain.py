@@ -6,17 +6,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-
-
-def say(words: str) -> None:
-    end_if_orphaned()
-    Display().display(printable(words))
 
 
 def run(task: Task, *, nodes: list[str], state: Literal["drained", "released"], reason: str = "maintenance") -> Result:

@@ -44,8 +44,8 @@ def run(
         hit = plan.targets(experiment, cluster, target)
         refusals = plan.refusals(experiment, cluster, hit) + plan.input_refusals(experiment, cluster, seconds)
         if draining:
-            refusals += drain_io.refusals(api, hit, task.variable("plainkube_drain_discard"))
-            refusals += drain_io.webhook_refusals(api)
+            refusals += drain_io.refusals(api, hit, task.variable("plainkube_drain_discard"), task.accepted)
+            refusals += drain_io.webhook_refusals(api, task.accepted)
     refusals += obstacles.unready_nodes(nodes, cluster.hosts("nodes")) + _unwritable(report_dir)
     refuse("The drill", refusals)
     made, cluster_name = plan.make(experiment, cluster, hit, seconds), task.variable("plainkube_cluster_name")

@@ -12,14 +12,24 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle impor
     drain_io,
     maintenance,
     obstacles,
+    sparing,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 KURED = "kured reboots the nodes of this cluster, and would not wait for this run. Remove its DaemonSet first."
 
 
-def run(task: Task, *, reboot: Literal["due", "always", "never"], etcd: dict[str, Any], updates: Registered) -> Result:
+def run(
+    task: Task,
+    *,
+    reboot: Literal["due", "always", "never"],
+    etcd: dict[str, Any],
+    edges: list[dict[str, Any]],
+    preflight: Registered,
+    updates: Registered,
+) -> Result:
     """Return the plan. In check mode, it has no host to maintain. etcd: the result of etcd_info."""
     facts = task.variable("cluster_facts")
     if "quorum" not in etcd:
@@ -29,22 +39,30 @@ def run(task: Task, *, reboot: Literal["due", "always", "never"], etcd: dict[str
         nodes = drain_io.read_nodes(api)
         marked = {name for name, node in nodes.items() if drain.is_marked(node)}
         hosts = {
-            name: maintenance.Host(bool(said["packages"]), reasons.get(reboot, said["reboot"]), name in marked)
+            name: maintenance.Host(
+                bool(said["packages"]),
+                reasons.get(reboot, said["reboot"]),
+                name in marked or said["handed_over"],
+                said["outdated"],
+            )
             for name, said in found.items()
         }
         order = maintenance.order(hosts, facts["needed_hosts"], etcd["leader"])
         drained = drain.drainable(order, nodes)
-        refusals = drain_io.refusals(api, drained, task.variable("plainkube_drain_discard"))
-        refusals += drain_io.webhook_refusals(api) if drained and not marked else []
-        kured = api.list_metadata(RESOURCES["DaemonSet"].path(), fieldSelector="metadata.name=kured")
-        refusals += [KURED for _daemonset in kured]
+        shared = [sparing.of_etcd(etcd["members"]), *duties.observe(task, api, preflight, edges)]
+        refusals = drain_io.refusals(api, drained, task.variable("plainkube_drain_discard"), task.accepted)
+        refusals += drain_io.webhook_refusals(api, task.accepted) if drained else []
+        refusals += [KURED] if any(map(maintenance.is_kured, api.list(RESOURCES["DaemonSet"].path()))) else []
+    # These come first in the order, and work again when the others have their turn.
+    expected = sparing.with_help(shared, [name for name in order if hosts[name].unsettled])
+    refusals += [line for name in order for line in sparing.refusals([name], expected, task.accepted)]
     refusals += obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"]))
     refusals += obstacles.unready_nodes(nodes, found.keys() & nodes.keys() - marked)
     refuse("The maintenance", refusals if order else [])
-    lines = [f"{name}: {'drain, ' if name in drained else ''}{maintenance.needs(hosts[name])}" for name in order]
+    lines = [maintenance.line(name, hosts[name], name in drained, sparing.outages(name, shared)) for name in order]
     return {
         "changed": False,
-        "lines": lines or ["No host has updates or needs a reboot."],
+        "lines": lines or ["No host has updates, outdated services, or a reason to reboot."],
         "hosts": [] if task.check_mode else order,
         "drained": drained,
     }

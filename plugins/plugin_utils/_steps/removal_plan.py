@@ -1,13 +1,20 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Returns the stages that are left to remove a host, or fails with all obstacles."""
+"""Returns the stages that are left to remove hosts, or fails with all obstacles."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, removal
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
+    drain,
+    drain_io,
+    obstacles,
+    removal,
+    sparing,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
     doomed,
@@ -18,40 +25,63 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 
-def run(task: Task, *, confirm: str, lost: bool, etcd: dict[str, Any], identity: Registered) -> Result:
-    """Return the plan. lost: the host is off for good. etcd, identity: the results of etcd_info and reset_facts."""
-    facts = task.variable("cluster_facts")
-    cluster, discard = (task.variable(f"plainkube_{name}") for name in ("cluster_name", "drain_discard"))
-    name, address = facts["_leaving"]["name"], facts["_leaving"]["address"]
-    left_out = sorted({name, *facts["needed_hosts"]} - set(task.variables["ansible_play_hosts"]))
+def run(
+    task: Task,
+    *,
+    confirm: str,
+    lost: bool,
+    etcd: dict[str, Any],
+    edges: list[dict[str, Any]],
+    preflight: Registered,
+    identity: Registered,
+) -> Result:
+    """Return the plan. lost: the hosts are off for good. etcd, identity: the results of etcd_info and reset_facts."""
+    facts, cluster = task.variable("cluster_facts"), task.variable("plainkube_cluster_name")
+    names = facts["_leaving"]["names"]
+    left_out = sorted({*names, *facts["needed_hosts"]} - set(task.variables["ansible_play_hosts"]))
     refuse("The removal", [f"This run leaves out {', '.join(left_out)}. Run it without --limit."] if left_out else [])
     if not etcd.get("quorum", {}).get("reached"):
         refuse("The removal", obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"])))
-    members, found = etcd["members"], task.variables["hostvars"][name][identity]
-    member: dict[str, Any] = next(
-        (one for one in members if one["name"] == name or f"//{address}:" in " ".join(one["peer_urls"])), {}
-    )
+    members, found = etcd["members"], {name: task.variables["hostvars"][name][identity] for name in names}
     with task.api() as api:
-        node = drain_io.read_nodes(api).get(name)
-        host = removal.Leaving(name, "facts" in found, lost, bool(node), obstacles.is_ready(node or {}), member)
-        refusals = removal.refusals(host, members)
-        refusals += drain.stranded_volumes(api.list(RESOURCES["PersistentVolume"].path()), name, discard)
-        refusals += drain_io.refusals(api, [name], discard) if host.answers else []
-    if host.answers:
-        folder = StateFolder(task.variable("plainkube_state_dir"))
-        refusals += identity_faults(folder, cluster, [doomed(name, found["facts"])])
+        nodes = drain_io.read_nodes(api)
+        hosts = [_leaving(name, facts["_leaving"], "facts" in found[name], lost, nodes, members) for name in names]
+        living = [host.name for host in hosts if host.answers]
+        refusals = removal.refusals(hosts, members) + _pod_refusals(task, api, names, living)
+        refusals += sparing.refusals(living, duties.observe(task, api, preflight, edges), task.accepted, for_good=True)
+    folder = StateFolder(task.variable("plainkube_state_dir"))
+    refusals += identity_faults(folder, cluster, [doomed(name, found[name]["facts"]) for name in living], advise=False)
     refuse("The removal", refusals)
-    stages, checking = removal.stages(host), task.check_mode
-    lines = [f"{name}: {removal.STAGES[stage]}" for stage in stages]
+    stages = [stage for stage in removal.STAGES if any(stage in removal.stages(host) for host in hosts)]
+    title, checking = ", ".join(names), task.check_mode
     if confirm != cluster and not checking:
         advice = how_to_confirm(cluster, confirm, "awx_job_id" in task.variables)
         steps = "; ".join(removal.STAGES[stage] for stage in stages)
-        return {"failed": True, "msg": f"This removes {name} from the cluster {cluster}: {steps}. {advice}"}
-    outcome = removal.outcome(host, [one for one in members if one is not member])
+        return {"failed": True, "msg": f"This removes {title} from the cluster {cluster}: {steps}. {advice}"}
+    going = [host.member for host in hosts if host.member]
+    outcome = removal.outcome(hosts, [one for one in members if one not in going])
     return {
         "changed": False,
-        "lines": lines,
+        "lines": [f"{host.name}: {removal.STAGES[stage]}" for host in hosts for stage in removal.stages(host)],
         "stages": [] if checking else stages,
-        "peer_urls": member.get("peer_urls", []),
-        "outcome": f"Nothing stands in the way of removing {name}. Nothing was changed." if checking else outcome,
+        "members": [member["peer_urls"] for member in going],
+        "outcome": f"Nothing stands in the way of removing {title}. Nothing was changed." if checking else outcome,
     }
+
+
+def _leaving(
+    name: str, known: dict[str, Any], answers: bool, lost: bool, nodes: dict[str, Any], members: list[dict[str, Any]]
+) -> removal.Leaving:
+    """Return what is known about a host. known: what the validation has found out about the hosts that leave."""
+    url = f"//{known['addresses'][name]}:"
+    member = next((one for one in members if one["name"] == name or url in " ".join(one["peer_urls"])), {})
+    is_ready, is_edge = obstacles.is_ready(nodes.get(name, {})), "edge" in known["facts"]["topology"]["kinds"][name]
+    return removal.Leaving(name, answers, lost, name in nodes, is_ready, member, is_edge)
+
+
+def _pod_refusals(task: Task, api: Api, names: list[str], living: list[str]) -> list[str]:
+    """Return the data that would be lost, and what would block the drain."""
+    discard = task.variable("plainkube_drain_discard")
+    pods, volumes = (list(api.list(RESOURCES[kind].path())) for kind in ("Pod", "PersistentVolume"))
+    stranded = [refusal for name in names for refusal in drain.stranded_volumes(volumes, name, discard, pods)]
+    return stranded + drain_io.refusals(api, living, discard, task.accepted)

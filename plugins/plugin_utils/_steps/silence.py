@@ -20,17 +20,16 @@ WORK_SECONDS = 1800
 ECHO_SECONDS = 240
 
 
-def run(task: Task, *, host: str, reason: str) -> Result:
+def run(task: Task, *, hosts: list[str], reason: str) -> Result:
     """Begin the silence, or end it if there is no reason. A procedure also goes on without its monitoring."""
-    url = f"http://{LOOPBACK}:{ports()['alertmanager']['http']}"
-    labels = {"cluster": str(task.variable("plainkube_cluster_name")), "node": host}
+    url, cluster = f"http://{LOOPBACK}:{ports()['alertmanager']['http']}", str(task.variable("plainkube_cluster_name"))
     seconds = int(task.variable("plainkube_drain_seconds")) + WORK_SECONDS if reason else ECHO_SECONDS
     try:
         if not task.check_mode:
-            task.call(partial(silence, url, labels, seconds, reason))
+            task.call(*(partial(silence, url, {"cluster": cluster, "node": host}, seconds, reason) for host in hosts))
     except (AnsibleError, HostError) as error:
         return {
             "changed": False,
-            "warnings": [f"The silence for the alerts of {host} could not be set or ended: {error}"],
+            "warnings": [f"The silence for the alerts of {', '.join(hosts)} could not be set or ended: {error}"],
         }
     return {"changed": False}

@@ -71,6 +71,7 @@ class Candidate:
             "snapshot": partial(host_io.newest_snapshot, snapshots),
         }
         if self._release.control_plane:
+            calls["replaced"] = partial(host_io.replaced_version, "kube-apiserver")
             calls["api"] = partial(host_io.api_server, self.task.variable("cluster_local_api_endpoint"))
         found = dict(zip(calls, self.task.call(*calls.values()), strict=True))
         try:

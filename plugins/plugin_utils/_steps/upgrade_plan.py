@@ -10,14 +10,23 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, upgrade
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import minor, release_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
+    drain,
+    drain_io,
+    obstacles,
+    sparing,
+    upgrade,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import minor, newest, release_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import catalogue_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 # Besides three times the database: the snapshot, its restored copy, and the one before.
 SPARE_MIB = 1024
+# The duties that a new kubelet interrupts.
+INTERRUPTED = ("workers", "ingress")
 
 
 def run(
@@ -41,7 +50,7 @@ class Planner:
     """A request, and what is known about all hosts."""
 
     def __init__(self, task: Task, request: upgrade.Request, preflight: Registered, upgrade_facts: Registered) -> None:
-        self.task, self._request = task, request
+        self.task, self._request, self._preflight = task, request, preflight
         self._facts = {host: result["facts"] for host, result in task.registered(preflight).items()}
         self._found = task.registered(upgrade_facts)
         self._cluster = self.task.variable("cluster_facts")
@@ -54,7 +63,7 @@ class Planner:
         # The way back is for a cluster that is not well, so it needs neither etcd nor the API.
         if plan.refusals or upgrade.BACK in plan.stages:
             refuse("The upgrade", plan.refusals)
-            return self._result(plan, [], 1)
+            return self._result(plan, [], [], [])
         refusals = self._host_refusals(plan, etcd, ignore_removed_apis)
         try:
             with self.task.api() as api:
@@ -64,19 +73,26 @@ class Planner:
                 moving = [name for name in self._plan(nodes, "nodes").nodes if self._needs_drain(name, plan, nodes)]
                 drained = drain.drainable(moving, nodes)
                 refusals += self._api_refusals(api, plan, nodes, drained)
+                shared = [one for one in duties.observe(self.task, api, self._preflight) if one.kind in INTERRUPTED]
         except PlainkubeError as error:
             refuse("The upgrade", [*refusals, str(error)])
+        # These come first in the order, and work again when the others have their turn.
+        shared = sparing.with_help(shared, [name for name in moving if name in nodes and drain.is_marked(nodes[name])])
+        refusals += [line for name in moving for line in sparing.refusals([name], shared, self.task.accepted)]
         refuse("The upgrade", refusals)
-        # Evicted pods need a node that is not in the batch.
-        room = sum(map(drain.takes_pods, nodes.values())) - 1 if drained else len(nodes)
-        return self._result(plan, drained, max(1, min(batch_size, room)))
+        canary = plan.stages["canary"].hosts if "canary" in plan.stages else []
+        others = sparing.batch_sizes(
+            plan.nodes[len(canary) :], batch_size, lambda batch: not sparing.refusals({*batch} & {*moving}, shared)
+        )
+        return self._result(plan, moving, drained, [1] * len(canary) + others)
 
     def _plan(self, nodes: dict[str, Any], stop_after: str = "") -> upgrade.Plan:
         hosts = {
             name: upgrade.Host(release_of(facts), self._is_unsettled(name, nodes))
             for name, facts in self._facts.items()
         }
-        request = self._request._replace(stop_after=stop_after or self._request.stop_after)
+        replaced = newest(found.get("replaced", "") for found in self._found.values())
+        request = self._request._replace(stop_after=stop_after or self._request.stop_after, replaced=replaced)
         path, host = max((found["snapshot"], host) for host, found in self._found.items())
         return upgrade.plan(request, hosts, kubernetes_versions(self._catalogue), path and f"{path} on {host}")
 
@@ -122,12 +138,17 @@ class Planner:
         return [
             *upgrade.skew_refusals(plan.target, {name: _kubelet(node) for name, node in nodes.items()}),
             *obstacles.unready_nodes(nodes, settled),
-            *([] if any(map(drain.is_marked, nodes.values())) else drain_io.webhook_refusals(api)),
-            *drain_io.refusals(api, drained, self.task.variable("plainkube_drain_discard")),
+            *drain_io.webhook_refusals(api, self.task.accepted),
+            *drain_io.refusals(api, drained, self.task.variable("plainkube_drain_discard"), self.task.accepted),
         ]
 
-    def _result(self, plan: upgrade.Plan, drained: list[str], batch_size: int) -> dict[str, Any]:
-        """Return the plan for the operator, and as the variables of the stages. In check mode, no stage runs."""
+    def _result(
+        self, plan: upgrade.Plan, moving: list[str], drained: list[str], batch_sizes: list[int]
+    ) -> dict[str, Any]:
+        """Return the plan for the operator, and as the variables of the stages. In check mode, no stage runs.
+
+        moving: the nodes that get another minor release.
+        """
         stages = {
             name: {
                 "title": f"{number} of {len(plan.stages)}, {name}: {stage.title}",
@@ -136,8 +157,11 @@ class Planner:
             }
             for number, (name, stage) in enumerate(plan.stages.items(), start=1)
         }
-        lines = [
-            f"Stage {stage['title']}" + (f" ({', '.join(stage['hosts'])})" if name in ("canary", "nodes") else "")
+        lines = [f"Done by an earlier run: {', '.join(plan.done)}"] if plan.done else []
+        notes = {name: " (done, and only checked again)" for name in plan.done if name != "snapshot"}
+        lines += [
+            f"Stage {stage['title']}"
+            + (f" ({', '.join(stage['hosts'])})" if name in ("canary", "nodes") else notes.get(name, ""))
             for name, stage in stages.items()
         ]
         if undrained := [name for name in plan.nodes if name not in drained]:
@@ -152,7 +176,11 @@ class Planner:
             "lines": lines,
             "stages": {} if checking else stages,
             "nodes": [] if checking else plan.nodes,
-            "batch_sizes": [1, batch_size] if "canary" in stages else [batch_size],
+            "batch_sizes": batch_sizes or [1],
+            "moving": moving,
+            "interrupted": list(INTERRUPTED),
+            "patch": plan.target if plan.is_patch and not checking else "",
+            "ends": not (plan.later or checking),
             "drained": drained,
             "target": plan.target,
             "snapshot": max(found["snapshot"] for found in self._found.values()),

@@ -81,6 +81,7 @@ plainkube_log_server: ""
 
 # Draining a node
 plainkube_drain_seconds: 600
+plainkube_accept_risks: []
 plainkube_drain_discard: []
 
 # Pod network

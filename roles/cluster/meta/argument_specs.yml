@@ -309,13 +309,23 @@ argument_specs:
         type: str
         default: ""
       plainkube_drain_seconds:
-        description: Time in seconds for a drain. After it, the run fails and uncordons the node.
+        description: Time in seconds for a drain, and again for its pods to become ready. After it, the run fails and uncordons the node.
         type: int
         default: 600
       plainkube_drain_discard:
         description: Namespaces in which a drain may delete pods without a controller, and local data. Patterns such as C(test-*) work too.
         type: list
         elements: str
+        default: []
+      plainkube_accept_risks:
+        description:
+          - The refusals of upgrades, maintenance and removals that you overrule. Each refusal names its value.
+          - >-
+            V(api), V(ingress), V(edge) and V(workers) accept that the last working host of that kind is interrupted. V(budgets) and V(webhooks) begin a
+            drain that they may block. V(replicas) does not wait for evicted pods to become ready again.
+        type: list
+        elements: str
+        choices: [api, ingress, edge, workers, budgets, webhooks, replicas]
         default: []
       plainkube_network:
         description:

@@ -1,9 +1,9 @@
 ---
-# __cluster_silence: the reason for the silence, or empty to end it. __cluster_silenced: the host, if it is another one.
+# __cluster_silence: the reason for the silence, or empty to end it. __cluster_silenced: the hosts, if not this one.
 - name: Begin or end the silence for the host's alerts
   plainkube.cluster._step:
     do: silence
-    host: "{{ __cluster_silenced | default(inventory_hostname) }}"
+    hosts: "{{ __cluster_silenced | default([inventory_hostname]) }}"
     reason: "{{ __cluster_silence }}"
   delegate_to: "{{ __cluster_watcher }}"
   loop: "{{ cluster_facts.topology.monitoring | map(attribute='name') | list }}"

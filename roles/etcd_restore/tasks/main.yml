@@ -87,8 +87,15 @@
   plainkube.cluster._step:
     do: delete_nodes
     names: "{{ etcd_restore_lost_nodes }}"
+    lost: true
   run_once: true
   when: etcd_restore_lost_nodes | length > 0
+
+- name: Delete the Node objects of hosts that were removed after the backup
+  plainkube.cluster._step:
+    do: delete_nodes.former
+    known: "{{ cluster_facts.topology.kinds | list }}"
+  run_once: true
 
 - name: Bring the restored data to the present keys
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _after_restore, rolespec_validate: false}

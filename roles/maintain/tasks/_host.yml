@@ -10,6 +10,17 @@
   ansible.builtin.debug:
     msg: "{{ inventory_hostname }} (host {{ __maintain_plan.hosts.index(inventory_hostname) + 1 }} of {{ __maintain_plan.hosts | length }})"
 
+- name: Ask the edge hosts whether they serve clients
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _ask_edge, rolespec_validate: false, public: true}
+  vars: {__cluster_asks_edge: "{{ cluster_is_edge }}"}
+
+- name: Check that the cluster can do without this host
+  plainkube.cluster._step:
+    do: interruption.before
+    hosts: ["{{ inventory_hostname }}"]
+    edges: "{{ __cluster_edge_answers.results | default([]) }}"
+    preflight: __preflight_facts
+
 - name: Maintain the host in one drain
   block:
     - name: Check that no later run has started
@@ -29,10 +40,10 @@
       plainkube.cluster._step: {do: updates, state: installed}
       register: __maintain_installed
 
-    - name: Reboot the host
-      when: maintain_reboot == 'always' or (maintain_reboot == 'due' and __maintain_installed.reboot | length > 0)
+    - name: Put the updates to use
+      when: __maintain_reboots or __maintain_installed.outdated | length > 0
       block:
-        - name: Check that the cluster can do without this host
+        - name: Check that the other etcd members and API servers are healthy
           plainkube.cluster.health:
             checks: "{{ __maintain_gates }}"
             deadline: 120
@@ -41,11 +52,25 @@
         - name: Check that no later run has started
           plainkube.cluster._step: {do: claim.take}
 
+        - name: Hand the shared addresses over to the other edge hosts
+          plainkube.cluster._step: {do: services.hand_over}
+          when: cluster_is_edge and cluster_facts.topology.edge | length > 1
+
+        - name: Restart the services that still use replaced files
+          plainkube.cluster._step: {do: services.restart}
+          when: not __maintain_reboots
+
         - name: Reboot, and wait for the host
           ansible.builtin.reboot:
             # The default, shutdown, fails where systemd-logind or D-Bus is not running.
             reboot_command: systemctl reboot
             reboot_timeout: "{{ maintain_reboot_seconds }}"
+          when: __maintain_reboots
+
+    # After a failure, the addresses stay away until the next run.
+    - name: Let the host hold shared addresses again
+      plainkube.cluster._step: {do: services.take_back}
+      when: cluster_is_edge
 
     # A Node stays Ready for a while after its host has gone.
     - name: Wait until every component of the host is healthy
@@ -62,3 +87,7 @@
     - name: End the silence
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
       vars: {__cluster_silence: ""}
+
+- name: Wait until everything is back
+  ansible.builtin.import_role: {name: plainkube.cluster.verify, tasks_from: _back, rolespec_validate: false, public: true}
+  vars: {__verify_returned: ["{{ inventory_hostname }}"]}

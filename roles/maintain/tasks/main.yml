@@ -15,11 +15,16 @@
   # The plan names it with all other obstacles.
   failed_when: false
 
+- name: Ask the edge hosts whether they serve clients
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _ask_edge, rolespec_validate: false, public: true}
+
 - name: Plan the maintenance
   plainkube.cluster._step:
     do: maintenance_plan
     reboot: "{{ maintain_reboot }}"
     etcd: "{{ __maintain_etcd }}"
+    edges: "{{ __cluster_edge_answers.results | default([]) }}"
+    preflight: __preflight_facts
     updates: __maintain_updates
   run_once: true
   register: __maintain_plan

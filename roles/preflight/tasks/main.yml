@@ -12,6 +12,18 @@
   # Ansible skips a host that does not answer for the rest of the run. The next task ends the run if the cluster needs the host.
   any_errors_fatal: false
 
+# They know whether an upgrade is paused.
+- name: Read the versions of the etcd and control-plane hosts that --limit leaves out
+  plainkube.cluster._step:
+    do: versions.read
+    host: "{{ __preflight_other }}"
+    kinds: "{{ cluster_facts.topology.kinds[__preflight_other] }}"
+  delegate_to: "{{ __preflight_other }}"
+  loop: "{{ cluster_facts.needed_hosts | reject('in', ansible_play_hosts_all) | list if ansible_limit is defined else [] }}"
+  loop_control: {loop_var: __preflight_other}
+  run_once: true
+  register: __preflight_left_out
+
 - name: Check the host's requirements
   plainkube.cluster.preflight:
     facts: __preflight_facts
@@ -23,6 +35,8 @@
     component_versions: "{{ plainkube_versions }}"
     checksums: "{{ plainkube_artifact_checksums }}"
     controller_packages: "{{ __preflight_controller_packages }}"
+    _keep_versions: "{{ __cluster_keeps_versions | default(false) }}"
+    _left_out: "{{ __preflight_left_out.results | default([]) }}"
   # The contract only knows what the inventory says. Without a version there, the cluster keeps its own: see cluster_versions.
   register: cluster_preflight # noqa: var-naming[no-role-prefix]
   run_once: true

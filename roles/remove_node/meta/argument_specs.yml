@@ -10,6 +10,7 @@ argument_specs:
         type: str
         description:
           - Name of the host to remove. The playbook gets it from C(-e host=NAME).
+          - Lost hosts can be removed together, with commas between their names.
       remove_node_confirm:
         type: str
         description:

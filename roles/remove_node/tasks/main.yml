@@ -5,7 +5,7 @@
 
 - name: Check that this is the playbook remove_node
   ansible.builtin.assert:
-    that: cluster_facts['_leaving'].name | default('') == remove_node_host != ''
+    that: __remove_node_hosts | length > 0
     fail_msg: This role cannot run alone. Run playbooks/remove_node.yml -e host=NAME.
     quiet: true
   run_once: true
@@ -14,7 +14,7 @@
   plainkube.cluster.reset_facts:
     ask_etcd: false
   register: __remove_node_facts
-  when: inventory_hostname == remove_node_host
+  when: __remove_node_leaves
   # The plan decides whether it may be lost.
   ignore_unreachable: true
   any_errors_fatal: false
@@ -28,12 +28,18 @@
   # The plan names it with all other obstacles.
   failed_when: false
 
+- name: Ask the edge hosts whether they serve clients
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _ask_edge, rolespec_validate: false, public: true}
+  vars: {__cluster_asks_edge: "{{ cluster_facts['_leaving'].facts.topology.edge != cluster_facts.topology.edge }}"}
+
 - name: Plan the removal
   plainkube.cluster._step:
     do: removal_plan
     confirm: "{{ remove_node_confirm }}"
     lost: "{{ remove_node_lost }}"
     etcd: "{{ __remove_node_etcd }}"
+    edges: "{{ __cluster_edge_answers.results | default([]) }}"
+    preflight: __preflight_facts
     identity: __remove_node_facts
   run_once: true
   register: __remove_node_plan
@@ -45,50 +51,71 @@
 
 - name: Claim the host, so that earlier runs stop
   plainkube.cluster._step: {do: claim.take}
-  when: inventory_hostname != remove_node_host
+  when: not __remove_node_leaves
   register: __remove_node_claim
 
 - name: Take the host out of the cluster
   block:
-    - name: Drain the node
-      plainkube.cluster._step:
-        do: drain
-        nodes: ["{{ remove_node_host }}"]
-        state: drained
-        reason: removal
-      run_once: true
+    - name: Move the pods to other nodes
       when: "'drain' in __remove_node_plan.stages"
+      block:
+        - name: Check that the cluster can do without this host
+          plainkube.cluster._step:
+            do: interruption.before
+            hosts: "{{ __remove_node_hosts }}"
+            for_good: true
+            preflight: __preflight_facts
+          run_once: true
+
+        - name: Drain the node
+          plainkube.cluster._step:
+            do: drain
+            nodes: "{{ __remove_node_hosts }}"
+            state: drained
+            reason: removal
+          run_once: true
+
+        - name: Wait until every workload has its ready pods again
+          plainkube.cluster._step: {do: interruption.after}
+          run_once: true
 
     - name: Silence the host's alerts until Prometheus has forgotten it
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
-      vars: {__cluster_silence: removal, __cluster_silenced: "{{ remove_node_host }}"}
+      vars: {__cluster_silence: removal, __cluster_silenced: "{{ __remove_node_hosts }}"}
       when: "'first_control_plane' in cluster_kinds"
+
+    - name: Hand the shared addresses over to the other edge hosts
+      plainkube.cluster._step: {do: services.hand_over}
+      when: "'addresses' in __remove_node_plan.stages and __remove_node_leaves"
 
     - name: Remove the member from etcd's member list
       plainkube.cluster.etcd_member:
-        peer_urls: "{{ __remove_node_plan.peer_urls }}"
+        peer_urls: "{{ __remove_node_peer_urls }}"
         state: absent
         claim: "{{ __remove_node_claim.claim }}"
       module_defaults: {plainkube.cluster.etcd_member: "{{ __cluster_etcd_connection }}"}
+      loop: "{{ __remove_node_plan.members }}"
+      loop_control: {loop_var: __remove_node_peer_urls}
       when: "'member' in __remove_node_plan.stages and inventory_hostname == cluster_facts.topology.etcd[0].name"
 
     - name: Stop the kubelet
       plainkube.cluster.units:
         items:
           - {name: kubelet.service, state: stopped}
-      when: "'kubelet' in __remove_node_plan.stages and inventory_hostname == remove_node_host"
+      when: "'kubelet' in __remove_node_plan.stages and __remove_node_leaves"
 
     - name: Delete the Node object
       plainkube.cluster._step:
         do: delete_nodes
-        names: ["{{ remove_node_host }}"]
+        names: "{{ __remove_node_hosts }}"
+        lost: "{{ 'drain' not in __remove_node_plan.stages }}"
       run_once: true
       when: "'node' in __remove_node_plan.stages"
   always:
     - name: Uncordon the node if it is still there
       plainkube.cluster._step:
         do: drain
-        nodes: ["{{ remove_node_host }}"]
+        nodes: "{{ __remove_node_hosts }}"
         state: released
       run_once: true
       when: "'drain' in __remove_node_plan.stages"

@@ -3,6 +3,10 @@
 - name: Claim the host, so that earlier runs stop
   plainkube.cluster._step: {do: claim.take}
 
+- name: Note an upgrade to a patch release, so that other playbooks keep its pauses
+  plainkube.cluster._step: {do: versions.note, target: "{{ __upgrade_plan.patch }}"}
+  when: cluster_is_control_plane and __upgrade_plan.patch | length > 0
+
 - name: Take a snapshot
   ansible.builtin.include_tasks: _snapshot.yml
   when: "'snapshot' in __upgrade_plan.stages"

@@ -10,6 +10,10 @@
   ansible.builtin.include_role: {name: plainkube.cluster.verify, rolespec_validate: false}
   when: __upgrade_plan.nodes | length > 0 or 'back' in __upgrade_plan.stages
 
+- name: Note that no upgrade is under way
+  plainkube.cluster._step: {do: versions.note, target: ""}
+  when: cluster_is_control_plane and __upgrade_plan.ends
+
 - name: Show the result
   ansible.builtin.debug:
     msg: "{{ __upgrade_plan.outcome }}"

@@ -20,6 +20,14 @@
 - name: Check that no later run has started
   plainkube.cluster._step: {do: claim.take}
 
+- name: Check that the cluster can do without these nodes
+  plainkube.cluster._step:
+    do: interruption.before
+    hosts: "{{ __upgrade_batch | intersect(__upgrade_plan.moving) }}"
+    only: "{{ __upgrade_plan.interrupted }}"
+    preflight: __preflight_facts
+  run_once: true
+
 - name: Upgrade the nodes
   block:
     - name: Silence the host's alerts
@@ -60,3 +68,7 @@
     - name: End the silence
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
       vars: {__cluster_silence: ""}
+
+- name: Wait until everything is back
+  ansible.builtin.import_role: {name: plainkube.cluster.verify, tasks_from: _back, rolespec_validate: false, public: true}
+  vars: {__verify_returned: "{{ __upgrade_batch }}"}

@@ -26,7 +26,7 @@ class Node(contextlib.ExitStack):
     started: each pod that it has seen, in order.
     """
 
-    def __init__(self, folder, arguments=()):
+    def __init__(self, folder, arguments=(), controllers=()):
         super().__init__()
         self.server, self.started, self._ended = (
             ApiServer(folder, arguments=[*ARGUMENTS, *arguments]),
@@ -36,7 +36,7 @@ class Node(contextlib.ExitStack):
         self.callback(self.server.stop)
         self.api, labels = self.server.api(), {"kubernetes.io/os": "linux"}
         self.server.apply({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "one", "labels": labels}})
-        self.enter_context(self.server.controllers(*CONTROLLERS))
+        self.enter_context(self.server.controllers(*CONTROLLERS, *controllers))
         thread = threading.Thread(target=self._run, daemon=True)
         thread.start()
         self.callback(thread.join)
@@ -47,14 +47,22 @@ class Node(contextlib.ExitStack):
             for pod in self.api.list_metadata(RESOURCES["Pod"].path()):
                 path = RESOURCES["Pod"].path(pod["metadata"]["namespace"], pod["metadata"]["name"])
                 if "deletionTimestamp" in pod["metadata"]:
-                    self.api.ask("delete", path, {"gracePeriodSeconds": 0})
+                    self.api.ask(
+                        "delete", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": pod["metadata"]["uid"]}}
+                    )
                 elif pod["metadata"]["uid"] not in self.started and (whole := self.api.get(path)):
                     self._start(whole, path)
 
+    def node_for(self, pod):
+        """Return the node on which a pod starts now, or nothing if it has to wait."""
+        return "one"
+
     def _start(self, pod, path):
+        if not (node := self.node_for(pod)):
+            return
         self.started[pod["metadata"]["uid"]] = pod
         named, container = {"metadata": {"name": pod["metadata"]["name"]}}, pod["spec"]["containers"][0]
-        self.api.ask("create", f"{path}/binding", {**named, "target": {"name": "one"}})
+        self.api.ask("create", f"{path}/binding", {**named, "target": {"name": node}})
         status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}], "podIP": "192.0.2.1"}
         if pod["spec"]["restartPolicy"] != "Always":
             status = {"phase": "Failed" if "fail" in container["image"] else "Succeeded"}

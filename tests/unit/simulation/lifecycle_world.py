@@ -256,7 +256,7 @@ class Removal(Cluster):
         is_ready = machine.node and machine.kubelet and name not in self.dead
         # The operator says that a host is lost whenever it does not answer.
         host = removal.Leaving(name, name not in self.silent | self.dead, True, machine.node, is_ready, member)
-        if refusals := removal.refusals(host, members):
+        if refusals := removal.refusals([host], members):
             raise Failure(refusals[0])
         claim = self.take_claim()
         stages = removal.stages(host)
@@ -270,7 +270,7 @@ class Removal(Cluster):
             if "drain" in stages and stage == "node":
                 self.release(name)
             yield Step(stage)
-        return End(True, removal.outcome(host, []), ["it is still there"] if machine.node or machine.member else [])
+        return End(True, removal.outcome([host], []), ["it is still there"] if machine.node or machine.member else [])
 
     def carry_out(self, claim, stage):
         name, machine = self.leaving, self.machines[self.leaving]

@@ -12,7 +12,12 @@ from fnmatch import fnmatchcase
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-PLAIN_NAMES = {"drain:drained": "drain", "drain:released": "uncordon", "claim:take": "claim"}
+PLAIN_NAMES = {
+    "drain:drained": "drain",
+    "drain:released": "uncordon",
+    "claim:take": "claim",
+    "role:verify/_back": "back",
+}
 
 
 class Call(NamedTuple):

@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leavin
 from simulation.lifecycle_world import OLD
 from sound_inventory import SOUND
 
-GROUPS = {"etcd": "abc", "control_plane": "abc", "workers": "wxy", "monitoring": "m"}
+GROUPS = {"etcd": "abc", "control_plane": "abc", "workers": "wxy", "monitoring": "m", "edge": "ef"}
 VARIABLES = {
     "plainkube_cluster_name": "lab",
     "plainkube_monitoring": True,
@@ -39,5 +39,5 @@ def validation(hosts: str, leaving: str = "") -> dict[str, Any]:
     groups, values = groups_of(hosts), {name: {**SOUND, **variables_of(name)} for name in hosts}
     facts = derived_facts(values["a"], values, groups)
     if leaving:
-        return facts_without(Inventory(groups, values, {}), leaving, facts)
+        return facts_without(Inventory(groups, values, {}), leaving.split(","), facts)
     return {**facts, "_groups": play_groups(facts["topology"]["kinds"], groups)}

@@ -25,7 +25,7 @@ STAGES = {
 
 def remove(play, faults=None, lost=False):
     host = removal.Leaving("a", not lost, lost, True, not lost, {"name": "a"})
-    plan = {"lines": [], "stages": removal.stages(host), "peer_urls": PEER_URLS, "outcome": removal.outcome(host, [])}
+    plan = {"lines": [], "stages": removal.stages(host), "members": [PEER_URLS], "outcome": removal.outcome([host], [])}
     answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_facts": SILENT if lost else {}}
     answers["validate_contract"] = validation("abc", leaving="a")
     return play("remove_node", "abc", answers, faults, fails=bool(faults), host="a", confirm="lab")
@@ -45,13 +45,16 @@ def simulated(lost=False, failure=""):
 def test_a_host_leaves_etcd_and_the_api_before_its_data_is_deleted(play):
     run = remove(play)
     calls = run.calls
-    calls.require_order("removal_plan", "claim", "drain", "etcd_member:absent", "role:reset", "site")
+    calls.require_order(
+        "removal_plan", "claim", "interruption:before", "drain", "interruption:after", "etcd_member:absent"
+    )
+    calls.require_order("etcd_member:absent", "role:reset", "site")
     # A kubelet that runs would register again.
     calls.require_order("drain", "units", "delete_nodes", "role:reset")
     assert calls.values("units", "items") == [[{"name": "kubelet.service", "state": "stopped"}]]
     assert calls.values("etcd_member:absent", "peer_urls") == [PEER_URLS]
     assert calls.values("etcd_member:absent", "claim") == ["this run"]
-    assert calls.values("delete_nodes", "names") == [["a"]]
+    assert (calls.values("delete_nodes", "names"), calls.values("delete_nodes", "lost")) == ([["a"]], [False])
     assert calls.values("role:reset", "reset_remove_state") == [False]
     assert (calls.hosts("role:reset"), calls.hosts("site")) == ("a", "bc")
     assert "no longer part of the cluster" in run.last_message
@@ -60,6 +63,24 @@ def test_a_host_leaves_etcd_and_the_api_before_its_data_is_deleted(play):
 
 def test_a_lost_host_is_removed_without_its_help(play):
     assert stages(remove(play, lost=True).calls) == simulated(lost=True) == ["member", "node", "others"]
+
+
+def test_two_lost_hosts_are_removed_together(play):
+    plan = {"lines": [], "stages": ["member", "node", "others"], "members": [["of a"], ["of b"]], "outcome": ""}
+    answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_facts": SILENT}
+    answers["validate_contract"] = validation("abcw", leaving="a,b")
+    calls = play("remove_node", "abcw", answers, host="a,b", confirm="lab").calls
+    assert calls.values("etcd_member:absent c", "peer_urls") == plan["members"]
+    assert (calls.values("delete_nodes", "names"), calls.values("delete_nodes", "lost")) == ([["a", "b"]], [True])
+    assert (calls.hosts("role:reset"), calls.hosts("site")) == ("", "cw")
+
+
+def test_an_edge_host_hands_over_its_addresses_before_its_reset(play):
+    host = removal.Leaving("e", True, False, False, False, {}, is_edge=True)
+    plan = {"lines": [], "stages": removal.stages(host), "members": [], "outcome": ""}
+    answers = {"removal_plan": plan, "validate_contract": validation("awef", leaving="e")}
+    calls = play("remove_node", "awef", answers, host="e", confirm="lab").calls
+    calls.require_order("interruption:serves f", "removal_plan", "services:hand_over e", "role:reset e")
 
 
 def test_a_host_that_stays_in_etcd_keeps_its_data_and_is_uncordoned(play):

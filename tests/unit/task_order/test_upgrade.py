@@ -27,6 +27,10 @@ def run_upgrade(play, releases, faults=None, roll_back=False, batch_size=1):
         "back": as_variable(upgrade.back_to(plan.former, [name for name in hosts if releases[name].control_plane])),
         "nodes": plan.nodes,
         "drained": plan.nodes,
+        "moving": plan.nodes,
+        "interrupted": [],
+        "patch": plan.target if plan.is_patch else "",
+        "ends": not plan.later,
         "batch_sizes": [batch_size],
         "target": plan.target,
         "snapshot": "",
@@ -88,6 +92,17 @@ def test_each_node_is_drained_upgraded_checked_and_uncordoned_before_the_next(wh
     assert whole.calls.after("role:control_plane").hosts("drain") == "wabc"
     for turn in whole.calls.split("drain"):
         turn.only(f"* {turn[0].host}").require_order("drain", "role:node", "role:kube_proxy", "soak", "uncordon")
+
+
+def test_each_node_is_asked_for_before_its_drain_and_is_back_before_the_next(whole):
+    steps = ["interruption:before", "drain", "uncordon", "back"]
+    assert whole.calls.steps(*steps) == [f"{step} {host}" for host in "wabc" for step in steps]
+
+
+def test_a_patch_upgrade_is_noted_for_as_long_as_it_lasts(play):
+    calls = run_upgrade(play, {"a": Release("1.37.1", "", "1.37.1"), "w": Release(node="1.37.1")}).calls
+    assert calls.before("role:control_plane").values("versions:note a", "target") == [NEW]
+    assert calls.after("role:verify").values("versions:note a", "target") == [""]
 
 
 def test_success_is_reported_after_a_last_verification(whole):

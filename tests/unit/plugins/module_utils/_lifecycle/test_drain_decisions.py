@@ -54,6 +54,20 @@ def test_the_last_ready_replica_waits_for_another(pods, evicted):
     assert names(drain.next_evictions(drain.to_evict(pods, {"a"}), pods)) == evicted
 
 
+def test_the_last_replica_stays_for_good_if_the_others_were_ready_before():
+    assert drain.next_evictions([pod("web-1")], [pod("web-1")], {"web"}, patient=False) == []
+    pods = [pod("web-1"), pod("web-2", "b", ready=False)]
+    assert drain.next_evictions(pods[:1], pods, {"web"}, patient=False) == []
+    assert drain.next_evictions(pods[:1], pods, patient=False) == pods[:1]
+
+
+def test_a_dead_node_that_a_run_has_left_cordoned_is_no_room():
+    ready = {"metadata": {}, "spec": {}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
+    marked = {**ready, "metadata": {"annotations": {drain.ANNOTATION: "maintenance"}}, "spec": {"unschedulable": True}}
+    assert drain.drainable("a", {"a": ready, "b": marked}) == ["a"]
+    assert drain.drainable("a", {"a": ready, "b": {**marked, "status": {}}}) == []
+
+
 def test_a_node_is_drained_only_if_its_pods_have_somewhere_to_go():
     ready = {"metadata": {}, "spec": {}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
     tainted = {**ready, "spec": {"taints": [{"effect": "NoSchedule"}]}}
@@ -69,6 +83,8 @@ def test_a_volume_that_only_this_node_mounts_is_named():
 
     (found,) = drain.stranded_volumes([volume("a"), volume("b"), volume("a", "c")], "a", [])
     assert found.startswith("The claim shop/a has local data on a")
+    scratch = pod("job", volumes=[{"name": "tmp", "ephemeral": {"volumeClaimTemplate": {}}}])
+    assert drain.stranded_volumes([volume("job-tmp")], "job-tmp", [], [scratch]) == []
 
 
 def test_only_apis_that_the_target_lacks_count():
@@ -90,12 +106,45 @@ def member(name, healthy=True):
         (False, True, [member("a", False), member("b"), member("c")], ""),
         (False, False, [member("a", False), member("b"), member("c")], "add -e remove_node_lost=true"),
         (False, True, [member("a"), member("b"), member("c")], "but its etcd member answers"),
-        (True, False, [member("a"), member("b"), member("c", False)], "lose its quorum without a. Repair c first"),
+        (
+            True,
+            False,
+            [member("a"), member("b"), member("c", False)],
+            "Without a, etcd would lose its quorum. Bring c back",
+        ),
     ],
 )
 def test_refusals_of_a_removal(answers, lost, members, words):
-    found = removal.refusals(removal.Leaving("a", answers, lost, True, False, members[0]), members)
+    found = removal.refusals([removal.Leaving("a", answers, lost, True, False, members[0])], members)
     assert [words in refusal for refusal in found] == [True] * bool(words)
+
+
+def test_only_lost_hosts_are_removed_together():
+    members = [member("a", False), member("b", False), *map(member, "cde")]
+    hosts = [removal.Leaving(one["name"], one["healthy"], True, True, one["healthy"], one) for one in members]
+    assert removal.refusals(hosts[:2], members) == []
+    assert "Remove c in a run of its own" in removal.refusals(hosts[:3], members)[0]
+
+
+@pytest.mark.parametrize(
+    ("line", "outdated"),
+    [
+        ("r-xp 000c5000 fe:00 1234    /usr/lib/x86_64-linux-gnu/libssl.so.3 (deleted)", True),
+        ("r-xp 00000000 fe:00 1234    /usr/sbin/haproxy (deleted)", True),
+        ("r-xp 000c5000 fe:00 1234    /usr/lib/x86_64-linux-gnu/libssl.so.3", False),
+        ("r--p 00000000 fe:00 1234    /usr/lib/locale/locale-archive (deleted)", False),
+        ("r-xp 00000000 00:01 1234    /memfd:libffi (deleted)", False),
+        ("rw-s 00000000 fe:00 1234    /var/lib/etcd/member/snap/db (deleted)", False),
+    ],
+)
+def test_only_replaced_code_needs_a_restart(line, outdated):
+    assert maintenance.uses_replaced_files(f"7f00-7f10 rw-p 00000000 00:00 0\n7f10-7f20 {line}\n") is outdated
+
+
+@pytest.mark.parametrize(("image", "found"), [("ghcr.io/kubereboot/kured:1.19.0", True), ("kured/exporter:1", False)])
+def test_kured_is_known_by_its_image(image, found):
+    spec = {"template": {"spec": {"containers": [{"image": image}]}}}
+    assert maintenance.is_kured({"metadata": {"name": "reboots"}, "spec": spec}) is found
 
 
 def test_maintenance_takes_the_leader_last_and_an_unsettled_host_first():

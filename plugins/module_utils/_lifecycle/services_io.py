@@ -1,0 +1,64 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What maintenance does to the services of a host: restarting outdated ones, and handing shared addresses over."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.maintenance import uses_replaced_files
+
+# Lists the units that a handover has stopped. A reboot starts them, and deletes this file.
+HANDED_OVER = Path("/run/plainkube-handed-over")
+RESTART_SECONDS = 300
+
+
+def _running(names: Sequence[str]) -> dict[str, int]:
+    """Return the main process of those units that are ours and run."""
+    ours = [name for name in names if is_ours(Path(OWN_FILES, name))]
+    return {name: unit.main_pid for name, unit in units_io.show(ours).items() if unit.running}
+
+
+def outdated(names: Sequence[str]) -> list[str]:
+    """Return those of these units whose main process uses a program or library that an update has replaced."""
+    return [name for name, pid in _running(names).items() if pid and uses_replaced_files(text_of(f"/proc/{pid}/maps"))]
+
+
+def restart_outdated(names: Sequence[str]) -> list[str]:
+    """Restart the outdated ones of these units, one after the other, and return them. Raises UnitError."""
+    found = outdated(names)
+    for name in found:
+        units_io.systemctl("restart", [name], RESTART_SECONDS)
+    return found
+
+
+def stopped(names: Sequence[str]) -> list[str]:
+    """Return those of these units that are installed, and do not run."""
+    return sorted({name for name in names if is_ours(Path(OWN_FILES, name))} - _running(names).keys())
+
+
+def has_handed_over() -> bool:
+    """Return whether a handover has not been taken back."""
+    return HANDED_OVER.exists()
+
+
+def hand_over(names: Sequence[str]) -> list[str]:
+    """Stop the units that hold shared addresses, and return them. keepalived then tells its peers to take over."""
+    found = list(_running(names))
+    if found:
+        HANDED_OVER.write_text("\n".join(found), encoding="utf-8")
+        units_io.systemctl("stop", found)
+    return found
+
+
+def take_back() -> list[str]:
+    """Start the units that a handover has stopped, and return them."""
+    found = text_of(str(HANDED_OVER)).split()
+    if found:
+        units_io.systemctl("start", found)
+    HANDED_OVER.unlink(missing_ok=True)
+    return found

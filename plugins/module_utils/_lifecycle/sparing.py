@@ -1,0 +1,121 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The question before each interruption: can the cluster do without these hosts now? Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
+    Object,
+    how_to_accept,
+)
+
+ETCD = "etcd"
+# What happens without enough hosts of each kind. All but the first are values of plainkube_accept_risks.
+OUTAGES = {
+    ETCD: "etcd would lose its quorum",
+    "api": "no API server would answer",
+    "ingress": "no ingress controller would answer",
+    "edge": "no edge host would answer",
+    "workers": "no worker would be left to run pods",
+}
+
+
+class Duty(NamedTuple):
+    """Work that hosts share. hosts: all that are meant to do it. working: those that are known to do it now."""
+
+    kind: str
+    hosts: frozenset[str]
+    working: frozenset[str]
+
+    def needs(self, count: int) -> int:
+        """Return how many of this number of hosts must work."""
+        return count // 2 + 1 if self.kind == ETCD else 1
+
+    @property
+    def has_spare(self) -> bool:
+        """Whether it could do without one host if all of them worked."""
+        return len(self.hosts) > self.needs(len(self.hosts))
+
+
+def duty(kind: str, hosts: Mapping[str, bool]) -> Duty:
+    """Return a duty. hosts: whether each one works."""
+    return Duty(kind, frozenset(hosts), frozenset(name for name, works in hosts.items() if works))
+
+
+def of_etcd(members: Iterable[Mapping[str, Any]]) -> Duty:
+    """Return the duty of the members that vote. members: as etcd_info returns them."""
+    return duty(ETCD, {member["name"]: bool(member["healthy"]) for member in members if not member["learner"]})
+
+
+def of_api(hosts: Iterable[Mapping[str, Any]], slices: Iterable[Object]) -> Duty:
+    """Return the duty of the control-plane hosts. slices: those of the Service kubernetes."""
+    serving = {
+        address for one in slices for endpoint in one.get("endpoints") or () for address in endpoint["addresses"]
+    }
+    return duty("api", {host["name"]: host["address"] in serving for host in hosts})
+
+
+def of_workers(names: Iterable[str], nodes: Mapping[str, Object]) -> Duty:
+    """Return the duty of the workers that are not reserved for special pods."""
+    ordinary = [name for name in names if name not in nodes or not drain.is_reserved(nodes[name])]
+    return duty("workers", {name: name in nodes and drain.takes_pods(nodes[name]) for name in ordinary})
+
+
+def of_ingress(pods: Iterable[Object]) -> list[Duty]:
+    """Return a duty for each instance of the ingress controller. pods: those of its namespace."""
+    instances: dict[str, dict[str, bool]] = {}
+    for pod in pods:
+        owner, node = drain.owner_of(pod), pod["spec"].get("nodeName")
+        if owner.get("kind") == "DaemonSet" and node:
+            hosts = instances.setdefault(owner["uid"], {})
+            hosts[node] = hosts.get(node, False) or drain.serves(pod)
+    return [duty("ingress", hosts) for hosts in instances.values()]
+
+
+def without(duties: Iterable[Duty], silent: Collection[str]) -> list[Duty]:
+    """Return the duties without the help of hosts that do not answer. A Node stays Ready for a while after its end."""
+    return [one._replace(working=one.working.difference(silent)) for one in duties]
+
+
+def with_help(duties: Iterable[Duty], hosts: Collection[str]) -> list[Duty]:
+    """Return the duties as they are once these hosts are back in service."""
+    return [one._replace(working=one.working | one.hosts.intersection(hosts)) for one in duties]
+
+
+def refusals(
+    going: Collection[str], duties: Iterable[Duty], accepted: Collection[str] = (), for_good: bool = False
+) -> list[str]:
+    """Return what would stop without these hosts, although the cluster was built to survive that.
+
+    accepted: the kinds whose outage the operator accepts. for_good: the hosts are removed, not only interrupted.
+    """
+    found = []
+    for one in duties:
+        staying, taken = one.hosts.difference(going), one.working.intersection(going)
+        is_enough = len(staying & one.working) >= one.needs(len(staying if for_good else one.hosts))
+        if not taken or is_enough or not (one.has_spare or for_good) or (one.kind in accepted and one.kind != ETCD):
+            continue
+        down = ", ".join(sorted(staying - one.working))
+        remedy = f"Bring {down} back into service first." if down else "Add another host for that first."
+        override = "" if one.kind == ETCD else f" {how_to_accept(one.kind)}"
+        found.append(f"Without {', '.join(sorted(taken))}, {OUTAGES[one.kind]}. {remedy}{override}")
+    return found
+
+
+def outages(host: str, duties: Iterable[Duty]) -> list[str]:
+    """Return what stops with this host because the cluster has no spare for it."""
+    return list(dict.fromkeys(OUTAGES[one.kind] for one in duties if host in one.working and not one.has_spare))
+
+
+def batch_sizes(hosts: Sequence[str], most: int, can_spare: Callable[[Sequence[str]], bool]) -> list[int]:
+    """Return the sizes of batches that take these hosts in their order, each as large as the cluster can spare."""
+    sizes = []
+    while hosts:
+        size = next((size for size in range(min(most, len(hosts)), 1, -1) if can_spare(hosts[:size])), 1)
+        sizes.append(size)
+        hosts = hosts[size:]
+    return sizes

@@ -1,0 +1,91 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The two questions that procedures ask: can the cluster do without these hosts now, and is everything back?"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import address_units
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
+    drain_io,
+    services_io,
+    sparing,
+    workloads_io,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+# site.yml, with which a removal ends, fits these workloads to the hosts that remain.
+OWN_NAMESPACES = ("kube-system", "plainkube-*")
+
+
+def serves(task: Task, *, host: str) -> Result:
+    """Return whether the edge host to which this task is delegated could take all clients. A silent one cannot."""
+    definitions = named_definitions(None, ["edge-proxy"], task.templar, task.variables)
+    try:
+        health, idle = task.call(partial(report, definitions, 0, True), partial(services_io.stopped, address_units()))
+    except (AnsibleError, HostError):
+        return {"changed": False, "host": host, "serves": False}
+    return {"changed": False, "host": host, "serves": health["healthy"] and not idle}
+
+
+def before(
+    task: Task,
+    *,
+    hosts: list[str],
+    preflight: Registered,
+    edges: Sequence[dict[str, Any]] = (),
+    only: Sequence[str] = (),
+    for_good: bool = False,
+) -> Result:
+    """Fail unless the cluster can do without these hosts now, and note what must come back afterwards.
+
+    only: the kinds of duty that the procedure interrupts, if not all. for_good: the hosts are being removed.
+    """
+    if task.check_mode or not hosts:
+        return {"changed": False}
+    with task.api() as api:
+        # The pods of these hosts may be waiting for the end of a drain that a killed run has begun.
+        if not set(workloads_io.noted(api)[0]) <= set(hosts):
+            _await_workloads(task, api)
+        found = [one for one in duties.observe(task, api, preflight, edges) if one.kind in (only or sparing.OUTAGES)]
+        if refusals := sparing.refusals(hosts, found, task.accepted, for_good):
+            raise PlainkubeError(" ".join([f"The run ends before it interrupts {', '.join(hosts)}.", *refusals]))
+        if "replicas" in task.accepted:
+            workloads_io.forget(api)
+        else:
+            ignored = [*OWN_NAMESPACES, *task.variable("plainkube_drain_discard")] if for_good else []
+            workloads_io.note(api, hosts, ignored)
+    return {"changed": False}
+
+
+def after(task: Task, *, nodes: Sequence[str] = (), image: str = "", deadline: int = 120) -> Result:
+    """Wait until a new pod starts on each of these nodes, and until the interrupted workloads have their ready pods.
+
+    image: that of the new pods, empty to start none.
+    """
+    if task.check_mode:
+        return {"changed": False}
+    with task.api() as api:
+        # First, because pods keep their status from before a reboot until the kubelet has looked at them.
+        tried = [node for name, node in drain_io.read_nodes(api).items() if name in nodes and image]
+        workloads_io.try_pods(api, tried, image, deadline)
+        _await_workloads(task, api)
+    return {"changed": False}
+
+
+def _await_workloads(task: Task, api: Api) -> None:
+    if "replicas" in task.accepted:
+        workloads_io.forget(api)
+    else:
+        workloads_io.await_noted(api, int(task.variable("plainkube_drain_seconds")), say)

@@ -1,0 +1,30 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The versions of hosts that a run leaves out, and the note of an upgrade to a patch release."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from ansible.errors import AnsibleError
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import versions_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+
+def read(task: Task, *, host: str, kinds: list[str]) -> Result:
+    """Return the versions of the host to which this task is delegated, as facts of preflight. Empty if it is silent."""
+    asked = {"etcd": "etcd" in kinds, "control_plane": "control_plane" in kinds, "worker": "workers" in kinds}
+    try:
+        [found] = task.call(partial(versions_io.versions, asked["control_plane"]))
+    except (AnsibleError, HostError):
+        return {"changed": False, "host": host, "versions": {}}
+    return {"changed": False, "host": host, "versions": {**found, "asked": asked}}
+
+
+def note(task: Task, *, target: str) -> Result:
+    """Note that an upgrade to this patch release has begun, or with an empty target, that none is under way."""
+    if not task.check_mode:
+        task.call(partial(versions_io.note_patch_upgrade, target))
+    return {"changed": False}

@@ -1,0 +1,4 @@
+---
+# Several hosts are only removed together if all of them are lost.
+__remove_node_hosts: "{{ cluster_facts['_leaving'].names | default([]) }}"
+__remove_node_leaves: "{{ inventory_hostname in __remove_node_hosts }}"

@@ -1,0 +1,71 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Whether the cluster can do without hosts."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import sparing
+
+
+def duty(kind, hosts):
+    """A capital letter is a host that works."""
+    return sparing.duty(kind, {name.lower(): name.isupper() for name in hosts})
+
+
+@pytest.mark.parametrize("kind", ["api", "ingress", "edge", "workers"])
+def test_the_last_host_of_two_is_refused_with_the_way_to_insist(kind):
+    (refusal,) = sparing.refusals("a", [duty(kind, "Ab")])
+    assert refusal.startswith("Without a, no ") and "Bring b back" in refusal
+    assert refusal.endswith(f"""add -e '{{"plainkube_accept_risks": ["{kind}"]}}'.""")
+    assert sparing.refusals("a", [duty(kind, "Ab")], [kind]) == []
+    assert sparing.refusals("a", sparing.without([duty(kind, "AB")], silent="b")) == [refusal]
+    assert sparing.refusals("a", sparing.with_help([duty(kind, "Ab")], "bc")) == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "hosts", "going", "for_good", "refused"),
+    [
+        ("workers", "AB", "a", False, False),
+        ("workers", "AB", "ab", False, True),
+        ("workers", "aB", "a", False, False),
+        ("workers", "ab", "a", True, False),
+        ("workers", "A", "a", False, False),
+        ("workers", "A", "a", True, True),
+        ("etcd", "ABC", "a", False, False),
+        ("etcd", "ABc", "a", False, True),
+        ("etcd", "ABc", "c", False, False),
+        ("etcd", "ABCDe", "a", False, False),
+        ("etcd", "ABCde", "a", False, True),
+        ("etcd", "ABCde", "de", True, False),
+        ("etcd", "AB", "a", False, False),
+        ("etcd", "AB", "a", True, False),
+        ("etcd", "ABc", "a", True, True),
+    ],
+)
+def test_refusals(kind, hosts, going, for_good, refused):
+    assert bool(sparing.refusals(going, [duty(kind, hosts)], for_good=for_good)) is refused
+
+
+def test_the_quorum_has_no_override():
+    (refusal,) = sparing.refusals("a", [duty("etcd", "ABc")], ["etcd"])
+    assert "plainkube_accept_risks" not in refusal
+
+
+def test_a_host_without_a_spare_is_announced():
+    duties = [duty("etcd", "AB"), duty("api", "AB"), duty("ingress", "A"), duty("ingress", "A")]
+    assert sparing.outages("a", duties) == ["etcd would lose its quorum", "no ingress controller would answer"]
+
+
+def test_a_tainted_worker_is_no_spare_but_a_sick_one_is_missed():
+    def node(ready, *keys):
+        taints = [{"key": key, "effect": "NoSchedule"} for key in keys]
+        return {"spec": {"taints": taints}, "status": {"conditions": [{"type": "Ready", "status": str(ready)}]}}
+
+    nodes = {"a": node(True), "b": node(False, "node.kubernetes.io/unreachable"), "g": node(True, "gpu")}
+    assert sparing.of_workers("abg", nodes) == duty("workers", "Ab")
+
+
+def test_no_batch_takes_all_hosts_of_a_kind():
+    duties = [duty("workers", "ABCDEFG"), duty("ingress", "AB")]
+    assert sparing.batch_sizes("abcdefg", 3, lambda batch: not sparing.refusals(batch, duties)) == [1, 3, 3]
