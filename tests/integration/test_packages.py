@@ -29,8 +29,6 @@ NO_PROGRAMS = {"file", "init", "kubectl", "look", "node", "patch", "red", "route
 NO_PROGRAMS |= {"GET", "HEAD", "POST", "nginx", "open"}
 # Tests unpack these from Debian's packages.
 NO_PROGRAMS |= {"prometheus", "prometheus-alertmanager", "promtool"}
-# tools/artifacts only builds its image on request, and then names the package.
-NO_PROGRAMS |= {"busybox"}
 ON_NODES = {"poweroff"}
 
 
