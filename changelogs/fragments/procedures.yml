@@ -29,4 +29,6 @@ bugfixes:
   - >-
     An ``etcd_quota_bytes`` below the size of the database was applied to all members, and made every write fail.
   - >-
+    The plan of an upgrade passed admission plugins and values of ``runtime-config`` that the new API server refuses.
+  - >-
     The controller chose an API server that was not ready over one that was.

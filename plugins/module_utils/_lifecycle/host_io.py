@@ -85,6 +85,8 @@ def try_programs(items: list[dict[str, Any]], architecture: str, trials: Sequenc
             said = trial_io.refusal(
                 "unit", trial["words"], {"unit": trial["unit"].encode()}, {f"/usr/local/bin/{name}": str(path)}
             )
+            if name == "kube-apiserver" and not said:
+                said = trial_io.api_server_refusal(str(path), trial["unit"])
             complaints += [f"{trial['title']}: {said}"] if said else []
         return complaints
     finally:

@@ -38,7 +38,8 @@ GATE_CHECKER = "kube-scheduler"
 # The inputs that can make a trial fail. Of hosts that agree in them, one tries.
 INPUTS = {
     "kube-apiserver": [
-        f"control_plane_{name}_extra_arguments" for name in ("apiserver", "controller_manager", "scheduler")
+        "control_plane_admission_plugins",
+        *(f"control_plane_{name}_extra_arguments" for name in ("apiserver", "controller_manager", "scheduler")),
     ],
     "kubelet": ["node_extra_arguments", "node_extra_config"],
     "kube-proxy": ["kube_proxy_extra_config"],
