@@ -73,6 +73,7 @@ def test_a_converged_worker_enters_three_tasks(lab: Lab) -> None:
     once = [
         "Validate the inventory and variables",
         "Group the hosts by their role",
+        "Read the versions of the etcd and control-plane hosts that --limit leaves out",
         "Check the host's requirements",
         "Check that every artifact is available",
         "Check connections, NetworkPolicies, logs and exec",
