@@ -14,6 +14,8 @@ security_fixes:
     Such lines are now commented out, and ``verify_cluster.yml`` fails if a control does not hold.
 bugfixes:
   - >-
+    A Service of the type LoadBalancer without node ports got an address that nothing served, and no condition that said so.
+  - >-
     Accounts with only a key that were created after hardening were locked out a year later, and users in ``cron.allow`` were refused.
     Without ``plainkube_hardening``, run ``harden_hosts.yml`` again to repair both.
   - >-

@@ -67,6 +67,11 @@ def _can_be_served(service: Service) -> bool:
     return bool(tcp_ports(service)) and "IPv4" in service["spec"].get("ipFamilies", ["IPv4"])
 
 
+def _lacks_node_ports(service: Service) -> bool:
+    spec = service["spec"]
+    return spec.get("allocateLoadBalancerNodePorts") is False and not all("nodePort" in one for one in spec["ports"])
+
+
 def held(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str]) -> dict[str, str]:
     """Return the addresses that Services have and may keep, by their names. reserved: namespaces by address."""
     holders: dict[str, str] = {}
@@ -98,6 +103,8 @@ def grants(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[s
                 problems[name] = "The pool has no free address."
         if len(tcp_ports(service)) < len(service["spec"].get("ports", ())):
             problems.setdefault(name, f"Only the first {MOST_PORTS} TCP ports are forwarded.")
+        if _lacks_node_ports(service):
+            problems.setdefault(name, "Only ports with a nodePort are forwarded. Remove allocateLoadBalancerNodePorts.")
     return {name: Grant(addresses.get(name, ""), problems.get(name, "")) for name in map(name_of, services)}
 
 

@@ -55,6 +55,13 @@ def test_what_cannot_be_forwarded_gets_no_address_and_is_told_so_once(spec):
     assert status_for({**asking, "status": status_for(asking, grant, "now")}, grant, "later") == {}
 
 
+@pytest.mark.parametrize(("port", "words"), [({}, "Only ports with a nodePort"), ({"nodePort": 30080}, "")])
+def test_a_service_without_node_ports_is_told_that_it_is_not_served(port, words):
+    asking = service("a/web", allocateLoadBalancerNodePorts=False, ports=[{"port": 80, **port}])
+    problem = grants([asking], POOL, {})["a/web"].problem
+    assert (problem.startswith(words), bool(problem)) == (True, bool(words))
+
+
 def test_a_full_pool_and_other_load_balancers():
     services = [*(service(f"a/web{number}") for number in range(4)), service("b/other", loadBalancerClass="metal")]
     assert list(addresses(*services).values()) == [*POOL, ""]
