@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, path_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
@@ -34,17 +35,22 @@ def former(task: Task, *, known: list[str]) -> Result:
     """
     if task.check_mode:
         return {"changed": False}
-    with task.api() as api:
-        strangers = sorted(drain_io.read_nodes(api).keys() - set(known))
-        first = {name: _last_report(api, name) for name in strangers}
-        if strangers:
-            say(f"{', '.join(strangers)}: in the backup, but not in the inventory. Waiting for a sign of life.")
-        silent = wait_for(
-            lambda: [name for name in strangers if _last_report(api, name) == first[name]],
-            REPORT_SECONDS,
-            PAUSE_SECONDS,
-        )
-        result = _delete(task, api, silent, lost=True)
+    try:
+        with task.api() as api:
+            return _delete_strangers(task, api, sorted(drain_io.read_nodes(api).keys() - set(known)))
+    except PlainkubeError as error:
+        # The data is restored, and the services of the nodes must still be restarted.
+        return {"changed": False, "warnings": [f"Nodes that are not in the inventory may be left: {error}"]}
+
+
+def _delete_strangers(task: Task, api: Api, strangers: Sequence[str]) -> Result:
+    first = {name: _last_report(api, name) for name in strangers}
+    if strangers:
+        say(f"{', '.join(strangers)}: in the backup, but not in the inventory. Waiting for a sign of life.")
+    silent = wait_for(
+        lambda: [name for name in strangers if _last_report(api, name) == first[name]], REPORT_SECONDS, PAUSE_SECONDS
+    )
+    result = _delete(task, api, silent, lost=True)
     outcomes = {True: "was deleted, and its pods start elsewhere", False: "stays, because its kubelet reports"}
     named = [
         f"The backup has the Node {name}, which is not in the inventory. It {outcomes[name in silent]}."

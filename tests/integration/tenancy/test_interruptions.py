@@ -6,11 +6,14 @@ from __future__ import annotations
 
 import itertools
 import threading
+from contextlib import nullcontext
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, sparing, workloads_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import delete_nodes
 from imitated_node import Node
 
 NUMBERS = itertools.count()
@@ -187,3 +190,22 @@ def test_a_cordoned_worker_is_no_spare(nodes, namespace):
     nodes.drain()
     found = sparing.of_workers(["one", "two"], drain_io.read_nodes(nodes.api))
     assert "Bring one back" in sparing.refusals(["two"], [found])[0]
+
+
+def test_a_restore_deletes_the_nodes_that_the_inventory_lacks_unless_they_report(nodes, monkeypatch):
+    def report(_words):
+        metadata = {"name": "disabled", "namespace": "kube-node-lease"}
+        spec = {"renewTime": "2030-01-01T00:00:00.000000Z"}
+        nodes.server.apply(
+            {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": spec}
+        )
+
+    monkeypatch.setattr(delete_nodes, "REPORT_SECONDS", 0)
+    monkeypatch.setattr(delete_nodes, "say", report)
+    nodes.server.apply(
+        *({"apiVersion": "v1", "kind": "Node", "metadata": {"name": one}} for one in ("disabled", "gone"))
+    )
+    task = SimpleNamespace(check_mode=False, api=lambda: nullcontext(nodes.api))
+    stays, deleted = delete_nodes.former(task, known=["one", "two", "lost"])["warnings"]
+    assert "Node disabled" in stays and "It stays" in stays and "Node gone" in deleted and "It was deleted" in deleted
+    assert sorted(drain_io.read_nodes(nodes.api)) == ["disabled", "lost", "one", "two"]
