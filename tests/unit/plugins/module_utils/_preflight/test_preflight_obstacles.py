@@ -108,3 +108,17 @@ def test_preflight_assumes_the_reserves_that_the_kubelet_gets() -> None:
     assert f"else '{node['node_system_reserved']['memory']}'" in assumed["system"]
     assert f"else '{node['node_eviction_hard']['memory.available']}'" in assumed["eviction"]
     assert f"default({node['node_maximum_pods']})" in assumed["maximum_pods"]
+
+
+@pytest.mark.parametrize(("present", "wanted", "refused"), [(9000, 100, True), (9000, 3000, False), (100, 100, False)])
+def test_the_quota_of_etcd_is_not_lowered_below_its_database(present, wanted, refused):
+    facts = host({"etcd_data._quota_bytes": present, "etcd_data._database_bytes": 2000}, _etcd_quota_bytes=wanted)
+    faults = [str(fault) for fault in evaluate({"one": facts}).faults]
+    assert ["every write would fail" in fault for fault in faults] == [True] * refused
+
+
+def test_a_new_host_under_a_limit_cannot_join_with_another_minor_release():
+    new = host({"kubernetes_version": ""}, kubernetes_version="1.37.3")
+    new["versions"] = {"kubernetes": ""}
+    (fault,) = evaluate({"new": new}, outside={"old": {"kubernetes_version": "1.36.7"}}).faults
+    assert "the cluster runs Kubernetes 1.36.7" in str(fault)

@@ -23,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from rotating_state import State, host_with
 
 NOW = datetime.now(timezone.utc)
 ETCD = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3"}
@@ -187,3 +188,12 @@ def test_a_job_is_told_about_its_survey_and_the_sealed_state() -> None:
         assert words in in_shell
         assert words not in in_job
     assert "/srv/state with" in announcement("shop", ["n1"], StateFolder("/srv/state"), False, True)
+
+
+def test_hosts_are_recognised_in_every_pause_of_a_rotation(tmp_path: Path) -> None:
+    state, other = State(tmp_path / "own").converge(), State(tmp_path / "other").converge()
+    state.begin()
+    for stages in ([], ["issue"], ["drop"]):
+        state.through(*stages)
+        assert identity_faults(state.folder, "lab", [Doomed(host_with(state.on_a_host()))]) == []
+        assert identity_faults(state.folder, "lab", [Doomed(host_with(other.on_a_host()))]) != []
