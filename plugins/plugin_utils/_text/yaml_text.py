@@ -45,7 +45,8 @@ def document(data: Any) -> str:
 
 def readable(json_text: str) -> str:
     """Return the result of to_json as YAML in blocks. Ansible's to_yaml would write a vault value as its ciphertext."""
-    return document(json.loads(json_text))
+    # Without folded lines, so that grep finds a whole sentence or expression.
+    return yaml.dump(json.loads(json_text), Dumper=_Dumper, sort_keys=False, width=10_000)
 
 
 def _escape(found: re.Match[str]) -> str:

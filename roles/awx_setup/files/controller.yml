@@ -155,7 +155,7 @@ controller_templates:
     playbook: "{{ awx_setup_playbooks }}/remove_node.yml"
     survey_enabled: true
     survey_spec: >-
-      {{ lookup('plainkube.cluster.survey', 'remove_node_host', 'remove_node_confirm', 'remove_node_lost',
+      {{ lookup('plainkube.cluster.survey', 'remove_node_host', 'remove_node_confirm', 'remove_node_lost', 'plainkube_accept_risks',
       required=['remove_node_host']) }}
   - <<: *common
     name: "{{ awx_setup_name }}: maintain hosts"
@@ -163,7 +163,7 @@ controller_templates:
     playbook: "{{ awx_setup_playbooks }}/maintain_hosts.yml"
     survey_enabled: true
     survey_spec: >-
-      {{ lookup('plainkube.cluster.survey', 'maintain_reboot') }}
+      {{ lookup('plainkube.cluster.survey', 'maintain_reboot', 'plainkube_accept_risks') }}
   - <<: *common
     name: "{{ awx_setup_name }}: run a drill"
     description: Inject a fault that the hosts roll back by themselves, and check a hypothesis
@@ -350,7 +350,7 @@ controller_workflows:
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'plainkube_kubernetes_version', 'upgrade_batch_size', 'upgrade_ignore_removed_apis',
-      required=['plainkube_kubernetes_version']) }}
+      'plainkube_accept_risks', required=['plainkube_kubernetes_version']) }}
     simplified_workflow_nodes:
       - {identifier: plan, unified_job_template: "{{ awx_setup_name }}: plan an upgrade", success_nodes: [approve]}
       - identifier: approve

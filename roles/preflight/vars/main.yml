@@ -1,6 +1,8 @@
 ---
 # Single roles may need none.
 __preflight_controller_packages: []
+# The playbooks pass on what the inventory sets.
+__preflight_etcd_quota_bytes: 0
 
 # A procedure starts from what the cluster runs.
 __preflight_kubernetes_version: "{{ '' if __cluster_keeps_versions | default(false) else plainkube_kubernetes_version }}"
@@ -42,7 +44,7 @@ __preflight_host:
   ports: "{{ preflight_ports }}"
   etcd_members: "{{ cluster_facts.topology.etcd | map(attribute='address') | list }}"
   etcd_data_dir: "{{ preflight_etcd_data_dir }}"
-  _etcd_quota_bytes: "{{ etcd_quota_bytes | default(0) if cluster_is_etcd else 0 }}"
+  _etcd_quota_bytes: "{{ __preflight_etcd_quota_bytes if cluster_is_etcd else 0 }}"
   network:
     kind: "{{ plainkube_network }}"
     backend: "{{ plainkube_network_backend }}"
