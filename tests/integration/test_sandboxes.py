@@ -38,7 +38,7 @@ EXPOSURES = {
     "plainkube-firewall": 2.0,
     "plainkube-load-balancer": 2.7,
     "plainkube-log-reader": 1.6,
-    "plainkube-log-shipping": 1.6,
+    "plainkube-log-shipping": 1.9,
     "plainkube-metrics-proxy": 2.5,
     "plainkube-node-exporter": 2.2,
     "plainkube-pod-targets": 2.0,
