@@ -14,6 +14,7 @@ JOBS = {"alertmanager", "apiserver", "etcd", "kube-controller-manager", "kube-dn
 JOBS |= {
     "kube-scheduler",
     "kubelet",
+    "logs",
     "node-dns",
     "node-exporter",
     "prometheus",
