@@ -31,7 +31,7 @@ for name in colleague contractor; do
   id $name || useradd --create-home $name
   chage --lastday $(date -d '2 years ago' +%F) $name
 done
-printf 'AllowGroups contractor\nPort 22\nPort 2222\nMatch Address 192.0.2.7\nPermitRootLogin yes\n' \
+printf 'AllowGroups contractor\nPort 22\nPort 2222\nMatch Address 192.0.2.7\nMaxAuthTries 99\n' \
   >/etc/ssh/sshd_config.d/50-site.conf
 sysctl -w net.ipv4.conf.eth0.send_redirects=1
 apt-get install --yes --no-install-recommends cron
@@ -68,7 +68,7 @@ def settings(tmp_path_factory):
         kube_monitoring_receivers:
           - name: on-call
             webhook_configs: [{{url: "{url}", http_config: {{authorization: {{credentials: !vault {token}}}}}}}]
-        host_hardening_ssh_groups: [admin, colleague]
+        host_hardening_ssh_groups: [admin, colleague, root]
         edge_log_requests: "true"
         local_storage_reclaim_policy: Retain
     """)
@@ -84,7 +84,7 @@ def test_controls_that_do_not_hold_fail_the_verification_and_are_repaired(lab, s
         assert words in said(run)
 
     watched.serve(lab, "receiver")
-    assert "50-site.conf has PermitRootLogin yes under Match" in said(lab.converge(*settings))
+    assert "50-site.conf has MaxAuthTries 99 under Match" in said(lab.converge(*settings))
     assert logged_in(lab, "colleague", "echo | crontab -")
     assert not logged_in(lab, "contractor")
     assert lab.ssh("front", "sysctl -n net.ipv4.conf.eth0.send_redirects") == "0\n"
