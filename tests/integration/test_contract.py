@@ -257,7 +257,7 @@ def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None
     groups = {
         "etcd": hosts(11),
         "control_plane": hosts(11),
-        "workers": hosts(11, node_maximum_pods="{{ 100 + 10 }}", etcd_snapshot_dir="{{ known_to_a_role_alone }}"),
+        "workers": hosts(11, node_maximum_pods="{{ 100 + 10 }}", etcd_snapshot_dir="{{ etcd_data_dir }}-copies"),
     }
     shared = {"kube_proxy_mode": "ipvs", "node_maximum_pods": "many", "control_plane_apiserver_extra_flags": {}}
     faults = faults_in(site.run(groups, shared, "-e", "verify_workload=never"))
