@@ -29,7 +29,7 @@ def run(task: Task, *, names: list[str], lost: bool = False) -> Result:
 
 
 def former(task: Task, *, known: list[str]) -> Result:
-    """Delete the nodes that a restore has brought back. known: the hosts of the inventory.
+    """Delete the nodes that a restore has brought back. known: the nodes of the inventory.
 
     A node that reports stays: AWX leaves disabled hosts out of the inventory.
     """

@@ -94,7 +94,7 @@
 - name: Delete the Node objects of hosts that were removed after the backup
   plainkube.cluster._step:
     do: delete_nodes.former
-    known: "{{ cluster_facts.topology.kinds | list }}"
+    known: "{{ cluster_facts.topology.nodes | map(attribute='name') | list }}"
   run_once: true
 
 - name: Bring the restored data to the present keys
