@@ -132,6 +132,9 @@
   order: sorted
   any_errors_fatal: true
   tasks:
+    - name: Restart the pods that have read a CA which has expired
+      plainkube.cluster._step: {do: renewed_ca}
+      when: (plainkube_state_dir ~ '/pki/cluster.crt.expired') | expanduser is exists
     - name: Apply the applications that come early
       ansible.builtin.include_role: {name: plainkube.cluster.kube_applications, tasks_from: main, rolespec_validate: false}
       vars: {__kube_applications_early: true}

@@ -32,3 +32,6 @@ bugfixes:
     The plan of an upgrade passed admission plugins and values of ``runtime-config`` that the new API server refuses.
   - >-
     The controller chose an API server that was not ready over one that was.
+  - >-
+    A cluster whose CA had expired could not be repaired. ``site.yml`` now renews that CA with the same key:
+    `certificates <docs/certificates.md#a-ca-has-expired>`__.

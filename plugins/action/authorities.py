@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
     AdminSpec,
     AuthoritySpec,
@@ -24,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     compare_soundly,
     hosts_from,
     is_control_plane,
+    is_in,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import CLIENTS, SIGNER
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
@@ -149,7 +151,10 @@ class ActionModule(BaseAction):
             maker.record_format()
             # In check mode, files that are still missing cannot be compared.
             if not maker.take_back(comparison):
-                names = {name for name in arguments["hosts"] or () if is_control_plane(task_vars["hostvars"][name])}
+                known = task_vars["hostvars"]
+                missing = [name for name in unknown if is_control_plane(known[name]) or is_in(known[name], "etcd")]
+                expired.renew(maker, specs_from(arguments["authorities"]), hosts, missing)
+                names = {name for name in arguments["hosts"] or () if is_control_plane(known[name])}
                 control_plane = control_plane_of(comparison.signers, hosts, names)
                 self._make_files(maker, cluster, arguments, hosts, control_plane, complete=not unknown)
         return self._answer(maker)

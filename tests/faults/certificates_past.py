@@ -30,8 +30,9 @@ class Past:
     def expired(self, pem: str) -> str:
         """Return a copy of the certificate with the time that is left. CA certificates are returned unchanged."""
         certificate = x509.load_pem_x509_certificate(pem.encode())
-        if certificate.subject in self.authorities:
-            return pem
+        return pem if certificate.subject in self.authorities else self.signed_again(certificate)
+
+    def signed_again(self, certificate: x509.Certificate) -> str:
         now = datetime.now(timezone.utc)
         builder = x509.CertificateBuilder(
             certificate.issuer,
@@ -51,6 +52,14 @@ class Past:
         return ENCODED.sub(
             lambda word: base64.b64encode(self.expired(base64.b64decode(word[0]).decode()).encode()).decode(), text
         )
+
+
+def shorten_authorities(state: Path, left: timedelta) -> None:
+    """Leave the three CAs in a state folder only this much time. The next run gives them to the hosts."""
+    past = Past(state, left)
+    for name in ("cluster", "etcd", "front-proxy"):
+        path = state / f"pki/{name}.crt"
+        path.write_text(past.signed_again(x509.load_pem_x509_certificate(path.read_bytes())))
 
 
 def expire_leaf_certificates(lab: Lab, state: Path) -> dict[str, list[str]]:

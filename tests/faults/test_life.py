@@ -14,11 +14,13 @@ import sys
 import threading
 import time
 from contextlib import contextmanager
+from datetime import timedelta
 from types import SimpleNamespace
 
 import pytest
 from all_options import OFF, REMOVED, shows_demo
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
+from certificates_past import expire_leaf_certificates, shorten_authorities
 from drift import cause_drift
 from etcd_faults import STORE_ACCESS, backup_store, hashes, names, put, restore
 from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, is_ready, wait_for
@@ -88,7 +90,14 @@ def pages_answer():
 
 @contextmanager
 def served(lab, name):
-    """Ask for the page at both addresses of the edge, without retries, and write to the API. Nothing may be lost."""
+    """Ask for the pages and write to the API. Nothing may be lost."""
+    with pages_served(name), no_write_lost(lab, "control-1", name):
+        yield
+
+
+@contextmanager
+def pages_served(name):
+    """Ask for the page at both addresses of the edge, without retries. No request may fail."""
     answers, ended = [], threading.Event()
 
     def ask(address):
@@ -100,8 +109,7 @@ def served(lab, name):
     for client in clients:
         client.start()
     try:
-        with no_write_lost(lab, "control-1", name):
-            yield
+        yield
     finally:
         ended.set()
         for client in clients:
@@ -255,6 +263,26 @@ def test_a_backup_is_restored_without_a_restart_of_the_application(lab):
     assert names(lab) & {"before-the-backup", "after-the-backup"} == {"before-the-backup"}
     assert (len(hashes(lab)), keeper(lab)) == (1, pod)
     pages_answer()
+
+
+def test_cas_that_expire_under_the_running_cluster_are_renewed_and_the_pages_stay(lab):
+    state, left = lab_folder("faults-options") / "state", timedelta(minutes=10)
+    pod, end = keeper(lab), time.monotonic() + left.total_seconds()
+    shorten_authorities(state, left)
+    lab.converge()
+    # So that they have read the CA that expires.
+    lab.ssh("control-1", f"{KUBECTL} -n kube-system rollout restart deployment/coredns")
+    time.sleep(end + 5 - time.monotonic())
+    # In real life, no certificate outlives its CA.
+    expire_leaf_certificates(lab, state)
+    refused = lab.site("--check", playbook="playbooks/rotate_keys.yml")
+    assert "expired. Run site.yml, which renews it" in said(refused)
+    with pages_served("expiry"):
+        run = lab.converge()
+    assert "CA etcd expired on" in said(run)
+    assert (f"demo/{pod}" in said(run), keeper(lab)) == (True, pod)
+    assert lab.converge().changed == set()
+    lab.converge(playbook="playbooks/verify_cluster.yml")
 
 
 @pytest.fixture(scope="module")

@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import etcd_peers
@@ -18,6 +19,8 @@ CERTIFICATES = "/etc/etcd/pki"
 HEALTH = Tls(f"{CERTIFICATES}/ca.crt", f"{CERTIFICATES}/health.crt", f"{CERTIFICATES}/health.key")
 # A certificate must not expire while the members take their turns.
 MARGIN_SECONDS = 3600
+# In the words of OpenSSL.
+EXPIRED_ISSUER = "error 10 at 1 depth"
 
 
 def has_expired_certificate(folder: str = CERTIFICATES) -> bool:
@@ -27,6 +30,14 @@ def has_expired_certificate(folder: str = CERTIFICATES) -> bool:
     except (OSError, ValueError):
         return True
     return any(end < time.time() + MARGIN_SECONDS for end in ends)
+
+
+def has_expired_authority(folder: str = CERTIFICATES) -> bool:
+    """Return whether the CA that has signed the member's certificate has expired. A rotation may have added another."""
+    with contextlib.suppress(commands.CannotRun):
+        checked = commands.run(["openssl", "verify", "-CAfile", f"{folder}/ca.crt", f"{folder}/peer.crt"], 60)
+        return EXPIRED_ISSUER in checked.text
+    return False
 
 
 def is_full(metrics_port: int) -> bool:

@@ -38,7 +38,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import TRUSTED_CLIENTS, StateFolder
 
 FIELD_MANAGER = "plainkube-rotation"
-RESTARTED = "plainkube.io/restarted-for-ca"
+RESTARTED_FOR = "plainkube.io/restarted-for-"
+RESTARTED = f"{RESTARTED_FOR}ca"
 # Extension API servers, such as metrics-server, learn from it whom to trust. API servers add to it, but never remove.
 EXTENSIONS = RESOURCES["ConfigMap"].path("kube-system", "extension-apiserver-authentication")
 PAUSE_SECONDS = 2
@@ -143,9 +144,12 @@ def reloads(workload: Object) -> bool:
     return all(records()[name].get("reloads_ca") for name in object_sets()[objects.cluster_set(workload)])
 
 
-def restart(api: Api, workload: Object, since: str, seconds: float = 0) -> None:
+def restart(api: Api, workload: Object, since: str, seconds: float = 0, annotation: str = RESTARTED) -> None:
     """Begin a rolling restart, once for each time since. With seconds, wait for the new pods."""
-    change = {"spec": {"template": {"metadata": {"annotations": {RESTARTED: since}}}}}
+    present = workload["spec"]["template"]["metadata"].get("annotations", {})
+    # An annotation of this field manager that is left out would be removed, which is another restart.
+    kept = {name: value for name, value in present.items() if name.startswith(RESTARTED_FOR)}
+    change = {"spec": {"template": {"metadata": {"annotations": {**kept, annotation: since}}}}}
     api.apply({**objects.identity(workload), **change}, FIELD_MANAGER, force=True)
     if seconds and (missing := wait_for(partial(_missing_pods, api, workload), seconds, PAUSE_SECONDS)):
         raise RotationError(f"{title(workload)} has not restarted with both CAs: {missing}")

@@ -260,11 +260,7 @@ class StateMaker:
             self.warnings.append(f"CA {spec.name} is not signed by your own CA yet: run playbooks/rotate_keys.yml.")
         left = authority.not_after - self.now
         lifetime = authority.not_after - authority.certificate.not_valid_before_utc
-        if left <= timedelta(0):
-            self.warnings.append(
-                f"CA {spec.name} expired on {moment(authority.not_after)}: its certificates are no longer accepted."
-            )
-        elif left < min(WARN_BEFORE, lifetime / 3):
+        if timedelta(0) < left < min(WARN_BEFORE, lifetime / 3):
             self.warnings.append(
                 f"CA {spec.name} expires in {left.days} days, on {moment(authority.not_after)}, and its certificates "
                 "with it. Replace it with playbooks/rotate_keys.yml."

@@ -122,9 +122,13 @@ def format_faults(hosts: Iterable[Host]) -> list[str]:
     return [f"{fault}." for host in hosts if (fault := HOST_FILES.fault(host.format, f"{FORMAT} on {host.name}"))]
 
 
+def is_in(variables: Mapping[str, Any], group: str) -> bool:
+    """Return whether the inventory puts a host into one of our groups, whatever it calls that group."""
+    return variables.get(GROUP_VARIABLES[group], group) in variables.get("group_names", ())
+
+
 def is_control_plane(variables: Mapping[str, Any]) -> bool:
-    """Return whether the inventory makes a host a part of the control plane, whatever it calls that group."""
-    return variables.get(GROUP_VARIABLES["control_plane"], "control_plane") in variables.get("group_names", ())
+    return is_in(variables, "control_plane")
 
 
 def hosts_from(

@@ -7,7 +7,7 @@ from __future__ import annotations
 import hashlib
 import ipaddress
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import TypeVar
 
@@ -248,7 +248,7 @@ def issue_leaf(leaf: Leaf, public_key: PublicKey, authority: Authority, host: st
     if now >= authority.not_after:
         raise CertificateError(
             f"CA {authority.name} expired on {moment(authority.not_after)} and cannot sign certificates: "
-            "replace it first"
+            "site.yml renews it"
         )
     not_before, not_after = validity(leaf, host, now, authority.not_after)
     builder = (
@@ -325,6 +325,21 @@ def without_intermediates(authority: Authority) -> Authority:
         old.subject, old.subject, old.not_valid_before_utc, old.not_valid_after_utc, path_length=0
     )
     return Authority(authority.name, _sign(builder, authority.key.public_key(), authority.key, None), authority.key)
+
+
+def renewed(authority: Authority, lifetime: timedelta, now: datetime) -> Authority:
+    """Return a root CA with the same key, name and extensions that is valid from now on."""
+    old, not_before = authority.certificate, now.replace(microsecond=0) - BACKDATE
+    builder = x509.CertificateBuilder(
+        old.subject,
+        old.subject,
+        authority.key.public_key(),
+        x509.random_serial_number(),
+        not_before,
+        not_before + lifetime,
+        list(old.extensions),
+    )
+    return replace(authority, certificate=builder.sign(authority.key, hashes.SHA256()))
 
 
 def request_pem(common: str, unit: str, key: PrivateKey) -> bytes:

@@ -11,6 +11,7 @@ from typing import Annotated
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+    AUTHORITIES,
     ENCRYPTION,
     END,
     KEYS,
@@ -20,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     stages_left,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import lost_keys
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, lost_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
@@ -105,6 +106,8 @@ def _refusals(
     cluster = task.variable("plainkube_cluster_name")
     if confirm != cluster and not task.check_mode:
         yield f"It replaces keys of the cluster {cluster}. To confirm that, add -e confirm={cluster}."
+    if over := [name for name in AUTHORITIES if expired.expired_keys(folder, name, datetime.now(timezone.utc))]:
+        yield f"CA {', '.join(over)}: expired. Run site.yml, which renews it with the same key. Then run this again."
     names = sorted(task.variable("cluster_facts")["topology"]["kinds"])
     hosts, unknown = hosts_from(names, task.variables["hostvars"], preflight)
     if unknown:

@@ -4,7 +4,9 @@
 
 - name: Prepare a member that is new, has expired certificates, or changes its version or address
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/prepare.yml"
-  when: __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or __etcd_may_have_expired or __etcd_is_starting
+  when: >-
+    __etcd_is_not_inspected or __etcd_changes_version or __etcd_changes_address or __etcd_is_starting
+    or __etcd_may_have_expired or __etcd_has_expired_authority
 
 - name: Run etcd, followers first
   plainkube.cluster.component:

@@ -3,6 +3,12 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/look.yml"
   when: __etcd_is_not_inspected
 
+# A member only reads its CA when it starts. Until then, it accepts no new connection, so no check before a restart could pass.
+- name: Stop the member, whose CA has expired
+  plainkube.cluster.units:
+    items: [{name: etcd.service, state: stopped}]
+  when: __etcd_has_expired_authority
+
 # Every check before a restart needs valid certificates on all members. etcd reloads them by itself.
 - name: Renew expired certificates
   plainkube.cluster.component:

@@ -4,6 +4,7 @@ __etcd_found: "{{ __etcd_looked if __etcd_is_not_inspected else __cluster_inspec
 __etcd_changes_version: "{{ __etcd_found['etcd_installed_version'] not in ['', etcd_version] }}"
 # Only preflight finds these out. Without it, the tasks that repair them have to look for themselves.
 __etcd_may_have_expired: "{{ __etcd_found['etcd_has_data'] and __etcd_found['etcd_certificate_expired'] | default(not __etcd_changes_address) }}"
+__etcd_has_expired_authority: "{{ __etcd_found['_etcd_authority_expired'] | default(false) }}"
 __etcd_may_be_full: "{{ __etcd_found['etcd_has_data'] and __etcd_found['etcd_is_full'] | default(true) }}"
 
 __etcd_peer_url: "https://{{ etcd_address }}:{{ cluster_ports.etcd.peer }}"

@@ -1,0 +1,101 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A CA that has expired gets a new certificate for its key, once, and whichever controller comes first."""
+
+import shutil
+from datetime import datetime, timedelta, timezone
+
+import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.condition_io import has_expired_authority
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import BACKDATE, CertificateError, Leaf
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, key_store, x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import AuthoritySpec, StateMaker
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+
+NOW = datetime.now(timezone.utc).replace(microsecond=0)
+YEAR = timedelta(days=365)
+SPEC = AuthoritySpec("cluster", "lab cluster", YEAR)
+LEAF = Leaf("peer", "", "", "cluster", "peer", ("client",), YEAR)
+
+
+def run(path, now=NOW, hosts=(), missing=(), check_mode=False):
+    maker = StateMaker(StateFolder(str(path)), now, check_mode)
+    maker.make_folder()
+    maker.make_parts()
+    expired.renew(maker, [SPEC], hosts, missing)
+    maker.make_authorities([SPEC])
+    return maker
+
+
+def present(path):
+    return StateFolder(str(path)).authority("cluster")
+
+
+def contents(path):
+    return {file: file.read_bytes() for file in path.rglob("*") if file.is_file()}
+
+
+@pytest.fixture
+def state(tmp_path):
+    run(tmp_path / "state", NOW - YEAR - timedelta(days=1))
+    return tmp_path / "state"
+
+
+def test_the_new_certificate_has_the_same_key_and_name_and_the_old_one_is_kept(state):
+    old, [warning] = present(state), run(state).warnings
+    new = present(state)
+    assert (x509.key_pem(new.key), new.certificate.subject) == (x509.key_pem(old.key), old.certificate.subject)
+    assert (list(new.certificate.extensions), new.not_after) == ([*old.certificate.extensions], NOW - BACKDATE + YEAR)
+    assert x509.load_certificates((state / "pki/cluster.crt.expired").read_bytes()) == [old.certificate]
+    assert "run playbooks/rotate_keys.yml afterwards" in warning
+    assert expired.renewed_at(StateFolder(str(state)), "cluster") == NOW - BACKDATE
+    before = contents(state)
+    assert (run(state, NOW + timedelta(days=1)).warnings, contents(state)) == ([], before)
+
+
+def test_a_ca_that_is_still_valid_stays(state):
+    before = contents(state)
+    run(state, present(state).not_after - timedelta(seconds=1))
+    assert (contents(state), expired.renewed_at(StateFolder(str(state)), "cluster")) == (before, None)
+
+
+def test_a_dry_run_and_a_run_without_all_hosts_write_nothing(state):
+    before = contents(state)
+    assert run(state, check_mode=True).outcomes[1].reasons == (expired.RENEWED,)
+    with pytest.raises(CertificateError, match="This run lacks etcd-2"):
+        run(state, missing=["etcd-2"])
+    assert contents(state) == before
+
+
+def test_a_second_controller_takes_the_certificate_of_the_hosts_if_it_is_for_the_same_key(state, tmp_path):
+    second = shutil.copytree(state, tmp_path / "second")
+    stale = Host("stale", {"cluster": present(state).certificate})
+    forged = Host("forged", {"cluster": x509.make_authority("cluster", "lab cluster", YEAR, 0, None, NOW).certificate})
+    run(state)
+    run(second, hosts=[stale, forged, Host("renewed", {"cluster": present(state).certificate})])
+    assert present(second).certificate == present(state).certificate
+
+
+def test_the_old_ca_of_a_paused_rotation_is_renewed_and_forgotten_with_its_end(state):
+    folder = StateFolder(str(state))
+    key_store.begin(folder, folder.generations, {"cluster": folder.key("cluster")}, {"cluster": SPEC}, NOW)
+    run(state)
+    after = StateFolder(str(state))
+    assert [one.not_valid_after_utc > NOW for one in after.certificates("cluster")] == [True, True]
+    assert after.generations.rotation.new == folder.generations.rotation.new
+    assert expired.renewed_at(after, "cluster") == NOW - BACKDATE
+    for stage in ("issue", "drop"):
+        after.save(after.generations.proven(after.generations.number, "2030-01-01T00:00:00Z").entered(stage))
+    assert expired.renewed_at(after, "cluster") is None
+
+
+def test_a_member_notices_that_its_own_ca_has_expired_whatever_else_it_trusts(state, tmp_path):
+    old, other = present(state), x509.make_authority("cluster", "lab cluster", YEAR, 0, None, NOW, unit="next")
+    leaf = x509.issue_leaf(LEAF, x509.new_key().public_key(), old, "etcd-1", NOW - timedelta(days=30))
+    (tmp_path / "peer.crt").write_text(x509.certificate_pem([leaf]))
+    found = []
+    for trusted in ([old], [other, old], [x509.renewed(old, YEAR, NOW)]):
+        (tmp_path / "ca.crt").write_text(x509.certificate_pem([one.certificate for one in trusted]))
+        found.append(has_expired_authority(str(tmp_path)))
+    assert found == [True, True, False]
