@@ -43,6 +43,8 @@ PACKAGE = "ansible_collections.plainkube.cluster.plugins"
 # They are imported when they are used: ansible-doc must be able to list the filters without cryptography.
 FUNCTIONS = {
     "address_pool": "module_utils._contract.load_balancer.pool",
+    "api_check": "plugin_utils._text.haproxy_text.api_check",
+    "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
     "etcd_newcomers": "module_utils._etcd.members.newcomers",
     "etcd_replacement_refusal": "module_utils._etcd.members.replacement_refusal",
     "finding_lines": "module_utils._audit.finding_lines.finding_lines",

@@ -3,12 +3,13 @@
 kube-apiserver:
   purpose: the Kubernetes API
   hosts: control_plane
-  verify: [kube-apiserver]
+  verify: [etcd-proxy, kube-apiserver]
   ports:
     - port: "{api}"
       from: [nodes, pods, controller, clients, edge, monitoring]
       purpose: the API
       tls: {certificate: /etc/kubernetes/pki/apiserver.crt, address: "{{ control_plane_address }}"}
+    - {name: etcd, port: 2378, program: haproxy, purpose: proxy to the etcd members that work}
   metrics:
     - {job: apiserver, port: "{{ plainkube_api_port }}", access: direct}
   users:
@@ -74,7 +75,19 @@ kube-apiserver:
     - {template: etc/kubernetes/event-rate-limit.yml.j2, mode: "0644"}
     - {template: etc/kubernetes/pod-security.yml.j2, mode: "0644"}
     - {template: etc/systemd/system/kube-apiserver.service.j2, mode: "0600"}
+    - {template: etc/plainkube/etcd-proxy.cfg.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-etcd-proxy.service.j2, mode: "0600"}
   units:
+    # The API server restarts with each change of its proxy. That ends the old connections in order, so that no request fails.
+    - name: plainkube-etcd-proxy.service
+      reload: true
+      ready: [etcd-proxy]
+      inputs:
+        - /etc/systemd/system/plainkube-etcd-proxy.service
+        - /etc/plainkube/etcd-proxy.cfg
+        - /etc/kubernetes/pki/etcd-ca.crt
+        - /etc/kubernetes/pki/apiserver-etcd-client.crt
+        - /usr/sbin/haproxy
     - name: kube-apiserver.service
       trial: [--version]
       ready: [kube-apiserver]
@@ -82,6 +95,12 @@ kube-apiserver:
       # It reloads these CAs by itself. Keys and certificates are copies that systemd makes at the start.
       ignores: [/etc/kubernetes/pki/client-ca.crt, /etc/kubernetes/pki/front-proxy-ca.crt]
   checks:
+    etcd-proxy:
+      type: unit
+      name: plainkube-etcd-proxy.service
+      # Up to release 1.0.0, API servers had no proxy.
+      former: kube-apiserver.service
+      unit: plainkube-etcd-proxy.service
     kube-apiserver:
       type: http
       url: "{{ cluster_local_api_endpoint }}/readyz"

@@ -34,6 +34,7 @@ FOLDER = Path(__file__).resolve().parent
 # Every long-running process of a cluster's host.
 UNITS = [
     "etcd.service",
+    "plainkube-etcd-proxy.service",
     "kube-apiserver.service",
     "kube-controller-manager.service",
     "kube-scheduler.service",

@@ -30,7 +30,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The etcd member on {{ $labels.node }} runs, but has no leader.
-          description: API requests that reach this member hang or fail. With three members, the next failure stops the API.
+          description: API servers avoid this member, so users notice nothing. With three members, the next failure stops the API.
           action: >-
             It cannot reach a majority of the members. `journalctl -u etcd -n 50` on that host names them. Check the network and
             the firewalls for etcd's peer port.

@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The edge load balancer on {{ $labels.node }} has no healthy backend for {{ $labels.proxy }}.
-          description: Clients of this service get 503, or their connections are closed.
+          description: The edge tries all backends anyway. Unless they are only slow, clients get 503, or their connections are closed.
           action: >-
             Read `journalctl -u plainkube-edge -u edge-backends -n 50` on that host, and see "503 from the edge" in docs/edge.md.
 

@@ -21,10 +21,13 @@ inhibit_rules:
     target_matchers: ['alertname=~"MonitoringBlind|ScrapeFailing"']
     equal: [cluster]
 
-  # Every API server uses every member.
   - source_matchers: ['alertname="EtcdMemberWithoutLeader"']
     target_matchers: ['alertname="ApiRequestsFailing"']
-    equal: [cluster]
+    equal: [cluster, node]
+
+  - source_matchers: ['alertname="UnitDown"', 'unit="plainkube-etcd-proxy.service"']
+    target_matchers: ['alertname="ApiRequestsFailing"']
+    equal: [cluster, node]
 
   - source_matchers: ['alertname="EtcdDatabaseFull"']
     target_matchers: ['alertname=~"EtcdDatabaseAlmostFull|ApiRequestsFailing"']

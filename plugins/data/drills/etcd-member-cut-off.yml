@@ -1,11 +1,9 @@
 ---
 title: An etcd member is cut off from its peers
 hypothesis:
-  statement: >-
-    Applications are not affected, and the member catches up afterwards. API servers keep asking it, so many of their requests time out, but
-    writes that are repeated succeed.
-  longest_outage: {api-writes: 20, dns: 5, urls: 5}
-  failed_percent: {api-writes: 75, dns: 10, urls: 10}
+  statement: The API servers turn to the other members within seconds, and the member catches up afterwards.
+  longest_outage: {api-writes: 10, dns: 5, urls: 5}
+  failed_percent: {api-writes: 10, dns: 10, urls: 10}
   fails: [etcd-members]
 steady_state: [urls, api-writes, dns, api-servers, etcd-members]
 action:

@@ -1,11 +1,9 @@
 ---
 title: A zone is lost
 hypothesis:
-  statement: >-
-    The other zones keep the API, DNS and replicated applications working. Until the lost nodes are NotReady, Services still send some
-    requests to their pods.
-  longest_outage: {api-writes: 30, dns: 10, urls: 30}
-  failed_percent: {api-writes: 40, dns: 10, urls: 70}
+  statement: The other zones keep the API, DNS and replicated applications working, and take over within seconds.
+  longest_outage: {api-writes: 15, dns: 10, urls: 15}
+  failed_percent: {api-writes: 20, dns: 10, urls: 20}
   fails: [kubelets, etcd-members]
 steady_state: [urls, api-writes, dns, cluster-dns, kubelets, nodes, api-servers, etcd-members]
 action:

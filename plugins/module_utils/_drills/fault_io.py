@@ -24,7 +24,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io i
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills import host_io, packets
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import ORDER, REASON, DrillError, read
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import (
+    OF_UNITS,
+    ORDER,
+    REASON,
+    DrillError,
+    read,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain import ANNOTATION
@@ -60,12 +66,12 @@ WantedBy=multi-user.target
 def begin(files: Mapping[str, str], order: Mapping[str, Any]) -> dict[str, Any]:
     """Start the unit, and return its note as soon as the fault is there. Raises DrillError.
 
-    order: run, seconds, and the fault: stop or kill with units, drop with ssh_ports, or uncordon with api.
+    order: run, seconds, and the fault: stop, kill or freeze with units, drop with ssh_ports, or uncordon with api.
     """
     if host_io.is_active(UNIT):
         raise DrillError(f"the fault of another drill is still there: see journalctl -u {UNIT}")
     # What does not run now must not run afterwards.
-    units = {kind: list(filter(host_io.is_active, order.get(kind, ()))) for kind in ("stop", "kill")}
+    units = {kind: list(filter(host_io.is_active, order.get(kind, ()))) for kind in OF_UNITS}
     drops = [_resolved(drop) for drop in order.get("drop", ())]
     table = packets.table(drops, [*order["ssh_ports"], *sshd_io.ports()]) if drops else ""
     command = host_io.install(FOLDER, files, {**order, **units, "table": table})
@@ -138,6 +144,8 @@ def _inject(order: Mapping[str, Any]) -> None:
         host_io.run("nft", "--file", "-", text=order["table"])
     if order["kill"]:
         host_io.run("systemctl", "kill", "--kill-who=main", "--signal=KILL", *order["kill"])
+    if order["freeze"]:
+        host_io.run("systemctl", "kill", "--signal=STOP", *order["freeze"])
     # Also those that were killed: systemd would restart them within seconds.
     if units := order["stop"] + order["kill"]:
         host_io.run("systemctl", "stop", "--no-block", *units)
@@ -146,6 +154,10 @@ def _inject(order: Mapping[str, Any]) -> None:
 def _roll_back(order: Mapping[str, Any]) -> None:
     if order["table"]:
         host_io.run("nft", "--file", "-", text=packets.DELETION)
+    for unit in order["freeze"]:
+        # After a reboot, it may not have a process yet.
+        with contextlib.suppress(DrillError):
+            host_io.run("systemctl", "kill", "--signal=CONT", unit)
     if units := order["stop"] + order["kill"]:
         host_io.run("systemctl", "start", *units)
     if order.get("uncordon"):

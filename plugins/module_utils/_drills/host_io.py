@@ -17,6 +17,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import ATTEMPT_SECONDS, reason_of
 
+# The faults that hit units.
+OF_UNITS = ("stop", "kill", "freeze")
 PROGRAM, ORDER = "program", "order.json"
 # As a node, a host may uncordon itself, read its Node and write Events.
 KUBELET = "/var/lib/kubelet/pki/kubelet-client-current.pem"

@@ -111,6 +111,14 @@ def outages(host: str, duties: Iterable[Duty]) -> list[str]:
     return list(dict.fromkeys(OUTAGES[one.kind] for one in duties if host in one.working and not one.has_spare))
 
 
+def outages_without(going: Collection[str], duties: Iterable[Duty]) -> list[str]:
+    """Return what stops while these hosts are gone, whether the cluster has spares or not."""
+    ending = (
+        one for one in duties if len(one.working.difference(going)) < one.needs(len(one.hosts)) <= len(one.working)
+    )
+    return list(dict.fromkeys(OUTAGES[one.kind] for one in ending))
+
+
 def batch_sizes(hosts: Sequence[str], most: int, can_spare: Callable[[Sequence[str]], bool]) -> list[int]:
     """Return the sizes of batches that take these hosts in their order, each as large as the cluster can spare."""
     sizes = []

@@ -80,22 +80,26 @@ def _missing(api: Api, awaited: Sequence[Workload]) -> list[str]:
     ]
 
 
-def await_noted(api: Api, seconds: float, say: Callable[[str], None]) -> None:
-    """Wait until the noted workloads have their ready pods again, and delete the note. Raises PlainkubeError."""
+def missing_after(api: Api, seconds: float, say: Callable[[str], None]) -> str:
+    """Wait until the noted workloads have their ready pods again. Return what they still lack after this time."""
     hosts, awaited = noted(api)
     last = ""
     for is_last in attempts(seconds, PAUSE_SECONDS):
         missing = "; ".join(_missing(api, awaited))
-        if not missing:
-            break
-        if is_last:
-            raise PlainkubeError(
-                f"Pods of {', '.join(hosts)} have not come back within {seconds:g} s, so this run goes no further: "
-                f"{missing}. Fix that, or raise plainkube_drain_seconds. {how_to_accept('replicas')}"
-            )
-        if missing != last:
+        if missing and missing != last and not is_last:
             say(f"{', '.join(hosts)}: waiting, because {missing}")
-            last = missing
+        if not (last := missing):
+            break
+    return last
+
+
+def await_noted(api: Api, seconds: float, say: Callable[[str], None]) -> None:
+    """Wait until the noted workloads have their ready pods again, and delete the note. Raises PlainkubeError."""
+    if missing := missing_after(api, seconds, say):
+        raise PlainkubeError(
+            f"Pods of {', '.join(noted(api)[0])} have not come back within {seconds:g} s, so this run goes no further: "
+            f"{missing}. Fix that, or raise plainkube_drain_seconds. {how_to_accept('replicas')}"
+        )
     forget(api)
 
 

@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import SERVERS
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import CA, DrillError
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import CA, OF_UNITS, DrillError
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import Object
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import Experiment
@@ -25,6 +25,7 @@ ETCD_CLIENT = {
     "certificate": "/etc/kubernetes/pki/apiserver-etcd-client.crt",
     "key": "/etc/kubernetes/pki/apiserver-etcd-client.key",
 }
+API_UNITS = {"kube-apiserver", "plainkube-etcd-proxy"}
 TRAFFIC = {
     "cluster": "the other hosts and their pods",
     "etcd-peers": "the other etcd members",
@@ -81,7 +82,7 @@ def targets(experiment: Experiment, cluster: Cluster, chosen: str) -> list[str]:
 def refusals(experiment: Experiment, cluster: Cluster, hit: Sequence[str]) -> list[str]:
     """Return why the cluster cannot take the fault on these hosts."""
     action, names, found = experiment["action"], ", ".join(hit), []
-    units, drop = [*action.get("stop", ()), *action.get("kill", ())], action.get("drop")
+    units, drop = [unit for kind in OF_UNITS for unit in action.get(kind, ())], action.get("drop")
     members = cluster.hosts("etcd")
     left = len(set(members) - set(hit))
     if ("etcd" in units or drop in ("cluster", "etcd-peers")) and 2 * left <= len(members):
@@ -89,7 +90,7 @@ def refusals(experiment: Experiment, cluster: Cluster, hit: Sequence[str]) -> li
             f"Without {names}, etcd has {left} of {len(members)} members and loses its quorum. A drill needs a "
             "majority of the members on other hosts."
         )
-    if ("kube-apiserver" in units or drop == "cluster") and set(cluster.hosts("control_plane")) <= set(hit):
+    if (API_UNITS.intersection(units) or drop == "cluster") and set(cluster.hosts("control_plane")) <= set(hit):
         found.append(f"Without {names}, no API server is left. A drill needs a control-plane host that it spares.")
     if "drain" in action:
         if not any(drain.takes_pods(node) for name, node in cluster.nodes.items() if name not in hit):
@@ -146,7 +147,7 @@ def fault(experiment: Experiment, cluster: Cluster, hit: Sequence[str], host: st
         return {"uncordon": host, "api": cluster.facts["api_endpoint"]} if host in cluster.nodes else {}
     if "drop" in action:
         return {"drop": _drops(action["drop"], cluster, hit), "ssh_ports": list(cluster.ssh_ports)}
-    return {kind: [f"{unit}.service" for unit in action[kind]] for kind in ("stop", "kill") if kind in action}
+    return {kind: [f"{unit}.service" for unit in action[kind]] for kind in OF_UNITS if kind in action}
 
 
 def _drops(traffic: str, cluster: Cluster, hit: Sequence[str]) -> list[dict[str, Any]]:
@@ -220,8 +221,9 @@ def make(experiment: Experiment, cluster: Cluster, hit: Sequence[str], seconds: 
     elif "drop" in action:
         words = f"cut {names} off from {TRAFFIC[action['drop']]}", "let the packets pass"
     else:
-        verb = "stop" if "stop" in action else "kill"
-        words = f"{verb} {', '.join(action[verb])} on {names}", "start the units"
+        verb = next(kind for kind in OF_UNITS if kind in action)
+        back = "let the units go on" if verb == "freeze" else "start the units"
+        words = f"{verb} {', '.join(action[verb])} on {names}", back
     return {
         "experiment": dict(experiment),
         "seconds": seconds,

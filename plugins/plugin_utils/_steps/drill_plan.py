@@ -11,7 +11,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, sparing
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import how_to_confirm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import experiments, plan
@@ -43,6 +44,8 @@ def run(
         cluster = _cluster(task, etcd["leader"], urls, registries, nodes, load)
         hit = plan.targets(experiment, cluster, target)
         refusals = plan.refusals(experiment, cluster, hit) + plan.input_refusals(experiment, cluster, seconds)
+        takes_hosts = draining or experiment["action"].get("drop") == "cluster"
+        outages = sparing.outages_without(hit, duties.observe(task, api, "") if takes_hosts else [])
         if draining:
             refusals += drain_io.refusals(api, hit, task.variable("plainkube_drain_discard"), task.accepted)
             refusals += drain_io.webhook_refusals(api, task.accepted)
@@ -53,6 +56,8 @@ def run(
         advice = how_to_confirm(cluster_name, confirm, "awx_job_id" in task.variables)
         return {"failed": True, "msg": f"This drill would {made['action']} in the cluster {cluster_name}. {advice}"}
     lines = [experiment["title"], *(f"{heading}: {text}" for heading, text in plan.description(made).items())]
+    # The point of a drill can be to show just that, so this is no refusal.
+    lines += [f"Warning: without {', '.join(hit)}, {outage}." for outage in outages]
     return {"changed": False, "plan": made, "lines": [printable(line) for line in lines]}
 
 

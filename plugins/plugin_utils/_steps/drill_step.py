@@ -20,8 +20,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_i
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills import fault_io, probes_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import PROGRAM, REASON, DrillError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, workloads_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import verdict
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
@@ -78,6 +78,9 @@ class Drill:
                 f"These probes fail from {self.plan['observer']} even without a fault: {'; '.join(failing)}. "
                 "No fault was injected. Fix that, and run the drill again."
             )
+        if "replicas" not in self.task.accepted:
+            with self.task.api() as api:
+                workloads_io.note(api, list(self.plan["faults"]))
 
     def inject(self) -> None:
         if self.plan["experiment"]["action"]["hosts"] == "etcd-leader" and self._failed(["etcd-leads"], 0):
@@ -152,6 +155,16 @@ class Drill:
 
     def check(self, checks: list[str], rollbacks: Registered) -> None:
         self.found["problem"] = ", ".join(self._failed(checks, self._recovery_left(rollbacks)))
+        if (
+            self.task.host == self.plan["observer"]
+            and not self.found["problem"]
+            and "replicas" not in self.task.accepted
+        ):
+            with self.task.api() as api:
+                missing = workloads_io.missing_after(api, self._recovery_left(rollbacks), say)
+                # The report names them. The next procedure has no reason to wait for them.
+                workloads_io.forget(api)
+            self.found["problem"] = missing
 
     def finish(self, rollbacks: Registered) -> None:
         self._unsteady_after(self._recovery_left(rollbacks))
@@ -180,7 +193,7 @@ def undo(task: Task, *, plan: dict[str, Any], claim: str) -> Result:
 
 
 def check(task: Task, *, plan: dict[str, Any], claim: str, checks: list[str], rollbacks: Registered) -> Result:
-    """Wait until the host's health checks pass."""
+    """Wait until the host's health checks pass. The observer also waits for the pods that the fault has hit."""
     return Drill(task, plan, claim).attempt(Drill.check, checks, rollbacks)
 
 

@@ -41,6 +41,7 @@ cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_serv
 
 # The addresses for Services of the type LoadBalancer.
 __cluster_address_pool: "{{ plainkube_load_balancer_addresses | plainkube.cluster._compute('address_pool') }}"
+__cluster_pool_socket: /run/plainkube-load-balancer/admin.sock
 
 # The common name of the certificates with which Prometheus reads metrics.
 __cluster_collector: "plainkube:collector"

@@ -3,7 +3,7 @@
 control_plane_version: "{{ __cluster_release.control_plane }}"
 control_plane_address: "{{ plainkube_address }}"
 control_plane_names: "{{ plainkube_api_names }}"
-control_plane_etcd_endpoints: "{{ cluster_facts.etcd_endpoints }}"
+control_plane_etcd_endpoints: ["https://127.0.0.1:{{ cluster_ports['kube-apiserver'].etcd }}"]
 control_plane_certificate_days: "{{ plainkube_certificate_days }}"
 control_plane_kubelet_certificate_minutes: "{{ plainkube_kubelet_certificate_minutes }}"
 control_plane_pod_security: {enforce: baseline, audit: restricted, warn: restricted}

@@ -21,7 +21,8 @@ argument_specs:
       control_plane_etcd_endpoints:
         type: list
         elements: str
-        description: URLs of the etcd members.
+        description:
+          - URLs at which the API server reaches etcd. The default is the proxy on its own host, which avoids members that do not work.
       control_plane_certificate_days:
         type: int
         description: Lifetime of the certificates, in days.

@@ -7,6 +7,9 @@ __control_plane_api_dns_names:
   - localhost
   - "{{ inventory_hostname }}"
 
+__control_plane_etcd_members: "{{ cluster_facts.topology.etcd }}"
+__control_plane_etcd_socket: /run/plainkube-etcd-proxy/admin.sock
+
 # Whether every worker has a zone.
 __control_plane_has_zones: >-
   {{ cluster_facts.topology.workers | map(attribute='name') | map('extract', cluster_facts.node_labels)

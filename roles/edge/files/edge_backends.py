@@ -33,6 +33,7 @@ from edge_servers import (
     Places,
     Slot,
     Target,
+    closings,
     ingress_targets,
     make_changes,
     node_port_targets,
@@ -57,6 +58,19 @@ class HAProxy(Socket):
 
     def slots(self) -> dict[str, list[Slot]]:
         return read_slots(self.ask("show servers state"), self.ask("show stat -1 4 -1"))
+
+    def apply(self, about: str, changes: Sequence[Change]) -> list[str]:
+        """Apply and log changes, and return haproxy's words about those that it has refused. Raises OSError."""
+        faults = []
+        for change in changes:
+            try:
+                self.change(change)
+            except RefusedError as error:
+                faults.append(str(error))
+            else:
+                if change.words:
+                    say(f"{about}: {change.words}")
+        return faults
 
     def change(self, change: Change) -> None:
         """Apply a change. Raises OSError, and RefusedError with haproxy's message if it refuses a command."""
@@ -186,6 +200,9 @@ class Keeper:
         """
         complete, touched = True, False
         slots = self.haproxy.slots()
+        # Also in backends whose servers come from the inventory.
+        for name, own in slots.items():
+            self.complain(f"closing {name}", "; ".join(self.haproxy.apply(name, closings(name, own))))
         for backend in self.backends:
             try:
                 targets = backend.targets()
@@ -196,14 +213,7 @@ class Keeper:
                 complete = False
                 continue
             changes, left_over = make_changes(backend.name, slots.get(backend.name, []), targets)
-            faults = []
-            for change in changes:
-                try:
-                    self.haproxy.change(change)
-                    say(f"{backend.name}: {change.words}")
-                except RefusedError as error:
-                    # Continue with the other changes.
-                    faults.append(str(error))
+            faults = self.haproxy.apply(backend.name, changes)
             touched = touched or bool(changes)
             if left_over:
                 left = ", ".join(shown(address) for address in left_over)
@@ -214,7 +224,7 @@ class Keeper:
         if touched:
             self.haproxy.save(self.state_file)
             slots = self.haproxy.slots()
-        self.write_status(slots)
+        self.write_status({name: [slot for slot in own if slot.is_checked] for name, own in slots.items()})
         return complete
 
     def complain(self, about: str, words: str) -> None:

@@ -17,6 +17,11 @@ HEAVIEST = 256
 MAINTENANCE_BITS = 0x01 | 0x02 | 0x20
 DRAIN_BITS = 0x08 | 0x10
 
+# Each server that haproxy checks has a twin with this prefix, which is used if all fail their checks.
+ANYWAY = "_anyway_"
+# Behind a node port, some checks of a healthy node lead to the pods of a lost one. So one failure proves nothing.
+UNREACHABLE_SECONDS = 10
+
 INGRESS_LABEL = "node-role.kubernetes.io/ingress"
 # Load balancers of cloud providers skip nodes with this label too.
 EXCLUDE_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
@@ -36,13 +41,19 @@ class Target:
 
 @dataclass(frozen=True)
 class Slot:
-    """The current state of a server in haproxy: ready, drain or maint."""
+    """The current state of a server in haproxy: ready, drain or maint. health: up, silent, or down otherwise."""
 
     name: str
     address: Address
     state: str
     weight: int
     sessions: int
+    health: str = "up"
+
+    @property
+    def is_checked(self) -> bool:
+        """Whether it is not the twin of another server."""
+        return not self.name.startswith(ANYWAY)
 
 
 @dataclass(frozen=True)
@@ -188,10 +199,20 @@ def slot_state(admin_state: int) -> str:
     return "drain" if admin_state & DRAIN_BITS else "ready"
 
 
+def health_of(row: Mapping[str, str]) -> str:
+    """Return the health in a row of `show stat`. A server that refuses connections may still be finishing others."""
+    if not row.get("status", "").startswith("DOWN"):
+        return "up"
+    result = row["check_status"].lstrip("* ")
+    unreachable = result == "L4TOUT" or (result == "L4CON" and "refused" not in row["last_chk"])
+    is_silent = result in ("L6TOUT", "L7TOUT") or (unreachable and int(row["lastchg"]) >= UNREACHABLE_SECONDS)
+    return "silent" if is_silent else "down"
+
+
 def read_slots(servers_state: str, statistics: str) -> dict[str, list[Slot]]:
     """Return each backend's slots from the answers to `show servers state` and `show stat -1 4 -1`."""
     rows = csv.DictReader(statistics.lstrip("# ").splitlines())
-    sessions = {(row["pxname"], row["svname"]): int(row["scur"] or 0) for row in rows}
+    figures = {(row["pxname"], row["svname"]): row for row in rows}
     slots: dict[str, list[Slot]] = {}
     columns: list[str] = []
     for line in servers_state.splitlines():
@@ -207,7 +228,8 @@ def read_slots(servers_state: str, statistics: str) -> dict[str, list[Slot]]:
                     (row["srv_addr"], int(row["srv_port"])),
                     slot_state(int(row["srv_admin_state"])),
                     int(row["srv_uweight"]),
-                    sessions.get((backend, name), 0),
+                    int(figures.get((backend, name), {}).get("scur") or 0),
+                    health_of(figures.get((backend, name), {})),
                 )
             )
     return slots
@@ -234,10 +256,37 @@ def shown(address: Address) -> str:
     return f"[{address[0]}]:{address[1]}" if ":" in address[0] else f"{address[0]}:{address[1]}"
 
 
+def closings(backend: str, slots: Sequence[Slot]) -> list[Change]:
+    """Return the changes that close the connections to silent servers, if clients can go to another one."""
+    checked = [slot for slot in slots if slot.is_checked and slot.state != "maint"]
+    if not any((slot.state, slot.health) == ("ready", "up") for slot in checked):
+        return []
+    silent = {slot.address for slot in checked if slot.health == "silent"}
+    return [
+        Change(
+            (f"shutdown sessions server {backend}/{slot.name}",),
+            f"{shown(slot.address)} does not answer, closing {slot.sessions} connections",
+        )
+        for slot in slots
+        if slot.address in silent and slot.sessions
+    ]
+
+
 def make_changes(
     backend: str, slots: Sequence[Slot], targets: Mapping[Address, Target]
 ) -> tuple[list[Change], list[Address]]:
-    """Return the changes from the slots to the targets, and the addresses for which there is no free slot."""
+    """Return the changes from the slots to the targets, and the addresses for which there is no free slot.
+
+    The changes of twins have no words.
+    """
+    changes, left_over = _changes(backend, [slot for slot in slots if slot.is_checked], targets)
+    of_twins, _left_over = _changes(backend, [slot for slot in slots if not slot.is_checked], targets)
+    return [*changes, *(Change(change.commands, "") for change in of_twins)], left_over
+
+
+def _changes(
+    backend: str, slots: Sequence[Slot], targets: Mapping[Address, Target]
+) -> tuple[list[Change], list[Address]]:
     changes: list[Change] = []
     placed: dict[Address, Slot] = {}
     free = []

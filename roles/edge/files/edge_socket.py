@@ -1,13 +1,14 @@
 # Managed by plainkube.cluster, role edge.
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Asks haproxy through its socket. As a program with a socket and a file, checks that haproxy runs with that file.
+"""Asks haproxy through its socket. As a program with a socket and a file, checks that haproxy can take clients.
 
 keepalived starts it every two seconds, so it imports as little as it can.
 """
 
 from __future__ import annotations
 
+import os
 import re
 import socket
 import sys
@@ -15,6 +16,8 @@ import sys
 # The digest of haproxy's configuration, both in the file and in the answer to "show info".
 DESCRIPTION = re.compile(r"^ *description:? (\w+)$", re.MULTILINE)
 HAPROXY_SECONDS = 5.0
+# A haproxy that starts without servers has a backend with this name. Its server is enabled once the others are known.
+FILLED = "filled"
 
 
 class RefusedError(Exception):
@@ -52,5 +55,14 @@ def reload_fault(haproxy: Socket, path: str) -> str:
     return "" if running == wanted else f"haproxy runs with an older version of {path}: its last reload failed"
 
 
+def serving_fault(haproxy: Socket, path: str) -> str:
+    """Return why this host should not have the shared addresses. A haproxy that is not installed yet is no reason."""
+    if not os.access(path, os.F_OK):
+        return ""
+    if fault := reload_fault(haproxy, path):
+        return fault
+    return "haproxy has no servers yet" if ",MAINT" in haproxy.ask(f"show stat {FILLED} 4 -1") else ""
+
+
 if __name__ == "__main__":
-    sys.exit(reload_fault(Socket(sys.argv[1]), sys.argv[2]) or 0)
+    sys.exit(serving_fault(Socket(sys.argv[1]), sys.argv[2]) or 0)

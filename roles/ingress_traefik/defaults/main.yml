@@ -10,9 +10,9 @@ ingress_traefik_read_timeout_seconds: 3600
 ingress_traefik_write_timeout_seconds: 0
 ingress_traefik_idle_timeout_seconds: 620
 ingress_traefik_keep_alive_seconds: "{{ ingress_traefik_accept_seconds // 2 }}"
-ingress_traefik_backend_dial_timeout_seconds: 5
+ingress_traefik_backend_dial_timeout_seconds: 1
 ingress_traefik_backend_idle_timeout_seconds: 90
-ingress_traefik_attempts: 3
+ingress_traefik_attempts: 5
 ingress_traefik_throttle_milliseconds: 500
 ingress_traefik_tls_minimum_version: "1.2"
 ingress_traefik_tls_cipher_suites: "{{ cluster_cipher_suites }}"

@@ -68,7 +68,7 @@ argument_specs:
         type: int
         description:
           - Seconds until a connection to a pod must be established before another pod is tried.
-        default: 5
+        default: 1
       ingress_traefik_backend_idle_timeout_seconds:
         type: int
         description: Seconds for which an idle connection to a pod is kept.
@@ -77,7 +77,7 @@ argument_specs:
         type: int
         description:
           - Maximum number of attempts for a request of which nothing could be sent, each with another pod if possible. V(1) disables retries.
-        default: 3
+        default: 5
       ingress_traefik_throttle_milliseconds:
         type: int
         description:

@@ -24,8 +24,17 @@ from typing import Any
 # All are installed next to this program.
 from api_watch import Api, Objects, notify
 from edge_backends import COMPARE_SECONDS, Collection, HAProxy, say, write
-from edge_servers import ClusterAnswerError, Places, Target, make_changes, node_port_targets, pod_targets, read_slots
-from edge_socket import RefusedError
+from edge_servers import (
+    ClusterAnswerError,
+    Places,
+    Target,
+    closings,
+    make_changes,
+    node_port_targets,
+    pod_targets,
+    read_slots,
+)
+from edge_socket import FILLED
 from node_routes import ROUTE_PROTOCOL, node_parts, pod_networks, present_routes, route_commands
 from service_addresses import (
     TABLE,
@@ -82,6 +91,11 @@ def run(argv: Sequence[str], text: str = "") -> str:
     if done.returncode:
         raise OSError(f"{' '.join(argv)}: {' '.join(done.stderr.split())}")
     return done.stdout
+
+
+def has_table() -> bool:
+    """Return whether the packet rules are loaded. Raises OSError."""
+    return f"table {TABLE}\n" in run(["nft", "list", "tables", "ip"])
 
 
 def is_here(address: str) -> bool:
@@ -181,6 +195,7 @@ class Balancer:
         for listener in sorted(self.busy - set(chosen.values())):
             yield from self._fill(f"listener {listener}", listener, {})
         self._load(list(ways.values()))
+        self.haproxy.ask(f"set server {FILLED}/yes state ready")
 
     def _slices_by_service(self) -> dict[str, Objects]:
         found: dict[str, Objects] = {}
@@ -200,19 +215,14 @@ class Balancer:
             self.busy.add(listener)
         else:
             self.busy.discard(listener)
-        for change in changes:
-            try:
-                self.haproxy.change(change)
-                say(f"{name}: {change.words}")
-            except RefusedError as error:
-                yield f"{name}: {error}"
+        yield from (f"{name}: {fault}" for fault in self.haproxy.apply(name, [*closings(backend, slots), *changes]))
         if left_over:
             yield f"{name}: {len(left_over)} endpoints have no slot: raise load_balancer_slots"
 
     def _load(self, ways: Sequence[Way]) -> None:
         rules = packet_rules(ways, self.given["pool"], self.ports)
         # A reload of the host's firewall may have deleted the table.
-        if rules != self.rules or f"table {TABLE}\n" not in run(["nft", "list", "tables", "ip"]):
+        if rules != self.rules or not has_table():
             run(["nft", "--file", "-"], rules)
             self.rules = rules
 
@@ -251,10 +261,16 @@ class Balancer:
 
 
 def main() -> None:
-    """Run for ever. With --save, only save the state of haproxy's servers, for a reload."""
+    """Run for ever, or do one thing for haproxy's unit.
+
+    --save keeps the state of its servers for a reload. --guard closes the pool until there are packet rules.
+    """
     given = json.loads(Path(CONFIGURATION).read_text(encoding="utf-8"))
     if sys.argv[1:] == ["--save"]:
         HAProxy(given["socket"]).save(given["state_file"])
+    elif sys.argv[1:] == ["--guard"]:
+        if not has_table():
+            run(["nft", "--file", "-"], packet_rules([], given["pool"], given["ports"]))
     else:
         Balancer(given, AllNamespaces(given["servers"], given["ca"], given["certificate"], given["key"])).follow()
 

@@ -2,7 +2,7 @@
 __load_balancer_is_on: "{{ plainkube_load_balancer_addresses | length > 0 }}"
 __load_balancer_user: "plainkube:load-balancer"
 __load_balancer_ports: "{{ cluster_ports['load-balancer'].listeners.split('-') | map('int') | list }}"
-__load_balancer_socket: /run/plainkube-load-balancer/admin.sock
+__load_balancer_socket: "{{ __cluster_pool_socket }}"
 __load_balancer_state_file: /var/lib/plainkube-load-balancer/servers.state
 
 __load_balancer_configuration:

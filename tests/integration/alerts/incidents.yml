@@ -173,10 +173,10 @@ an etcd member stops:
 an etcd member is cut off:
   series:
     etcd_server_has_leader{node="b"}: 0
-    apiserver_request_total{job="apiserver", node="a", code="504"}: "+100"
+    apiserver_request_total{job="apiserver", node="b", code="504"}: "+100"
   fires:
     EtcdMemberWithoutLeader{node="b"}: 2
-    ApiRequestsFailing{node="a"}: 4
+    ApiRequestsFailing{node="b"}: 4
   pages: [EtcdMemberWithoutLeader]
 
 etcd loses its quorum:

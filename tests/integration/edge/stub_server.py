@@ -50,6 +50,8 @@ class Stub:
         status = "503 Not Ready" if path == "/readyz" and not self.ready else "200 OK"
         shown = "".join(f"{name}: {fields[name]}\n" for name in sorted(fields) if name.startswith(("x", "forwarded")))
         answer = f"{self.name}\n{shown if path == '/headers' else body.decode()}".encode()
+        if path == "/readyz":
+            answer = b"ok" if self.ready else b"[-]shutdown failed"
         writer.write(f"HTTP/1.1 {status}\r\nContent-Length: {len(answer)}\r\n\r\n".encode() + answer)
         await writer.drain()
         return not self.leaving.is_set()

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import http.server
 import ssl
@@ -26,14 +27,17 @@ class ApiServer:
 
     def __init__(self, address: str, port: int, identities: Identities, ready: bool) -> None:
         self.address, self.ready, self.event = address, ready, b"event\n"
+        self.reason, self.slow = "shutdown", 0.0
         api = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 watch = self.path == "/watch"
+                time.sleep(api.slow)
                 self.send_response(200 if watch or api.ready else 500)
                 self.end_headers()
-                self.wfile.write(f"{api.address}\n".encode())
+                readiness = "ok" if api.ready else f"[+]ping ok\n[-]{api.reason} failed: reason withheld\n"
+                self.wfile.write((readiness if self.path == "/readyz" else f"{api.address}\n").encode())
                 while watch:
                     self.wfile.write(api.event)
                     time.sleep(0.05)
@@ -63,6 +67,7 @@ class Proxy:
             ApiServer("127.0.1.1", self.port, identities, True),
             ApiServer("127.0.1.2", self.port, identities, ready),
         ]
+        self.servers[1].reason = "shutdown" if ready else "etcd"
         text = plain_jinja().from_string(TEMPLATE.read_text(encoding="utf-8"))
         configuration = text.render(
             api_proxy_check_interval=interval,
@@ -114,6 +119,24 @@ def test_a_watch_ends_with_its_server_and_not_with_its_health_check(proxy: Proxy
     # Earlier events may be buffered, so only a new one proves that the connection is still open.
     leaving.event = b"new event\n"
     assert leaving.event in iter(watch.readline, b"")
+
+
+@pytest.mark.parametrize("fault", [{"ready": False, "reason": "etcd"}, {"slow": 60}], ids=["without etcd", "frozen"])
+def test_a_watch_on_a_sick_server_is_closed_and_the_next_one_goes_elsewhere(proxy, fault):
+    address, watch = proxy.ask("/watch")
+    vars(next(server for server in proxy.servers if server.address == address)).update(fault)
+    end = time.monotonic() + 15
+    with contextlib.suppress(OSError):
+        while watch.readline():
+            assert time.monotonic() < end
+    assert address not in {proxy.ask("/")[0] for _number in range(4)}
+
+
+def test_servers_that_are_all_slower_than_their_checks_still_answer(proxy):
+    for server in proxy.servers:
+        server.slow = 3.5
+    wait_until(lambda: "0 active and 2 backup" in proxy.haproxy.log.read_text(), "both have failed their checks")
+    assert {proxy.ask("/")[0] for _number in range(2)} <= {server.address for server in proxy.servers}
 
 
 def test_a_server_that_recovers_is_used_again_without_waiting_for_the_interval(

@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import signal
+import socket
+import time
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
@@ -303,3 +306,50 @@ def test_a_node_chooses_neither_commands_nor_servers(tmp_path: Path, identities:
     finally:
         edge.end()
         api.stop()
+
+
+def upgraded(shop):
+    """Return a connection through the edge that echoes lines, as a WebSocket would."""
+    connection = socket.create_connection(("127.0.0.1", shop.edge.port), 20)
+    connection.sendall(b"GET / HTTP/1.1\r\nHost: shop\r\nUpgrade: echo\r\nConnection: Upgrade\r\n\r\n")
+    assert connection.recv(4096).startswith(b"HTTP/1.1 101")
+    return connection
+
+
+def checking_a_path(shop, path):
+    shop.edge.services[0]["check_path"] = path
+    shop.edge.write_configuration(
+        __edge_effective_timeouts={"connect": "1s", "check": "1s", "client": "1m", "server": "1m"}
+    )
+    shop.start()
+
+
+def test_connections_to_a_frozen_server_are_closed_as_soon_as_there_is_another(shop):
+    checking_a_path(shop, "/")
+    shop.come(1)
+    with upgraded(shop) as connection:
+        shop.backends["127.0.1.1"].send(signal.SIGSTOP)
+        wait_until(lambda: "L7TOUT" in shop.edge.tell("show stat -1 4 -1"), "the check times out")
+        connection.settimeout(6)
+        with pytest.raises(TimeoutError):
+            connection.recv(1)
+        shop.come(2)
+        with contextlib.suppress(ConnectionResetError):
+            assert connection.recv(1) == b""
+
+
+def test_a_server_that_fails_its_check_finishes_its_connections_and_is_tried_if_all_fail(shop):
+    checking_a_path(shop, "/readyz")
+    shop.come(1)
+    with upgraded(shop) as connection:
+        shop.come(2)
+        for count, backend in enumerate(shop.backends.values(), 1):
+            backend.send(signal.SIGUSR1)
+            wait_until(lambda count=count: shop.edge.tell("show stat -1 4 -1").count(",DOWN,") == count, "it is down")
+            time.sleep(3)
+            connection.sendall(b"still there\n")
+            assert connection.recv(4096) == b"still there\n"
+    assert {urllib.request.urlopen(f"http://127.0.0.1:{shop.edge.port}/").read() for _ in range(4)} == {
+        b"b1\n",
+        b"b2\n",
+    }

@@ -1,0 +1,28 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What the configurations of all proxies to API servers and etcd members have in common."""
+
+from __future__ import annotations
+
+from collections.abc import Sized
+
+# An API server answers "ok", or lists the checks that fail. L7OKC keeps its connections, but gives it no new ones.
+API_CHECK = """\
+# An API server that shuts down gets no new connections, and finishes its requests.
+# One that is not ready for another reason loses its connections.
+option httpchk GET /readyz
+http-check expect rstring '^ok|\\[-\\]shutdown failed'
+http-check expect status 200 error-status L7OKC"""
+
+
+def api_check(indent: int) -> str:
+    """Return the lines of a backend that check API servers."""
+    return "\n".join(" " * indent + line for line in API_CHECK.splitlines())
+
+
+def closing_connections(servers: Sized) -> str:
+    """Return the options of checked servers that close connections to one that fails. That only helps with another.
+
+    Once a server passes again, the connections that were tried anyway are closed too, since they may hang.
+    """
+    return " on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions" if len(servers) > 1 else ""

@@ -1,0 +1,107 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Making a host of a lab sick for a while, and the clients that notice it."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import subprocess
+import time
+from contextlib import contextmanager
+from statistics import median
+
+from etcd_faults import ETCDCTL
+from faults_lab import FOLDER, api_at
+from plainkube_lab import podman
+from plainkube_lab.access import ssh_command
+
+NO_PEERS = """table inet sick {
+  chain in { type filter hook input priority -10; tcp dport 2380 drop; tcp sport 2380 drop; }
+}
+"""
+# All members pause for 2.5 s and work for 0.4 s, in step, for 50 s.
+LIMP = """import os, signal, sys, time
+member, start = int(sys.argv[1]), float(sys.argv[2])
+for round in range(17):
+    for offset, number in ((0, signal.SIGSTOP), (2.5, signal.SIGCONT)):
+        time.sleep(max(0, start + 2.9 * round + offset - time.time()))
+        os.kill(member, number)
+"""
+PROXY_STATE = (
+    "echo show stat -1 4 -1 | socat stdio /run/plainkube-etcd-proxy/admin.sock | grep -v _anyway_ | cut -d, -f18"
+)
+
+
+@contextmanager
+def _between(lab, host, begin, end):
+    lab.ssh(host, begin)
+    try:
+        yield
+    finally:
+        lab.ssh(host, end)
+
+
+def cut_off(lab, host):
+    return _between(lab, host, f"echo {shlex.quote(NO_PEERS)} | nft -f -", "nft delete table inet sick")
+
+
+def frozen(lab, host, unit):
+    return _between(lab, host, f"systemctl kill --signal=STOP {unit}", f"systemctl kill --signal=CONT {unit}")
+
+
+def stopped(lab, host, unit):
+    return _between(lab, host, f"systemctl stop {unit}", f"systemctl start {unit}")
+
+
+@contextmanager
+def without_power(lab, host):
+    """The host loses its link first, so that it closes no connection."""
+    podman.podman("exec", lab.nodes[host].container, "ip", "link", "set", "eth0", "down")
+    lab.cut_power(host)
+    try:
+        yield
+    finally:
+        lab.lab("create")
+
+
+def limp(lab):
+    """Make all etcd members slower than any check allows. They recover by themselves."""
+    words = f"$(systemctl show -P MainPID etcd) {time.time() + 5}"
+    lab.each(lab.members("etcd"), f"systemd-run --collect python3 -c {shlex.quote(LIMP)} {words}")
+
+
+def members_in_use(lab, host):
+    """Return how many members the proxy of a host finds healthy."""
+    return sum(state.startswith("UP") for state in lab.ssh(host, PROXY_STATE).splitlines())
+
+
+def leads(lab, host):
+    [member] = json.loads(lab.ssh(host, f"{ETCDCTL} endpoint status --write-out=json"))
+    return member["Status"]["leader"] == member["Status"]["header"]["member_id"]
+
+
+@contextmanager
+def writing(lab, host, label, patience=5):
+    """Write from a host (see write.py). Yield a list that has the results afterwards. No acknowledged write is lost."""
+    command = "python3 -c " + shlex.join([(FOLDER / "write.py").read_text(), label, str(patience)])
+    results = []
+    with subprocess.Popen(
+        ssh_command(lab.nodes[host], command), stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as clients:
+        yield results
+        results += json.loads(clients.communicate(timeout=patience + 30)[0])
+    good = [write for write in results if not write["fault"]]
+    print(f"{label}: {len(good)} of {len(results)} writes, in {1000 * median(write['took'] for write in good):.0f} ms")
+    stored = api_at(lab, "control-1").list_namespaced_event("default", label_selector=f"writer={label}").items
+    assert {write["name"] for write in good} <= {event.metadata.name for event in stored}
+
+
+def ready_since(lab):
+    """Return since when each node has been ready, or None."""
+    return {
+        node.metadata.name: condition.last_transition_time if condition.status == "True" else None
+        for node in api_at(lab, "control-1").list_node().items
+        for condition in node.status.conditions
+        if condition.type == "Ready"
+    }
