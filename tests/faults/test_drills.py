@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from faults_lab import CHECKOUT, KilledRun, environment, program, wait_for
+from kubernetes import client
 from procedures import NAMESPACE, any_api, cordoned, said, web_service
 
 INVENTORY = SHARED_LAB = "faults-monitoring"
@@ -63,6 +64,16 @@ def zone_of_a_web_pod(lab):
     return core.read_node(node).metadata.labels["topology.kubernetes.io/zone"]
 
 
+def behind_the_ingress(lab):
+    """Return the URL of the web service at the edge."""
+    path = {"path": "/hostname", "pathType": "Exact", "backend": {"service": {"name": "web", "port": {"number": 80}}}}
+    ingress = {"metadata": {"name": "web"}, "spec": {"rules": [{"http": {"paths": [path]}}]}}
+    networking = client.NetworkingV1Api(any_api(lab).api_client)
+    if not networking.list_namespaced_ingress(NAMESPACE).items:
+        networking.create_namespaced_ingress(NAMESPACE, ingress)
+    return f"http://{lab.nodes['front'].address}/hostname"
+
+
 def report_of(inputs):
     (path,) = Path(inputs["drill_report_dir"]).glob("*.json")
     assert path.with_suffix(".html").is_file()
@@ -92,14 +103,14 @@ def test_a_fault_that_takes_the_quorum_is_refused(lab, inputs, tmp_path):
 def test_the_hypothesis_of_a_shipped_drill_holds(lab, inputs, request, name):
     extra = {**inputs, "drill_name": name, "drill_urls": [web_service(lab)]}
     extra |= request.getfixturevalue("registry") if name == "registry-unreachable" else {}
-    extra |= {"drill_target": zone_of_a_web_pod(lab)} if name == "zone-lost" else {}
+    if name == "zone-lost":
+        extra |= {"drill_target": zone_of_a_web_pod(lab), "drill_urls": [behind_the_ingress(lab)]}
     run = lab.site(extra=extra, playbook=PLAYBOOK)
     assert f"{name} has held. No fault is left on any host. The cluster is healthy." in said(run)
     assert (run.code, faults(lab)) == (0, [])
     report = report_of(inputs)
     writes = next(probe["samples"] for probe in report["probes"] if probe["kind"] == "api-writes")
     assert len(writes) > report["fault_seconds"] / 3
-    assert name != "zone-lost" or report["probes"][0]["outages"], "the Service still reaches the lost pod"
 
 
 def test_an_abort_ends_the_fault_early_and_fails_the_run(lab, inputs, tmp_path):

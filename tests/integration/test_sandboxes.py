@@ -32,6 +32,7 @@ EXPOSURES = {
     "packet-rules": 4.4,
     "plainkube-alertmanager": 1.7,
     "plainkube-api-proxy": 2.8,
+    "plainkube-etcd-proxy": 2.8,
     "plainkube-blackbox-exporter": 1.7,
     "plainkube-edge": 2.8,
     "plainkube-edge-address": 8.9,

@@ -19,7 +19,7 @@ from lab_cluster import Host, connect, description, members
 
 UNITS = {
     "etcd": ["etcd"],
-    "control_plane": ["kube-apiserver", "kube-controller-manager", "kube-scheduler"],
+    "control_plane": ["plainkube-etcd-proxy", "kube-apiserver", "kube-controller-manager", "kube-scheduler"],
     "nodes": [
         "containerd",
         "kubelet",
@@ -99,7 +99,11 @@ def test_only_the_api_and_the_metrics_proxy_listen_to_the_network(host: Host, fa
         "kube-apiserver": {f"{facts['address']}:6443"},
         "kube-controller": {"127.0.0.1:10257"},
         "kube-scheduler": {"127.0.0.1:10259"},
-        "haproxy": {"127.0.0.1:6443", *([f"{facts['address']}:9900"] if facts["traffic"]["metrics"] else [])},
+        "haproxy": {
+            "127.0.0.1:2378",
+            "127.0.0.1:6443",
+            *([f"{facts['address']}:9900"] if facts["traffic"]["metrics"] else []),
+        },
     }.items():
         found = {line.split()[3] for line in listening.splitlines() if f'"{process}' in line}
         assert found == addresses, process

@@ -108,7 +108,7 @@ argument_specs:
         description:
           - >-
             Seconds without a heartbeat after which a node counts as lost, and its pods stop getting traffic. Kubelets send a heartbeat every 5 seconds. With
-            less than 40, healthy nodes can count as lost if an etcd member hangs for half a minute.
+            a low value, healthy nodes count as lost if the API is slow for that long.
         default: 50
       control_plane_spread_constraints:
         type: list
