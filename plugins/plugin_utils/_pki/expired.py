@@ -14,7 +14,11 @@ from datetime import datetime
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import Key
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import AuthoritySpec, Outcome, StateMaker
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
+    AuthoritySpec,
+    Outcome,
+    StateMaker,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
     StateFolder,

@@ -7,7 +7,11 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.condition_io import has_expired_authority
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import BACKDATE, CertificateError, Leaf
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
+    BACKDATE,
+    CertificateError,
+    Leaf,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, key_store, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import AuthoritySpec, StateMaker
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
