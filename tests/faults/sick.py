@@ -92,6 +92,7 @@ def writing(lab, host, label, patience=5):
         yield results
         results += json.loads(clients.communicate(timeout=patience + 30)[0])
     good = [write for write in results if not write["fault"]]
+    assert good, {write["fault"] for write in results}
     print(f"{label}: {len(good)} of {len(results)} writes, in {1000 * median(write['took'] for write in good):.0f} ms")
     stored = api_at(lab, "control-1").list_namespaced_event("default", label_selector=f"writer={label}").items
     assert {write["name"] for write in good} <= {event.metadata.name for event in stored}
