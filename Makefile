@@ -22,8 +22,8 @@ cluster: ## Create a cluster: environment, artifacts, a lab of three hosts, and 
 	@$(PYTHON) tools/cluster up --inventory $(INVENTORY) --artifacts $(ARTIFACTS)
 
 .PHONY: inventory
-inventory: ## Write a small inventory for your own hosts: HOSTS="a b c", and NAME=... for a name other than mine
-	@$(PYTHON) tools/inventory --name $(or $(NAME),mine) $(HOSTS)
+inventory: ## Write a small inventory for your own hosts: HOSTS="a b c". NAME=... for a name other than mine, ADDRESSES="..." for shared addresses
+	@$(PYTHON) tools/inventory --name $(or $(NAME),mine) --addresses "$(ADDRESSES)" $(HOSTS)
 
 .PHONY: destroy
 destroy: ## Remove the lab of make cluster, and nothing else

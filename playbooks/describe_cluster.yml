@@ -31,6 +31,7 @@
           versions: "{{ cluster_versions }}"
           hosts: "{{ cluster_facts.topology }}"
           endpoints: "{{ cluster_facts.api_servers }}"
+          shared_addresses: "{{ cluster_facts['_shares'] | items2dict(key_name='kind', value_name='addresses') }}"
           kubeconfig: "{{ cluster_admin_kubeconfig }}"
           firewall: "{{ cluster_traffic | plainkube.cluster.firewall | combine(ansible_play_hosts | map('extract', hostvars, '__describe_firewall')) }}"
           artifacts: "{{ installed | map(attribute='name') | zip(installed | map(attribute='version')) | map('join', '=') | sort }}"

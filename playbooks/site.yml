@@ -170,6 +170,19 @@
       ansible.builtin.import_role: {name: plainkube.cluster.ingress_nginx, rolespec_validate: false, public: true}
       when: cluster_facts.topology.ingress | length > 0 and plainkube_ingress != 'traefik'
 
+# After the proxies and the ingress controller that serve them, and before edge hosts take a pool over.
+- name: Share addresses between the nodes
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_nodes') }}"
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless nodes share an address, or did so
+      ansible.builtin.meta: end_play
+      when: "'shared_addresses' not in cluster_preflight['_roles']"
+    - name: Share addresses between the nodes
+      ansible.builtin.import_role: {name: plainkube.cluster.shared_addresses, rolespec_validate: false, public: true}
+
 - name: Add the StorageClass
   hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"
   gather_facts: false

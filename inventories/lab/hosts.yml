@@ -3,6 +3,10 @@
 all:
   vars:
     lab_name: lab
+    # These move to another host if one fails.
+    plainkube_api_address: 10.89.77.100
+    plainkube_ingress_address: 10.89.77.101
+    plainkube_load_balancer_addresses: [10.89.77.110-10.89.77.113]
   children:
     etcd:
       hosts:
@@ -15,7 +19,7 @@ all:
     workers:
       children:
         etcd:
-    # One is enough to show a page. Two or more let one of them fail.
     ingress:
       hosts:
         node1:
+        node2:

@@ -66,6 +66,8 @@ HOST = {
     "etcd_members": {"type": "list", "elements": "str", "default": []},
     "etcd_data_dir": {"type": "str", "default": "/var/lib/etcd"},
     "_etcd_quota_bytes": {"type": "int", "default": 0},
+    "_routers": {"type": "list", "elements": "dict", "default": []},
+    "_nodes": {"type": "list", "elements": "str", "default": []},
     "network": {"type": "dict", "required": True, "options": NETWORK},
     "kernel_modules": {"type": "list", "elements": "str", "default": []},
     "programs": {"type": "list", "elements": "str", "default": []},

@@ -56,6 +56,7 @@ FUNCTIONS = {
     "oidc_authenticators": "module_utils._contract.oidc.authenticators",
     "oidc_subjects_by_role": "module_utils._contract.oidc.subjects_by_role",
     "readable_yaml": "plugin_utils._text.yaml_text.readable",
+    "routers": "module_utils._contract.shared_addresses.routers",
     "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
     "text_values": "plugin_utils._text.yaml_text.text_values",
     "with_checksum": "module_utils._host.firewall_table_io.with_checksum",

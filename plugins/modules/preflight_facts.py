@@ -72,6 +72,18 @@ options:
         type: int
         default: 0
         version_added: 1.1.0
+      _routers:
+        description: Internal. The addresses that the host shares with other nodes.
+        type: list
+        elements: dict
+        default: []
+        version_added: 1.1.0
+      _nodes:
+        description: Internal. The own addresses of the nodes that may hold those already.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.1.0
       network:
         description: The pod network of the cluster.
         type: dict

@@ -9,6 +9,7 @@ kube-apiserver:
       from: [nodes, pods, controller, clients, edge, monitoring]
       purpose: the API
       tls: {certificate: /etc/kubernetes/pki/apiserver.crt, address: "{{ control_plane_address }}"}
+    - {port: "{api}", program: haproxy, from: [clients, controller], address: "{api}", only: api_address, purpose: the API at its shared address}
     - {name: etcd, port: 2378, program: haproxy, purpose: proxy to the etcd members that work}
   metrics:
     - {job: apiserver, port: "{{ plainkube_api_port }}", access: direct}
@@ -28,7 +29,8 @@ kube-apiserver:
       common_name: kube-apiserver
       dns_names: "{{ __control_plane_api_dns_names + (control_plane_names | reject('plainkube.cluster.ip_address') | list) }}"
       ip_addresses: >-
-        {{ [cluster_facts.api_service_ip, '127.0.0.1', control_plane_address] + (control_plane_names | select('plainkube.cluster.ip_address') | list) }}
+        {{ [cluster_facts.api_service_ip, '127.0.0.1', control_plane_address]
+           + ((control_plane_names + [plainkube_api_address]) | unique | select('plainkube.cluster.ip_address') | list) }}
       usages: [server]
       days: "{{ control_plane_certificate_days }}"
     - name: apiserver-etcd-client

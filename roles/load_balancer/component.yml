@@ -65,3 +65,41 @@ service-addresses:
     folders: *folders
   explained:
     certificates: {/etc/plainkube/load-balancer/ca.crt: CA of the cluster}
+
+node-pool:
+  purpose: gives Services of the type LoadBalancer an address, and tells keepalived which ones this node can serve
+  hosts: nodes
+  run_by: [shared_addresses]
+  when: "{{ __cluster_pool_is_on_nodes }}"
+  option: "`plainkube_load_balancer_addresses` without edge hosts"
+  when_off: remove
+  verify: [node-pool]
+  objects: [objects/service-addresses.yml.j2]
+  object_set: load-balancer
+  ports:
+    - {port: "{pool}", protocol: any, program: "", from: [clients, monitoring], purpose: Services of the type LoadBalancer}
+  certificates:
+    - name: node-pool
+      purpose: node-pool, as a client of the API
+      certificate: /etc/plainkube/node-pool/client.crt
+      key: /etc/plainkube/node-pool/client.key
+      authority: cluster
+      common_name: "{{ __load_balancer_user }}"
+      usages: [client]
+      days: "{{ load_balancer_certificate_days }}"
+  files:
+    - {path: /usr/local/lib/plainkube/node-pool, entry_point: roles/load_balancer/files/node_pool.py}
+    - {template: etc/plainkube/node-pool/configuration.json.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-node-pool.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-node-pool.service
+      ready: [node-pool]
+      ignores: [/etc/plainkube/node-pool/client.crt]
+  checks:
+    node-pool:
+      type: unit
+      name: plainkube-node-pool.service
+      unit: plainkube-node-pool.service
+  cleanup:
+    folders: [/etc/plainkube/node-pool]
+    tables: {plainkube_node_pool: keeps other listeners from answering at the addresses of Services}

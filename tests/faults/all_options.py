@@ -10,6 +10,8 @@ from typing import NamedTuple
 # An empty extra variable would count as a question of a survey without an answer.
 EMPTY = "{{ '' }}"
 OFF = {
+    "plainkube_api_address": EMPTY,
+    "plainkube_ingress_address": EMPTY,
     "plainkube_edge_address": EMPTY,
     "plainkube_firewall": False,
     "plainkube_ingress": "none",

@@ -43,6 +43,7 @@ from procedures import (
 
 OLD, NEW = "1.36.7", "1.37.3"
 SHARED, OF_POOL = "10.89.97.100", "10.89.97.101"
+OF_INGRESS = "10.89.97.111"
 EDGES, WORKERS = ["edge-1", "edge-2"], ["worker-1", "worker-2"]
 ROTATION = {"confirm": "faults-options", "rotate_keys_only": ["cluster"], "rotate_keys_settle_seconds": 30}
 # One host of each kind drifts, so that the others keep the cluster up.
@@ -88,7 +89,7 @@ def lab(with_helm):
 
 
 def pages_answer():
-    wait_for("the pages at the edge", lambda: shows_demo(SHARED) and shows_demo(OF_POOL), 60)
+    wait_for("the pages", lambda: all(map(shows_demo, (SHARED, OF_POOL, OF_INGRESS))), 60)
 
 
 @contextmanager
@@ -177,6 +178,7 @@ def test_kubernetes_is_upgraded_and_the_other_components_follow(lab):
         )
         assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(run)
         assert "control-2, control-3 (node 5 of 5)" in said(run)
+        assert run.changed_tasks("worker-1")[0].endswith("Move the shared addresses to other nodes")
         said(lab.converge(extra=wanted))
     assert {node.status.node_info.kubelet_version for node in nodes(lab)} == {f"v{NEW}"}
     assert cordoned(lab) == {}

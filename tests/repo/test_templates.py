@@ -34,6 +34,7 @@ FACTS = {
     "memtotal_mb": 4096,
     "resolver_file": "/etc/resolv.conf",
     "name_servers": ["192.0.2.53"],
+    "_interface": "eth0",
 }
 # Inputs without a default, which the calling role provides.
 REQUIRED = {"ingress_controller_name": "traefik", "ingress_controller_labels": {"app.kubernetes.io/name": "traefik"}}

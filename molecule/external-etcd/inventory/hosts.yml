@@ -14,6 +14,7 @@ all:
     plainkube_hardening: true
     plainkube_storage: true
     plainkube_nfs_clients: true
+    plainkube_api_address: 10.89.80.110
     plainkube_load_balancer_addresses: [10.89.80.101-10.89.80.102]
     # Nothing listens there, which must not fail a run.
     plainkube_log_server: syslog+tcp://10.89.80.30:6514

@@ -22,13 +22,17 @@ COMMENT_BYTES = 120
 
 
 class Rule(NamedTuple):
-    """Traffic that may enter. sources: names of sets, or networks. forwarded: also if the kernel hands it to a pod."""
+    """Traffic that may enter. sources: names of sets, or networks. forwarded: also if the kernel hands it to a pod.
+
+    to: the network that clients ask for, if only the kernel serves it.
+    """
 
     sources: tuple[str, ...]
     protocol: str
     port: str
     purpose: str
     forwarded: bool
+    to: str = ""
 
 
 def ruleset(cluster: Cluster, host: str, site: Mapping[str, Any]) -> dict[str, Any]:
@@ -48,7 +52,7 @@ def ruleset(cluster: Cluster, host: str, site: Mapping[str, Any]) -> dict[str, A
             # The base chains refer to the first two, even if they are empty.
             if name in ("pods", "pod_clients") or (name in used and _of_family(networks, family))
         ],
-        "allowed": [line for rule in rules for line in _lines(rule, places, _traffic(rule))],
+        "allowed": [line for rule in rules if not rule.to for line in _lines(rule, places, _traffic(rule))],
         "forwarded": [line for rule in rules if rule.forwarded for line in _lines(rule, places, _before_nat(rule))],
     }
 
@@ -77,8 +81,10 @@ def _places(cluster: Cluster, site: Mapping[str, Any]) -> dict[str, list[str]]:
 
 def _of_records(cluster: Cluster, host: str) -> Iterator[Rule]:
     for defined, (port, _address, note) in needed(cluster, host):
+        if defined.port == "{pool}":
+            yield Rule(defined.sources, defined.protocol, "", defined.purpose, True, to=port)
         # The base chains accept ICMPv6, and traffic between pods.
-        if defined.sources != ("itself",) and defined.protocol not in ("any", "icmpv6"):
+        elif defined.sources != ("itself",) and defined.protocol not in ("any", "icmpv6"):
             purpose = defined.purpose + (f" ({note})" if note else "")
             # Pods and nodes reach the edge from the addresses of nodes, as any other client would. So do probes.
             sources = (*defined.sources, *(["nodes", "monitoring"] if defined.port == "{edge}" else []))
@@ -108,7 +114,7 @@ def _of_family(networks: Iterable[str], family: int) -> list[str]:
 def _lines(rule: Rule, places: Mapping[str, Sequence[str]], traffic: str) -> Iterator[str]:
     named = [source for source in rule.sources if source in places]
     for family, word in FAMILIES.items():
-        if rule.protocol == "icmp" and family == 6:
+        if (rule.protocol == "icmp" or rule.to) and family == 6:
             continue
         sources = [f"@{name}_ipv{family}" for name in named if _of_family(places[name], family)]
         if networks := _of_family((source for source in rule.sources if source not in places), family):
@@ -125,6 +131,8 @@ def _traffic(rule: Rule) -> str:
 
 def _before_nat(rule: Rule) -> str:
     """Return the match for the port that the client asked for: the kernel has replaced it with that of a pod."""
+    if rule.to:
+        return f"ct original ip daddr {rule.to}"
     return f"meta l4proto {rule.protocol} ct original proto-dst {rule.port}" if rule.port else _traffic(rule)
 
 

@@ -7,6 +7,7 @@ The contract, preflight, explain_host and the firewall page use the same list. R
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -28,6 +29,7 @@ CONDITIONS: dict[str, str] = {
     "kube_router": "with network `kube_router`",
     "ingress": "for each instance in `plainkube_ingress_instances`",
     "edge": "for each service in `plainkube_edge_services`",
+    "api_address": "with `plainkube_api_address`",
 }
 
 
@@ -74,6 +76,8 @@ CLUSTER: dict[str, Any] = {
     "ingress": "",
     "ingress_instances": [],
     "edge_services": [],
+    "_api_address": "",
+    "_pool": [],
 }
 TUNNELS = ("vxlan", "wireguard")
 INGRESS_PORTS = {"{ingress_http}": "http_port", "{ingress_https}": "https_port", "{ingress_ping}": "ping_port"}
@@ -155,6 +159,7 @@ def conditions(cluster: Cluster) -> set[str]:
         "bgp_tunnel": network == "kube_router" and meant["bgp_tunnel"] != "none",
         "ingress": bool(meant["ingress_instances"]),
         "edge": bool(meant["edge_services"]),
+        "api_address": bool(meant["_api_address"]),
     }
     return {name for name, holds in held.items() if holds}
 
@@ -216,7 +221,8 @@ def _ports(cluster: Cluster, defined: Port, host: str, own: str) -> Iterator[tup
     own: the host's address.
     """
     by_default = LOOPBACK if defined.sources == ("itself",) else own
-    address = {"": by_default, "{node_dns}": cluster["node_dns_address"]}.get(defined.address, defined.address)
+    named = {"": by_default, "{node_dns}": cluster["node_dns_address"], "{api}": cluster["_api_address"]}
+    address = named.get(defined.address, defined.address)
     plain = {"{ssh}": cluster["ssh_port"], "{api}": cluster["api_port"]}
     if defined.port in INGRESS_PORTS:
         for instance in cluster["ingress_instances"]:
@@ -229,6 +235,9 @@ def _ports(cluster: Cluster, defined: Port, host: str, own: str) -> Iterator[tup
         yield from ((str(port), address, "") for port in cluster["_ssh_ports"])
     elif defined.port == "{pods}":
         yield from ((str(network), address, "") for network in cluster["pod_cidrs"])
+    elif defined.port == "{pool}":
+        networks = ipaddress.collapse_addresses(map(ipaddress.IPv4Network, cluster["_pool"]))
+        yield from ((str(network), address, "") for network in networks)
     else:
         yield str(plain.get(defined.port, defined.port)), address, ""
 
@@ -281,6 +290,7 @@ PORT_WORDS = {
     "{ssh}": "those of sshd (22)",
     "{api}": "`plainkube_api_port` ({api_port})",
     "{pods}": "addresses of `plainkube_pod_cidr`, and of `plainkube_pod_cidr_ipv6`",
+    "{pool}": "addresses of `plainkube_load_balancer_addresses`",
     "{ingress_http}": "`http_port` ({http_port})",
     "{ingress_https}": "`https_port` ({https_port})",
     "{ingress_ping}": "`ping_port` ({ping_port})",

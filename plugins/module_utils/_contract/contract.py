@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Callable
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, oidc
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, oidc, shared_addresses
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import (
     IPV4,
@@ -115,6 +115,7 @@ def contract_faults(
     faults += _edge_faults(inventory, hosts, shared)
     edge_hosts = members_of(inventory, shared, "edge")
     faults += pool_faults(hosts, shared, [name for name in edge_hosts if name in hosts])
+    faults += shared_addresses.faults(hosts, shared, bool(members_of(inventory, shared, "ingress")), bool(edge_hosts))
     faults += _bgp_faults(shared)
     faults += _ingress_faults(inventory, shared)
     faults += oidc.provider_faults(shared.get(oidc.VARIABLE, ()), str(shared.get("plainkube_cluster_domain")))

@@ -8,7 +8,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, ingress_instances
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import (
+    edge,
+    ingress_instances,
+    shared_addresses,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import address_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Variables
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING, group_variables
@@ -96,9 +100,11 @@ def _ingress(shared: Variables, hostvars: Mapping[str, Variables], hosts: Mappin
     controller, instances = shared["plainkube_ingress"], shared["plainkube_ingress_instances"]
     given = [item for items in _values(hostvars, hosts["edge"], "plainkube_edge_services") for item in items]
     services = edge.services(given, hosts, shared["plainkube_api_port"], controller)
-    default_class = shared["plainkube_ingress_default_class"]
+    default_class, address = shared["plainkube_ingress_default_class"], shared["plainkube_ingress_address"]
+    resolved = ingress_instances.resolved(controller, instances, default_class, hosts["ingress"], address)
     return {
-        "ingress_instances": ingress_instances.resolved(controller, instances, default_class, hosts["ingress"]),
+        "ingress_instances": resolved,
+        "_shares": shared_addresses.shares(shared, hosts, resolved),
         "all_edge_services": services,
         "api_behind_edge": any(service["kind"] == "api" for service in services),
     }

@@ -58,16 +58,17 @@ def with_defaults(controller: str, instances: Sequence[Instance]) -> list[dict[s
 
 
 def resolved(
-    controller: str, instances: Sequence[Instance], default_class: str, ingress_hosts: Sequence[Host]
+    controller: str, instances: Sequence[Instance], default_class: str, ingress_hosts: Sequence[Host], address: str = ""
 ) -> list[dict[str, Any]]:
     """Return the instances with the name, address and zone of their hosts, and whether their class is the default.
 
     The class of a single instance is the default unless default_class names another. Without a controller there are no
-    instances.
+    instances. address: the one that the hosts of the first instance share.
     """
     if controller == "none":
         return []
     meant = with_defaults(controller, instances)
+    meant[0]["status_address"] = meant[0]["status_address"] or address
     default = default_class or (meant[0]["class"] if len(meant) == 1 else "")
     found = []
     for instance in meant:

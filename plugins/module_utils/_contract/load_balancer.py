@@ -55,9 +55,9 @@ def pool_faults(hosts: Mapping[str, Variables], shared: Variables, edge_hosts: S
             INVENTORY, POOL, shown(shared[POOL]), problem, "Write 192.0.2.8, 192.0.2.8-192.0.2.15 or 192.0.2.8/29."
         )
         return
-    if addresses and not (edge_hosts and all(hosts[name].get("plainkube_edge_address") for name in edge_hosts)):
+    if addresses and not all(hosts[name].get("plainkube_edge_address") for name in edge_hosts):
         problem = "needs edge hosts with plainkube_edge_address, whose holder answers for the pool"
-        yield Fault(INVENTORY, POOL, "", problem, "Add them, or remove the pool.")
+        yield Fault(INVENTORY, POOL, "", problem, "Set that address. Only without edge hosts do nodes hold the pool.")
     for name, own in hosts.items() if addresses else ():
         services = own.get("plainkube_edge_services", ()) if name in edge_hosts else ()
         used = {
@@ -74,7 +74,7 @@ def pool_faults(hosts: Mapping[str, Variables], shared: Variables, edge_hosts: S
     for variable in ("plainkube_pod_cidr", "plainkube_service_cidr"):
         network = IPV4.network(shared.get(variable), strict=False)
         if network is not None and any(ipaddress.IPv4Address(address) in network for address in addresses):
-            yield Fault(INVENTORY, POOL, "", f"overlaps {variable}", "Use addresses of the edge hosts' network.")
+            yield Fault(INVENTORY, POOL, "", f"overlaps {variable}", "Use addresses of the hosts' network.")
 
 
 def reservation_faults(inputs: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:

@@ -144,7 +144,7 @@ def _pod_mtu(value: int) -> Iterator[Words]:
         yield str(value), problem, "0 derives it from the hosts' links, which is right for most clusters."
 
 
-def _edge_address(value: str) -> Iterator[Words]:
+def _shared_address(value: str) -> Iterator[Words]:
     if value and IPV4.address(value) is None:
         yield shown(value), "is not an IPv4 address", "Write only the address, without a prefix length."
 
@@ -294,7 +294,9 @@ VALUE_CHECKS: dict[str, Callable[[Any], Iterator[Words]]] = {
     "plainkube_twin_repository": _backup_repository,
     "plainkube_pod_mtu": _pod_mtu,
     "plainkube_edge_services": edge.service_faults,
-    "plainkube_edge_address": _edge_address,
+    "plainkube_api_address": _shared_address,
+    "plainkube_edge_address": _shared_address,
+    "plainkube_ingress_address": _shared_address,
     "plainkube_bgp_as_number": _bgp_as_number,
     "plainkube_bgp_peers": _bgp_peers,
     "plainkube_certificate_days": _certificate_days,

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import shared_addresses_io, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.maintenance import uses_replaced_files
 
@@ -43,7 +43,7 @@ def stopped(names: Sequence[str]) -> list[str]:
 
 def has_handed_over() -> bool:
     """Return whether a handover has not been taken back."""
-    return HANDED_OVER.exists()
+    return HANDED_OVER.exists() or shared_addresses_io.is_away()
 
 
 def hand_over(names: Sequence[str]) -> list[str]:

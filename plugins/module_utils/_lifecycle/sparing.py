@@ -106,6 +106,23 @@ def refusals(
     return found
 
 
+def address_refusals(
+    host: str, left: Collection[str], shares: Iterable[Mapping[str, Any]], accepted: Collection[str]
+) -> list[str]:
+    """Return the shared addresses that have stayed on a host, although others should serve them.
+
+    An address of the pool may have to wait for its Service's only pod, which the drain moves.
+    """
+    return [
+        f"No other host takes {address}. Check plainkube-shared-addresses on {', '.join(others)}. "
+        + how_to_accept(share["kind"])
+        for share in shares
+        if share["kind"] in OUTAGES.keys() - set(accepted) and (others := sorted(set(share["holders"]) - {host}))
+        for address in share["addresses"]
+        if address in left
+    ]
+
+
 def outages(host: str, duties: Iterable[Duty]) -> list[str]:
     """Return what stops with this host because the cluster has no spare for it."""
     return list(dict.fromkeys(OUTAGES[one.kind] for one in duties if host in one.working and not one.has_spare))

@@ -426,6 +426,7 @@ SHARED_FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _changed_network,
     _missing_members,
     _too_long_packets,
+    routes.shared_addresses,
 )
 
 

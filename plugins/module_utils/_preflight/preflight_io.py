@@ -46,6 +46,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.versions_i
     version_behind,
     versions,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import neighbours_io
 
 RESOLVE_SECONDS = 5.0
 # The typical size of a write to etcd's write-ahead log.
@@ -284,6 +285,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "firewall_flushed_by": firewall.flushed_by(firewall.shown_unit(), text_of),
         "identity": identity.of_this_host(order["authority_files"]),
         "link": {"name": link[0], "mtu": link[1]} if link else {},
+        "_address_obstacles": neighbours_io.obstacles(link[0] if link else "", host["_routers"], host["_nodes"]),
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
     known = _for_later_roles(facts, order)
@@ -309,6 +311,7 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
+        "_interface": facts["link"].get("name", ""),
         "_ssh_ports": sshd_io.ports(),
         "_components": {
             **optional_io.find(order["traces"]),

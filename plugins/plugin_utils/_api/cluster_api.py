@@ -101,8 +101,9 @@ def _search(kubeconfig: str, login: Login, known: Way, check: bool) -> tuple[Way
         if host:
             return known._replace(host=host), command
     others = {name: url for name, url in login.api_servers().items() if url != api.url}
-    # The kubeconfig's server may be a load balancer or a lost host.
-    servers = sorted(["", *others.values()], key=lambda server: server != known.server)
+    # The kubeconfig's server may be a load balancer or a lost host. A shared address may move in the middle of a task.
+    choices = [*others.values(), ""] if login.is_shared(api.url) else ["", *others.values()]
+    servers = sorted(choices, key=lambda server: server != (known.server or choices[0]))
     for last in attempts(PATIENCE_SECONDS, PAUSE_SECONDS):
         silences = {}
         for server in servers:

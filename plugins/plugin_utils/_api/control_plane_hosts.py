@@ -62,6 +62,10 @@ class Login:
             str(member["name"]): str(url) for member, url in zip(members, facts.get("api_servers", ()), strict=False)
         }
 
+    def is_shared(self, url: str) -> bool:
+        """Return whether a URL has the address that moves between the control-plane hosts."""
+        return bool(urlsplit(url).hostname == self._value("plainkube_api_address"))
+
     def relay_to(self, url: str, only: str = "") -> tuple[str, list[str], list[Miss]]:
         """Return the first host that reaches the API, the command that runs a relay on it, and why others failed."""
         members = (self._value("cluster_facts") or {}).get("topology", {}).get("control_plane", [])

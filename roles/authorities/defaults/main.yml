@@ -13,8 +13,8 @@ authorities_host_facts: __preflight_facts
 # The admin kubeconfig
 authorities_admin_kubeconfig: "{{ authorities_state_dir }}/admin.conf"
 authorities_admin_server: >-
-  https://{{ ((plainkube_api_names if not cluster_facts.api_behind_edge else []) + [cluster_facts.topology.control_plane[0].address]) | first
-  }}:{{ plainkube_api_port }}
+  https://{{ (plainkube_api_names if not cluster_facts.api_behind_edge else []) | first
+  | default(plainkube_api_address or cluster_facts.topology.control_plane[0].address) }}:{{ plainkube_api_port }}
 authorities_admin_user: kubernetes-admin
 authorities_admin_organizations: ["system:masters"]
 authorities_admin_days: 365

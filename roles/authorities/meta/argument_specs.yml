@@ -46,7 +46,7 @@ argument_specs:
           - URL of the API in the admin kubeconfig. Playbooks use it too.
           - >-
             By default, the first name in C(plainkube_api_names). If there is none, or if the API is a service of the edge load balancer, which does not exist
-            yet in the first run, the first control-plane host.
+            yet in the first run, C(plainkube_api_address) or else the first control-plane host.
         type: str
       authorities_admin_user:
         description: Name of the admin user.

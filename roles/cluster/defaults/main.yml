@@ -35,6 +35,7 @@ plainkube_cluster_domain: cluster.local
 # API endpoint
 plainkube_api_port: 6443
 plainkube_api_names: []
+plainkube_api_address: ""
 # OpenID providers whose tokens the API accepts
 plainkube_oidc_providers: []
 
@@ -110,6 +111,7 @@ plainkube_load_balancer_addresses: []
 
 # The ingress controller; nothing is installed without ingress hosts
 plainkube_ingress: traefik
+plainkube_ingress_address: ""
 plainkube_ingress_instances: []
 plainkube_ingress_default_class: ""
 

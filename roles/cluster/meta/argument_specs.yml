@@ -135,6 +135,12 @@ argument_specs:
         description: Port of the API servers, and of the local proxy on 127.0.0.1 of each node.
         type: int
         default: 6443
+      plainkube_api_address:
+        description:
+          - Free IPv4 address in the network of the control-plane hosts, at which one of them serves the API. See C(docs/shared-addresses.md).
+          - It is added to the certificates of the API servers. Kubeconfigs for people use it, unless O(plainkube_api_names) has an entry.
+        type: str
+        default: ""
       plainkube_api_names:
         description:
           - Additional DNS names and addresses at which clients reach the API, for example those of a load balancer.
@@ -549,6 +555,12 @@ argument_specs:
         description: Interface of an edge host for O(plainkube_edge_address). Per host.
         type: str
         default: ""
+      plainkube_ingress_address:
+        description:
+          - Free IPv4 address in the network of the ingress hosts, at which one of them serves the ingress. See C(docs/shared-addresses.md).
+          - With several instances of the ingress controller, it belongs to the first. Without a controller, no host holds it.
+        type: str
+        default: ""
       plainkube_ingress:
         description:
           - >-
@@ -620,7 +632,7 @@ argument_specs:
             type: str
           status_address:
             description:
-              - Address in the status of Ingresses and Gateways. By default, that of the instance's first host. Set it to the address of your load balancer.
+              - Address in the status of Ingresses and Gateways. By default, the instance's shared address, or that of its first host.
             type: str
       plainkube_ingress_default_class:
         description: Class of Ingresses that do not set one. If empty, the class of the only instance, and none if there are several.
@@ -653,7 +665,7 @@ argument_specs:
           early: {type: bool, description: "Whether to apply it before cluster DNS, as a pod network or a cloud provider needs."}
       plainkube_load_balancer_addresses:
         description:
-          - Addresses for Services of the type LoadBalancer, at which the edge hosts answer. See C(docs/load-balancer.md).
+          - Addresses for Services of the type LoadBalancer. The edge hosts answer there, or the nodes if there are none. See C(docs/load-balancer.md).
           - Each entry is an IPv4 address, a range such as V(192.0.2.8-192.0.2.15), or a network of which all addresses are used.
         type: list
         elements: str

@@ -42,6 +42,10 @@ cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_serv
 # The addresses for Services of the type LoadBalancer.
 __cluster_address_pool: "{{ plainkube_load_balancer_addresses | plainkube.cluster._compute('address_pool') }}"
 __cluster_pool_socket: /run/plainkube-load-balancer/admin.sock
+__cluster_pool_is_on_nodes: "{{ plainkube_load_balancer_addresses | length > 0 and cluster_facts.topology.edge | length == 0 }}"
+# The addresses that this node shares with others. With a 1 in a file of the folder, it prefers to leave an address to them.
+__cluster_routers: "{{ cluster_facts['_shares'] | plainkube.cluster._compute('routers', inventory_hostname) }}"
+__cluster_address_folder: /run/plainkube-shared-addresses
 
 # The common name of the certificates with which Prometheus reads metrics.
 __cluster_collector: "plainkube:collector"
@@ -94,6 +98,8 @@ cluster_traffic:
   ingress: "{{ plainkube_ingress }}"
   ingress_instances: "{{ cluster_facts.ingress_instances }}"
   edge_services: "{{ cluster_edge_services }}"
+  _api_address: "{{ plainkube_api_address }}"
+  _pool: "{{ __cluster_address_pool }}"
   _states: "{{ lookup('plainkube.cluster._components', 'with_ports', found=__cluster_found, removed=__cluster_removed | default([])) }}"
   # Only for users' playbooks that read them.
   policies: "{{ cluster_facts.enforces_policies }}"

@@ -18,16 +18,25 @@ TABLE = "ip plainkube_load_balancer"
 CONDITION = "plainkube.io/LoadBalanced"
 # So that one Service cannot use up the listeners of all.
 MOST_PORTS = 16
+# The values of ipMode. Edge hosts are proxies. With VIP, kube-proxy forwards packets to the address on every node.
+PROXY, VIP = "Proxy", "VIP"
+RANGES_ANNOTATION = "service.beta.kubernetes.io/load-balancer-source-ranges"
 
 Service = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
 class Grant:
-    """The address of a Service, empty if it has none, and why it did not get all that it asks for."""
+    """The address of a Service, empty if it has none, why it was refused something, and what does not work there."""
 
     address: str = ""
     problem: str = ""
+    limits: tuple[str, ...] = ()
+
+    @property
+    def message(self) -> str:
+        """The text of the Service's condition, empty if it needs none."""
+        return " ".join([self.problem, *self.limits]).strip()
 
 
 @dataclass(frozen=True)
@@ -63,34 +72,48 @@ def address_of(service: Service) -> str:
     return str(entries[0].get("ip", ""))
 
 
-def _can_be_served(service: Service) -> bool:
-    return bool(tcp_ports(service)) and "IPv4" in service["spec"].get("ipFamilies", ["IPv4"])
+def _annotated_ranges(service: Service) -> list[str]:
+    text = (service["metadata"].get("annotations") or {}).get(RANGES_ANNOTATION)
+    return text.split(",") if text else []
 
 
-def _lacks_node_ports(service: Service) -> bool:
-    spec = service["spec"]
-    return spec.get("allocateLoadBalancerNodePorts") is False and not all("nodePort" in one for one in spec["ports"])
+def _refusal(service: Service, mode: str) -> str:
+    """Return why a Service can have no address."""
+    has_ipv4 = "IPv4" in service["spec"].get("ipFamilies", ["IPv4"])
+    if mode == PROXY:
+        return "" if has_ipv4 and tcp_ports(service) else "Only TCP over IPv4 is forwarded."
+    if _annotated_ranges(service) and not service["spec"].get("loadBalancerSourceRanges"):
+        return (
+            f"kube-proxy does not read {RANGES_ANNOTATION}, and would let everybody in. Set loadBalancerSourceRanges."
+        )
+    if not sources_of(service):
+        return "loadBalancerSourceRanges has no IPv4 network, so kube-proxy would let everybody in."
+    return "" if has_ipv4 else "Only IPv4 is forwarded."
 
 
-def held(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str]) -> dict[str, str]:
+def held(
+    services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str], mode: str = PROXY
+) -> dict[str, str]:
     """Return the addresses that Services have and may keep, by their names. reserved: namespaces by address."""
     holders: dict[str, str] = {}
-    for service in filter(_can_be_served, services):
+    for service in (service for service in services if not _refusal(service, mode)):
         address, namespace = address_of(service), service["metadata"]["namespace"]
         if address in pool and reserved.get(address, namespace) == namespace:
             holders.setdefault(address, name_of(service))
     return {name: address for address, name in holders.items()}
 
 
-def grants(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str]) -> dict[str, Grant]:
+def grants(
+    services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str], mode: str = PROXY
+) -> dict[str, Grant]:
     """Return what each Service gets, by its name. None loses its address to another one."""
-    addresses, problems = held(services, pool, reserved), {}
+    addresses, problems = held(services, pool, reserved, mode), {}
     # Those that ask for an address first, or another one could be given just that.
     for service in sorted(services, key=lambda service: not service["spec"].get("loadBalancerIP")):
         name, asked = name_of(service), service["spec"].get("loadBalancerIP", "")
         free = [address for address in pool if address not in addresses.values()]
-        if not _can_be_served(service):
-            problems[name] = "Only TCP over IPv4 is forwarded."
+        if refusal := _refusal(service, mode):
+            problems[name] = refusal
         elif asked and asked != addresses.get(name):
             if asked in free and reserved.get(asked, name.partition("/")[0]) == name.partition("/")[0]:
                 addresses[name] = asked
@@ -101,34 +124,31 @@ def grants(services: Sequence[Service], pool: Sequence[str], reserved: Mapping[s
                 addresses[name] = unreserved[0]
             else:
                 problems[name] = "The pool has no free address."
-        if len(tcp_ports(service)) < len(service["spec"].get("ports", ())):
+        if mode == PROXY and len(tcp_ports(service)) < len(service["spec"].get("ports", ())):
             problems.setdefault(name, f"Only the first {MOST_PORTS} TCP ports are forwarded.")
-        if _lacks_node_ports(service):
-            problems.setdefault(name, "Only ports with a nodePort are forwarded. Remove allocateLoadBalancerNodePorts.")
     return {name: Grant(addresses.get(name, ""), problems.get(name, "")) for name in map(name_of, services)}
 
 
-def status_for(service: Service, grant: Grant, now: str) -> dict[str, Any]:
+def status_for(service: Service, grant: Grant, now: str, mode: str = PROXY) -> dict[str, Any]:
     """Return the status that tells a Service's owner what it got, or nothing if it has that already."""
-    conditions = service.get("status", {}).get("conditions") or []
+    status = service.get("status", {})
+    conditions = status.get("conditions") or []
     own = [item["message"] for item in conditions if item["type"] == CONDITION]
-    if address_of(service) == grant.address and own == ([grant.problem] if grant.problem else []):
+    entries = [{"ip": grant.address, "ipMode": mode}] if grant.address else None
+    if status.get("loadBalancer", {}).get("ingress") == entries and own == ([grant.message] if grant.message else []):
         return {}
-    problem = {"type": CONDITION, "status": "False", "reason": "Refused", "message": grant.problem}
+    reason = "Refused" if grant.problem else "Limited"
+    problem = {"type": CONDITION, "status": "False", "reason": reason, "message": grant.message}
     others = [item for item in conditions if item["type"] != CONDITION]
     return {
-        # With Proxy, nodes do not intercept packets to the address.
-        "loadBalancer": {"ingress": [{"ip": grant.address, "ipMode": "Proxy"}] if grant.address else None},
-        "conditions": [*others, *([{**problem, "lastTransitionTime": now}] if grant.problem else [])],
+        "loadBalancer": {"ingress": entries},
+        "conditions": [*others, *([{**problem, "lastTransitionTime": now}] if grant.message else [])],
     }
 
 
 def sources_of(service: Service) -> tuple[str, ...]:
     """Return the IPv4 networks that may connect. A range that cannot be read lets nobody in."""
-    annotated = (service["metadata"].get("annotations") or {}).get(
-        "service.beta.kubernetes.io/load-balancer-source-ranges"
-    )
-    given = service["spec"].get("loadBalancerSourceRanges") or (annotated.split(",") if annotated else ["0.0.0.0/0"])
+    given = service["spec"].get("loadBalancerSourceRanges") or _annotated_ranges(service) or ["0.0.0.0/0"]
     return tuple(map(str, ipaddress.collapse_addresses(_networks(given))))
 
 

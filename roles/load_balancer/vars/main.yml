@@ -1,5 +1,5 @@
 ---
-__load_balancer_is_on: "{{ plainkube_load_balancer_addresses | length > 0 }}"
+__load_balancer_is_on: "{{ plainkube_load_balancer_addresses | length > 0 and not __cluster_pool_is_on_nodes }}"
 __load_balancer_user: "plainkube:load-balancer"
 __load_balancer_ports: "{{ cluster_ports['load-balancer'].listeners.split('-') | map('int') | list }}"
 __load_balancer_socket: "{{ __cluster_pool_socket }}"
@@ -22,3 +22,14 @@ __load_balancer_configuration:
   nodes: "{{ cluster_facts.topology.nodes }}"
   pod_network: "{{ plainkube_pod_cidr }}"
   node_prefix: "{{ plainkube_node_cidr_size }}"
+
+__load_balancer_node_configuration:
+  servers: ["{{ cluster_facts.api_endpoint }}"]
+  ca: /etc/kubernetes/pki/ca.crt
+  certificate: /etc/plainkube/node-pool/client.crt
+  key: /etc/plainkube/node-pool/client.key
+  pool: "{{ __cluster_address_pool }}"
+  reserved: "{{ load_balancer_reserved | plainkube.cluster._compute('text_values') }}"
+  shared_address: "{{ __cluster_address_pool | first | default('') }}"
+  node: "{{ inventory_hostname }}"
+  folder: "{{ __cluster_address_folder }}"

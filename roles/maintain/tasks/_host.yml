@@ -30,6 +30,10 @@
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
       vars: {__cluster_silence: maintenance}
 
+    - name: Move the shared addresses to other nodes
+      plainkube.cluster._step: {do: addresses.move_away, host_stops: true}
+      when: "'shared-addresses' in __cluster_found"
+
     - name: Drain the node
       plainkube.cluster._step:
         do: drain
@@ -40,7 +44,7 @@
       plainkube.cluster._step: {do: updates, state: installed}
       register: __maintain_installed
 
-    - name: Put the updates to use
+    - name: Reboot, or restart the outdated services
       when: __maintain_reboots or __maintain_installed.outdated | length > 0
       block:
         - name: Check that the other etcd members and API servers are healthy
@@ -91,3 +95,7 @@
 - name: Wait until everything is back
   ansible.builtin.import_role: {name: plainkube.cluster.verify, tasks_from: _back, rolespec_validate: false, public: true}
   vars: {__verify_returned: ["{{ inventory_hostname }}"]}
+
+- name: Let the node hold shared addresses again
+  plainkube.cluster._step: {do: addresses.come_back}
+  when: "'shared-addresses' in __cluster_found"

@@ -45,6 +45,8 @@ __preflight_host:
   etcd_members: "{{ cluster_facts.topology.etcd | map(attribute='address') | list }}"
   etcd_data_dir: "{{ preflight_etcd_data_dir }}"
   _etcd_quota_bytes: "{{ __preflight_etcd_quota_bytes if cluster_is_etcd else 0 }}"
+  _routers: "{{ __cluster_routers }}"
+  _nodes: "{{ cluster_facts.topology.nodes | map(attribute='address') | list if __cluster_routers else [] }}"
   network:
     kind: "{{ plainkube_network }}"
     backend: "{{ plainkube_network_backend }}"

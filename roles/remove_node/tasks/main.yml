@@ -67,6 +67,10 @@
             preflight: __preflight_facts
           run_once: true
 
+        - name: Move the shared addresses to other nodes
+          plainkube.cluster._step: {do: addresses.move_away, host_stops: true}
+          when: __remove_node_leaves and inventory_hostname in __remove_node_holders
+
         - name: Drain the node
           plainkube.cluster._step:
             do: drain

@@ -34,6 +34,10 @@
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
       vars: {__cluster_silence: upgrade}
 
+    - name: Move the shared addresses to other nodes
+      plainkube.cluster._step: {do: addresses.move_away}
+      when: "'shared-addresses' in __cluster_found"
+
     - name: Drain the nodes
       plainkube.cluster._step:
         do: drain
@@ -64,6 +68,10 @@
         nodes: "{{ __upgrade_batch }}"
         state: released
       run_once: true
+
+    - name: Let the node hold shared addresses again
+      plainkube.cluster._step: {do: addresses.come_back}
+      when: "'shared-addresses' in __cluster_found"
 
     - name: End the silence
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}

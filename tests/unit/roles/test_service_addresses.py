@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import pytest
-from service_addresses import Grant, grants, listeners, ours, sources_of, status_for
+from node_pool import unserved
+from service_addresses import RANGES_ANNOTATION, VIP, Grant, grants, listeners, ours, sources_of, status_for
+from service_limits import common_limits, proxy_limits
 
 POOL = ["192.0.2.1", "192.0.2.2", "192.0.2.3"]
 ONE, TWO, THREE = POOL
@@ -55,11 +57,55 @@ def test_what_cannot_be_forwarded_gets_no_address_and_is_told_so_once(spec):
     assert status_for({**asking, "status": status_for(asking, grant, "now")}, grant, "later") == {}
 
 
-@pytest.mark.parametrize(("port", "words"), [({}, "Only ports with a nodePort"), ({"nodePort": 30080}, "")])
-def test_a_service_without_node_ports_is_told_that_it_is_not_served(port, words):
-    asking = service("a/web", allocateLoadBalancerNodePorts=False, ports=[{"port": 80, **port}])
-    problem = grants([asking], POOL, {})["a/web"].problem
-    assert (problem.startswith(words), bool(problem)) == (True, bool(words))
+@pytest.mark.parametrize(
+    ("spec", "reach", "words"),
+    [
+        ({}, "nodes", ["Only ports with a nodePort"]),
+        ({"ports": [{"port": 80, "nodePort": 30080}]}, "nodes", []),
+        ({}, "pods", []),
+        ({"externalTrafficPolicy": "Local", "sessionAffinity": "ClientIP"}, "pods", ["Local", "sessionAffinity"]),
+    ],
+)
+def test_a_service_is_told_what_an_edge_host_cannot_do(spec, reach, words):
+    assert all(word in limit for word, limit in zip(words, proxy_limits(service("a/web", **spec), reach), strict=True))
+
+
+def slices(*endpoints):
+    return {"web": {"endpoints": [{"nodeName": node, "conditions": {"ready": ready}} for node, ready in endpoints]}}
+
+
+@pytest.mark.parametrize(
+    ("spec", "endpoint", "words"),
+    [
+        ({}, ("a", True), []),
+        ({}, ("a", False), ["no ready endpoint"]),
+        ({"externalTrafficPolicy": "Local"}, ("", True), ["no endpoint is on a node"]),
+        ({"ipFamilies": ["IPv4", "IPv6"]}, ("a", True), ["no IPv6 addresses"]),
+    ],
+)
+def test_a_service_is_told_what_fails_in_both_modes(spec, endpoint, words):
+    limits = common_limits(service("a/web", **spec), slices(endpoint))
+    assert all(word in limit for word, limit in zip(words, limits, strict=True))
+
+
+def test_nodes_serve_udp_and_take_a_service_over_from_edge_hosts():
+    asking = service("a/dns", has=TWO, ports=[{"port": 53, "protocol": "UDP"}])
+    asking["status"]["loadBalancer"]["ingress"][0]["ipMode"] = "Proxy"
+    status = status_for(asking, grants([asking], POOL, {}, VIP)["a/dns"], "now", VIP)
+    assert status == {"loadBalancer": {"ingress": [{"ip": TWO, "ipMode": "VIP"}]}, "conditions": []}
+
+
+def test_nodes_give_no_address_to_a_service_whose_source_ranges_would_not_hold():
+    annotated, other_family = service("a/old", has=ONE), service("a/six", loadBalancerSourceRanges=["fd00::/8"])
+    annotated["metadata"]["annotations"] = {RANGES_ANNOTATION: "10.0.0.0/8"}
+    found = grants([annotated, other_family], POOL, {}, VIP).values()
+    assert [(grant.address, "let everybody in" in grant.problem) for grant in found] == [("", True)] * 2
+
+
+def test_only_a_node_with_a_ready_pod_serves_a_local_service():
+    services = [service("a/near", has=ONE, externalTrafficPolicy="Local"), service("a/any", has=TWO)]
+    known = {"a/near": slices(("x", True), ("y", False))}
+    assert [unserved(services, known, node) for node in "xyz"] == [set(), {ONE}, {ONE}]
 
 
 def test_a_full_pool_and_other_load_balancers():

@@ -106,3 +106,18 @@ def test_an_inventory_is_written_once(
     assert "192.0.2.3" in (tmp_path / "shop/hosts.yml").read_text()
     with pytest.raises(SystemExit, match='make inventory HOSTS="a b c"'):
         tool.main([])
+
+
+def test_shared_addresses_are_those_of_the_api_the_ingress_and_the_pool(tmp_path):
+    tool.write(tmp_path, tool.read_hosts("abc", address_of), ["192.0.2.1", "192.0.2.2", "192.0.2.5-192.0.2.9"])
+    written = yaml.safe_load((tmp_path / "group_vars/all.yml").read_text())
+    assert [written[name] for name in tool.SHARED_ADDRESSES] == ["192.0.2.1", "192.0.2.2", ["192.0.2.5-192.0.2.9"]]
+
+
+@pytest.mark.parametrize(
+    "words", ["192.0.2.11", "192.0.2.1-192.0.2.2", "api", "192.0.2.1 192.0.2.2 192.0.2.5-192.0.2.20"]
+)
+def test_wrong_shared_addresses_write_nothing(words, tmp_path):
+    with pytest.raises(ValueError, match="ADDRESSES: "):
+        tool.write(tmp_path, tool.read_hosts("abc", address_of), words.split())
+    assert list(tmp_path.iterdir()) == []

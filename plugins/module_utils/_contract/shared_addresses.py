@@ -1,0 +1,106 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The addresses that nodes share: that of the API, that of the ingress, and the pool of a cluster without an edge."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any, TypedDict
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, Variables
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL, pool
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import Hosts
+
+VARIABLES = {"api": "plainkube_api_address", "ingress": "plainkube_ingress_address", "pool": POOL}
+ROUTER_IDS = 255
+# A step of four makes the next host wait 16 ms longer, so that only one takes over. Later hosts share the lowest value.
+PRIORITIES = range(250, 217, -4)
+
+
+class Share(TypedDict):
+    """Addresses of one kind, and the names and own addresses of the hosts that can hold them."""
+
+    kind: str
+    addresses: list[str]
+    holders: dict[str, str]
+
+
+class Router(TypedDict):
+    """What one host needs to take part in the election for one address."""
+
+    kind: str
+    address: str
+    id: int
+    priority: int
+    peers: list[str]
+
+
+def _addresses(shared: Variables) -> dict[str, list[str]]:
+    """Return the addresses of each kind, without those that other checks refuse."""
+    found = {
+        kind: [shared[name]] for kind, name in VARIABLES.items() if name != POOL and IPV4.address(shared.get(name))
+    }
+    with suppress(ValueError):
+        found["pool"] = pool(shared.get(POOL, ()))
+    return found
+
+
+def router_id(address: str) -> int:
+    """Return the number of an address in VRRP. It depends on nothing else, so that hosts agree during any change."""
+    return int(ipaddress.IPv4Address(address)) % ROUTER_IDS + 1
+
+
+def shares(shared: Variables, hosts: Mapping[str, Hosts], instances: Sequence[Mapping[str, Any]]) -> list[Share]:
+    """Return who can hold which addresses. instances: of the ingress controller. Its address belongs to the first."""
+    holders = {
+        "api": hosts["control_plane"],
+        "ingress": instances[0]["hosts"] if instances else [],
+        "pool": [] if hosts["edge"] else hosts["nodes"],
+    }
+    return [
+        {"kind": kind, "addresses": addresses, "holders": {host["name"]: host["address"] for host in holders[kind]}}
+        for kind, addresses in _addresses(shared).items()
+        if addresses and holders[kind]
+    ]
+
+
+def routers(found: Sequence[Share], host: str) -> list[Router]:
+    """Return the addresses that a host can hold. Of those that can serve one, the first by name gets it."""
+    return [
+        {
+            "kind": share["kind"],
+            "address": address,
+            "id": router_id(address),
+            "priority": PRIORITIES[min(sorted(share["holders"]).index(host), len(PRIORITIES) - 1)],
+            "peers": [own for name, own in sorted(share["holders"].items()) if name != host],
+        }
+        for share in found
+        if host in share["holders"]
+        for address in share["addresses"]
+    ]
+
+
+def faults(hosts: Mapping[str, Variables], shared: Variables, has_ingress: bool, has_edge: bool) -> Iterator[Fault]:
+    """Yield what the addresses collide with. hosts: the values of the contract that have the right type."""
+    addresses = _addresses(shared)
+    if "ingress" in addresses and not has_ingress:
+        problem = "is set, but the ingress group has no hosts"
+        yield Fault(INVENTORY, VARIABLES["ingress"], "", problem, "Add hosts to the group, or remove the address.")
+    own = ("plainkube_address", "plainkube_edge_address")
+    taken = {values.get(name): f"{name} of {host}" for host, values in hosts.items() for name in own}
+    taken.update(dict.fromkeys(addresses.get("pool", ()), f"in {POOL}"))
+    for variable, address in ((VARIABLES[kind], addresses[kind][0]) for kind in addresses if kind != "pool"):
+        if address in taken:
+            yield Fault(INVENTORY, variable, address, f"is already {taken[address]}", "Choose a free address.")
+        taken[address] = variable
+    numbered: dict[int, str] = {}
+    for kind in (kind for kind in addresses if not (kind == "pool" and has_edge)):
+        for address in addresses[kind]:
+            if (other := numbered.setdefault(router_id(address), address)) != address:
+                problem = f"would get the same router ID in VRRP as {other}"
+                remedy = f"Choose shared addresses that are less than {ROUTER_IDS} apart."
+                yield Fault(INVENTORY, VARIABLES[kind], address, problem, remedy)
+                break

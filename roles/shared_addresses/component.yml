@@ -1,0 +1,24 @@
+---
+shared-addresses:
+  purpose: moves each shared address to a node that can serve it
+  hosts: nodes
+  when: "{{ __cluster_routers | length > 0 }}"
+  option: "`plainkube_api_address`, `plainkube_ingress_address`, or a pool without edge hosts"
+  when_off: remove
+  verify: [shared-addresses]
+  packages: {Debian: [keepalived], RedHat: [keepalived]}
+  ports:
+    - {protocol: vrrp, from: [nodes], purpose: VRRP announcements for the shared addresses (IP protocol 112)}
+  files:
+    - {path: /usr/local/lib/plainkube/address-check, entry_point: roles/shared_addresses/files/address_check.py}
+    - {template: etc/plainkube/shared-addresses.conf.j2, mode: "0600", validate: /usr/sbin/keepalived --config-test --use-file=%s}
+    - {template: etc/systemd/system/plainkube-shared-addresses.service.j2, mode: "0600"}
+  units:
+    - {name: plainkube-shared-addresses.service, reload: true, ready: [shared-addresses]}
+  checks:
+    shared-addresses:
+      type: unit
+      name: plainkube-shared-addresses.service
+      unit: plainkube-shared-addresses.service
+  cleanup:
+    folders: [/run/plainkube-shared-addresses]

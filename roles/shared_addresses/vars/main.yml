@@ -1,0 +1,11 @@
+---
+# For each kind of address, the arguments of the program that checks whether this host can serve it.
+__shared_addresses_checks:
+  api: /run/plainkube-api-proxy/admin.sock
+  ingress: "{{ __shared_addresses_ingress_requests[0].url | default('') }}"
+  pool: "http://127.0.0.1:{{ cluster_ports['kube-proxy'].health }}/healthz"
+__shared_addresses_ingress_requests: >-
+  {{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
+
+__shared_addresses_interface: "{{ cluster_host_facts['_interface'] | plainkube.cluster._text_for('keepalived', 'The name of the interface') }}"
+__shared_addresses_pool_leaves: "{{ 'node-pool' in __cluster_found and not __cluster_pool_is_on_nodes }}"
