@@ -287,3 +287,14 @@
       when: plainkube_applications is undefined
     - name: Apply the applications
       ansible.builtin.import_role: {name: plainkube.cluster.kube_applications, rolespec_validate: false, public: true}
+
+- name: Report drift
+  hosts: "{{ '_plainkube_and_edge' if ansible_check_mode else 'all:!all' }}"
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Fail if the cluster differs from its inventory
+      plainkube.cluster._step: {do: drift}
+      run_once: true
+      when: plainkube_fail_on_drift | default(false) | bool

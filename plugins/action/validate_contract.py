@@ -16,6 +16,7 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as ansible_version
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
     checksum_faults,
     with_checksums,
@@ -69,6 +70,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_cert
     instance_faults,
     log_shipping_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
 ARGUMENTS = {
@@ -133,7 +135,7 @@ class ActionModule(ActionBase):
         if arguments.error_messages:
             raise AnsibleError("validate_contract: " + "; ".join(arguments.error_messages))
         refuse_strategy(str(self._task.get_play().strategy))
-        return {**result, **self._validate(task_vars, **arguments.validated_parameters)}
+        return {**result, **self._validate(task_vars, **arguments.validated_parameters), **jobs.handed_on(task_vars)}
 
     def _validate(self, task_vars: dict[str, Any], require_complete: bool, certificates: bool) -> dict[str, Any]:
         """Return the facts of the cluster and the warnings. Raises Faults."""
@@ -258,6 +260,9 @@ class ActionModule(ActionBase):
             if not any(name in f"{fault.variable} {fault.problem}".split() for _host, name in errors)
         ]
         failing, warnings = self._unrendered(errors, {*specification, *task_vars}, task_vars, own)
+        # Who answers a survey means our input.
+        answered = load_extra_vars(self._loader) if jobs.is_job(task_vars) else ()
+        unasked = {name: default for name, default in defaults.items() if name not in answered}
         return failing + faults, [
             *warnings,
             *firewall_warnings(values, own, task_vars["groups"]),
@@ -265,7 +270,7 @@ class ActionModule(ActionBase):
             *foreign.capital_warnings({str(name) for some in given.values() for name in some}, self._inputs("cluster")),
             *foreign.group_warnings({name: own.get(name) for name in GROUP_VARIABLES.values()}, task_vars["groups"]),
             *foreign.kubespray_warnings(values, hosts, set_names),
-            *foreign.mirror_warnings(defaults, values, hosts),
+            *foreign.mirror_warnings(unasked, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
         ]
 

@@ -12,7 +12,7 @@ version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
   - Ends a run with a table of the changes on each host, the restarted processes with the reasons, and the time of each
-    play. With C(--check), shows what would happen.
+    play. With C(--check), ends with what would happen, or with the plan of a procedure.
   - Hosts with the same change are listed together. An upgrade or a key rotation has one line for each stage. The file
     has every change and warning of every host.
   - Only changes of components and of the hardening have reasons. Of other tasks, only the name is shown.
@@ -40,10 +40,13 @@ from ansible import constants as C
 from ansible.playbook.play import Play
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.facts_cache import place_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summary import (
+    DIFFERENCES,
     attention,
     change_of,
     incomplete,
+    plan_of,
     stage_of,
     table,
     time_lines,
@@ -80,17 +83,23 @@ class CallbackModule(CallbackBase):
         self.unreachable: list[str] = []
         self.check_mode = False
         self.tasks_ran = False
+        self.plan: list[str] = []
+        self.has_drift = False
 
     def v2_playbook_on_play_start(self, play: Play) -> None:
         """Record the start of a play."""
         self.check_mode = self.check_mode or bool(play.check_mode)
         self.plays.append({"name": play.get_name().strip(), "begin": time.monotonic()})
+        if self.check_mode:
+            lines = table(self.changes, True, []) if self.changes else []
+            place_of(DIFFERENCES).write_text("\n".join(lines), encoding="utf-8")
 
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         """Record the changes and warnings of a task."""
         if stage := stage_of(result.task.get_name(), result.result.get("msg")):
             self.stages.append((stage, len(self.changes)))
         self._keep_warnings(result)
+        self.plan += plan_of(result.task.get_name(), result.result.get("msg")) if self.check_mode else []
         self.tasks_ran |= not {result.task.action, result.task.resolved_action}.intersection(VALIDATION)
         if result.result.get("changed"):
             action = result.task.resolved_action
@@ -100,6 +109,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         """Record the warnings of a failed task."""
+        self.has_drift |= result.task.args.get("do") == "drift"
         self._keep_warnings(result)
 
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
@@ -127,17 +137,17 @@ class CallbackModule(CallbackBase):
         self.warnings += [str(warning.event.msg) for warning in getattr(result, "warnings", ())]
 
     def _show(self, plays: list[dict[str, Any]], hosts: list[str], stats: Any) -> None:
-        self._display.banner("WHAT WOULD CHANGE" if self.check_mode else "WHAT CHANGED")
         failed = any(stats.failures.values()) or (bool(self.unreachable) and not self.tasks_ran)
-        reasons = incomplete(self.tasks_ran, failed, self.check_mode)
-        changes = table(self.changes, self.check_mode, hosts, self.stages) if self.changes or not reasons else []
-        for line in [*changes, *reasons]:
-            self._display.display(printable(line))
-        self._display.display("")
-        for line in time_lines(plays):
-            self._display.display(line)
-        lines = attention(self.unreachable, self.warnings, {*hosts, *self.unreachable})
-        if lines:
-            self._display.banner("NEEDS ATTENTION")
+        last = [*self.plan, *incomplete(self.tasks_ran, failed and not self.has_drift, self.check_mode)]
+        changes = table(self.changes, self.check_mode, hosts, self.stages) if self.changes or not last else []
+        notes = attention(self.unreachable, self.warnings, {*hosts, *self.unreachable})
+        # Who approves a dry run reads its end.
+        if self.check_mode:
+            parts = {"NEEDS ATTENTION": notes, "WHAT WOULD CHANGE": [*changes, *last]}
+        else:
+            parts = {"WHAT CHANGED": [*changes, *last, "", *time_lines(plays)], "NEEDS ATTENTION": notes}
+        for title, lines in parts.items():
+            if lines:
+                self._display.banner(title)
             for line in lines:
                 self._display.display(printable(line))

@@ -44,6 +44,7 @@ PACKAGE = "ansible_collections.plainkube.cluster.plugins"
 FUNCTIONS = {
     "address_pool": "module_utils._contract.load_balancer.pool",
     "api_check": "plugin_utils._text.haproxy_text.api_check",
+    "awx_ids": "plugin_utils._inputs.awx_objects.with_ids",
     "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
     "etcd_newcomers": "module_utils._etcd.members.newcomers",
     "etcd_replacement_refusal": "module_utils._etcd.members.replacement_refusal",

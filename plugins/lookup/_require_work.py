@@ -14,6 +14,7 @@ description:
     tags, each of which can skip a task.
   - Fails if the tags select no task of the whole run. A playbook that imports ours can still select only its own tasks.
   - Fails if C(-e) has words that Ansible drops, or a misspelt input of the playbook.
+  - Fails in a workflow of AWX if the project has another revision than the plan.
 options:
   _terms:
     description: The groups that must have hosts.
@@ -44,6 +45,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import command_line, selection
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 
 # With these options, ansible-playbook runs no task anyway.
 LISTINGS = ("syntax", "listhosts", "listtasks", "listtags")
@@ -61,6 +63,8 @@ class LookupModule(LookupBase):
             self._loader, variables, [str(name) for name in load_extra_vars(self._loader)]
         ):
             raise AnsibleError(printable(" ".join([*faults, "Nothing was done."])))
+        if message := jobs.revision_fault(variables):
+            raise AnsibleError(printable(message))
         for group in filter(None, terms):
             if message := selection.missing_hosts(group, variables["groups"], variables["ansible_inventory_sources"]):
                 raise AnsibleError(message)

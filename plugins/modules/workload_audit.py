@@ -82,7 +82,7 @@ options:
     elements: str
     default: []
   exclude_namespaces:
-    description: Patterns for namespaces to exclude.
+    description: Patterns for namespaces to exclude. Those of the collection's smoke test are always excluded.
     type: list
     elements: str
     default: []
@@ -238,6 +238,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     secrets_in,
 )
 
+# Their pods only live for a minute, and need what some rules forbid.
+SMOKE_TEST = ("plainkube-verify", "plainkube-verify-policy")
+
 
 class Run:
     """One audit. All options are checked before anything is read."""
@@ -248,7 +251,7 @@ class Run:
         self.rules = rules_of(options["shipped_rules"] or [], options["rules"])
         require_enabled(self.rules.values())
         self.waivers = waivers_of(options["exemptions"], self.rules)
-        self.scope = scope_of(options["namespaces"], options["exclude_namespaces"])
+        self.scope = scope_of(options["namespaces"], [*options["exclude_namespaces"], *SMOKE_TEST])
         self.baseline = None
         if options["write_baseline"]:
             require_replaceable(options["baseline"])

@@ -112,8 +112,8 @@ class Jobs:
         podman.podman("rm", "--force", "--ignore", "--time", "0", self.container)
         shutil.rmtree(self.private_data)
 
-    def run(self, playbook: str, *words: str, **answers: Any) -> Run:
-        """Run a job, assert that it succeeds, and keep its output in a file. words: extra ansible-playbook options."""
+    def run(self, playbook: str, *words: str, fails: bool = False, **answers: Any) -> Run:
+        """Run a job, assert how it ends, and keep its output in a file. words: extra ansible-playbook options."""
         command, begin = self.command(playbook, *words, **answers), time.monotonic()
         log = self.folder / f"job-{self.number}.log"
         print(f"{playbook} {' '.join(words)}: {log}")
@@ -130,7 +130,7 @@ class Jobs:
         finally:
             self.forget()
         output = log.read_text(encoding="utf-8", errors="replace")
-        assert done.returncode == 0, f"{output[-6000:]}\n{self.journals()}"
+        assert bool(done.returncode) == fails, f"{output[-6000:]}\n{self.journals()}"
         assert [name for name, value in self.credentials.items() if "pass" in name and value and value in output] == []
         changed = {match[1] for match in RECAP.finditer(output) if match[2] != "0"}
         return Run(done.returncode, output, time.monotonic() - begin, changed)

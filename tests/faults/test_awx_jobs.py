@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """AWX jobs create and maintain a cluster. Only the passphrase of the sealed state persists between jobs.
 
-All tests but the last share a three-host cluster and run in this order. Each can also run on its own.
+All tests but the last two share a three-host cluster and run in this order. Each can also run on its own.
 """
 
 from __future__ import annotations
@@ -11,10 +11,12 @@ import base64
 import re
 import time
 from collections.abc import Iterator
+from datetime import timedelta
 
 import pytest
 import yaml
 from awx_jobs import Jobs, KilledJob, build_execution_environment
+from certificates_past import Past
 from etcd_faults import STORE_ACCESS, backup_store, cluster_name, hashes
 from faults_lab import ALL, CHECKOUT, FOLDER, Lab, at_once, restarted
 from plainkube_lab.access import lab_folder
@@ -175,3 +177,30 @@ def test_the_job_after_a_killed_one_goes_on_with_the_same_authority(
     assert authority in single.ssh(host, "cat /etc/kubernetes/pki/ca.crt")
     again = jobs.run("site.yml")
     assert again.changed == set(), again.output[-6000:]
+
+
+def test_jobs_install_a_chart_notice_drift_and_leave_their_evidence(execution_environment, single, tmp_path):
+    single.renew()
+    (host,), jobs = single.nodes, Jobs(single, tmp_path)
+    values = {"image": "registry.k8s.io/e2e-test-images/agnhost:2.66.1", "edition": 1}
+    chart = {"name": "till", "namespace": "till", "chart": "/runner/project/tests/faults/charts/till", "values": values}
+    given = {"plainkube_applications": [chart], "plainkube_fail_on_drift": "true"}
+    jobs.run("site.yml", **given)
+    assert "sh.helm.release.v1.till.v1" in kubectl(single, "get secrets -n till")
+
+    # This opens the sealed state. The certificate is due, but the weekly run comes in time.
+    single.converge(extra={"plainkube_state_passphrase": jobs.passphrase}, playbook="playbooks/grant_access.yml")
+    due, path = (
+        Past(lab_folder(cluster_name(single)) / "state", left=timedelta(days=100)),
+        "/etc/kubernetes/pki/admin.crt",
+    )
+    single.send(host, due.text(single.ssh(host, f"cat {path}")).encode(), path)
+    assert "less than a third" in " ".join(jobs.run("site.yml", "--check").output.split())
+    assert jobs.run("site.yml", "--check", **given).changed == set()
+
+    single.ssh(host, "echo Nice=1 >>/etc/systemd/system/kube-proxy.service")
+    drifted = jobs.run("site.yml", "--check", fails=True, **given).output.rpartition("WHAT WOULD CHANGE")[2]
+    assert "/etc/systemd/system/kube-proxy.service" in drifted
+
+    [archive] = re.findall(rf"Archive: {host}:(\S+\.gz)", jobs.run("playbooks/collect_evidence.yml").output)
+    assert f"/{host}/" in single.ssh(host, f"tar -tf {archive}")

@@ -40,7 +40,7 @@ FIELDS = {
     "inventories": "organization kind host_filter variables",
     "inventory_sources": "inventory source source_path source_project overwrite overwrite_vars update_on_launch",
     "job_templates": "organization job_type inventory project playbook execution_environment diff_mode job_slice_count"
-    " allow_simultaneous survey_enabled extra_vars",
+    " allow_simultaneous survey_enabled extra_vars ask_limit_on_launch ask_job_type_on_launch",
     "workflow_job_templates": "organization allow_simultaneous survey_enabled extra_vars",
     "workflow_approval_templates": "timeout",
     "workflow_job_template_nodes": "workflow_job_template identifier unified_job_template type",
@@ -91,6 +91,9 @@ class Awx:
 
     def __init__(self, playbooks: set[str]) -> None:
         self.playbooks = playbooks
+        # The playbooks that each project had at its last update, and the status of each source's last import.
+        self.fetched: dict[int, set[str]] = {}
+        self.imports: dict[int, str] = {}
         self.objects: dict[str, dict[int, Object]] = {kind: {} for kind in FIELDS}
         self.links: dict[tuple[str, int, str], list[int]] = {}
         self.surveys: dict[tuple[str, int], Object] = {}
@@ -114,6 +117,10 @@ class Awx:
         made = {**defaults, "type": kind.rstrip("s"), "id": self.last_id, "url": f"{API}/{kind}/{self.last_id}/"}
         self.change(kind, made, given)
         self.objects[kind][made["id"]] = made
+        if kind == "projects":
+            self.fetched[made["id"]] = set(self.playbooks)
+        if kind == "inventory_sources":
+            made["organization"] = self.objects["inventories"][made["inventory"]]["organization"]
         return made
 
     def change(self, kind: str, existing: Object, given: Object) -> Object:
@@ -142,6 +149,10 @@ class Awx:
         if kind == "workflow_job_template_nodes" and made["unified_job_template"]:
             related["unified_job_template"] = self.template(made["unified_job_template"])[1]["url"]
         answer = {**made, "related": related, "summary_fields": {}}
+        if made.get("organization"):
+            answer["summary_fields"]["organization"] = self.objects["organizations"][made["organization"]]
+        if kind == "inventory_sources":
+            answer["status"] = self.imports.get(made["id"], "never updated")
         if kind == "credentials":
             answer["inputs"] = dict.fromkeys(made["inputs"], "$encrypted$")
         if kind == "projects":
@@ -162,9 +173,14 @@ class Awx:
         for name, value in query.items():
             if name == "organization__isnull":
                 name, value = "organization", ""
-            if any(name not in made for _kind, made in objects):
+            elif name == "organization__name":
+                name, value = "organization", str(self.found("organizations", {"name": value})[0]["id"])
+            # No name consists of digits.
+            elif name.startswith("or__"):
+                name = "id"
+            if objects and all(name not in made for _kind, made in objects):
                 raise Refused(f"{kind} has no field named {name}")
-            objects = [(kind, made) for kind, made in objects if str(made[name]) == value]
+            objects = [(kind, made) for kind, made in objects if str(made.get(name)) == value]
         return [self.shown(kind, made) for kind, made in objects]
 
 
@@ -219,7 +235,7 @@ def check_job_template(awx: Awx, wanted: Object) -> None:
     for name in ("project", "inventory"):
         if not wanted[name]:
             raise Refused(f"{name}: this field is required")
-    if wanted["playbook"] not in awx.playbooks:
+    if wanted["playbook"] not in awx.fetched[wanted["project"]]:
         raise Refused(f"playbook {wanted['playbook']} not found for project")
     wanted["organization"] = awx.objects["projects"][wanted["project"]]["organization"]
 
@@ -230,6 +246,8 @@ def check_schedule(awx: Awx, wanted: Object) -> None:
     survey = awx.surveys.get((kind, template["id"]), {"spec": []})
     if missing := [question["variable"] for question in survey["spec"] if question["required"]]:
         raise Refused(f"variables_needed_to_start: {missing}")
+    if unasked := set(wanted["extra_data"]) - {question["variable"] for question in survey["spec"]}:
+        raise Refused(f"Variables {unasked} are not allowed on launch")
     if not RULE.fullmatch(wanted["rrule"]):
         raise Refused(f"rrule: {wanted['rrule']}")
 
@@ -325,19 +343,32 @@ class Handler(BaseHTTPRequestHandler):
                 return 200, self.page(kind, query)
             return 201, awx.shown(kind, awx.create(kind, body))
         number = int(parts[1])
-        if kind == "project_updates":
-            return 200, {"status": "successful"}
+        if kind in ("project_updates", "updates"):
+            status = awx.imports.get(number, "successful")
+            return 200, {"status": status, "failed": status == "failed", "finished": "now", "scm_revision": "2" * 40}
         made = awx.objects[kind][number]
         if len(parts) == 2:
             return 200, awx.shown(kind, awx.change(kind, made, body) if self.command == "PATCH" else made)
-        part = parts[2]
+        return self.done_with(kind, made, parts[2], query, body)
+
+    def done_with(self, kind: str, made: Object, part: str, query: dict[str, str], body: Any) -> tuple[int, Any]:
+        """Execute a request for a part of an object."""
+        awx, number = self.awx, made["id"]
+        if part == "playbooks":
+            return 200, sorted(awx.fetched[number])
+        if part == "hosts":
+            return 200, {"results": [{"name": "a"}] if made["source_path"].endswith("/hosts.yml") else []}
         if part == "survey_spec":
             if self.command == "POST":
                 check_survey(body)
                 awx.surveys[kind, number] = body
             return 200, awx.surveys.get((kind, number), {})
         if part == "update":
-            return 202, {"id": number, "status": "pending", "url": made["url"]}
+            if kind == "projects":
+                awx.fetched[number] = set(awx.playbooks)
+            else:
+                awx.imports[number] = "successful" if made["source_path"].startswith("inventories/") else "failed"
+            return 202, {"id": number, "status": "pending", "url": f"{API}/updates/{number}/"}
         if part == "create_approval_template":
             approval = awx.create("workflow_approval_templates", body)
             made["unified_job_template"] = approval["id"]

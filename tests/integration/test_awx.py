@@ -9,6 +9,7 @@ import os
 import re
 import subprocess
 import sys
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -37,7 +38,7 @@ SITE = {
 }
 
 
-def configure(port: int, folder: Path) -> tuple[dict[str, int], str]:
+def configure(port: int, folder: Path, root: Path = ROOT, **more: Any) -> tuple[dict[str, int], str]:
     """Run the playbook; return the play recap counts and the full output."""
     environment = {
         **os.environ,
@@ -46,9 +47,9 @@ def configure(port: int, folder: Path) -> tuple[dict[str, int], str]:
         # Otherwise each request loads the system CA bundle, which dominates the run time.
         "SSL_CERT_FILE": os.devnull,
     }
-    (folder / "awx.yml").write_text(json.dumps({**SITE, "ansible_python_interpreter": quick_python()}))
+    (folder / "awx.yml").write_text(json.dumps({**SITE, **more, "ansible_python_interpreter": quick_python()}))
     command = [PLAYBOOK, "playbooks/configure_awx.yml", "-e", f"@{folder}/awx.yml"]
-    ended = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
+    ended = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
     said = ended.stdout + ended.stderr
     return {name: int(count) for name, count in re.findall(r"(changed|failed)=(\d+)", said)}, said
 
@@ -70,28 +71,74 @@ def way(awx: Awx, workflow: str) -> list[str]:
         (number,) = after[number]
 
 
-@pytest.mark.long
-def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(tmp_path: Path) -> None:
-    awx = Awx({str(path.relative_to(ROOT)) for path in playbooks(ROOT)})
-    # Somebody has created this one by hand.
-    [machine] = awx.found("credential_types", {"name": "Machine"})
-    awx.create("credentials", {"name": "SSH", "credential_type": machine["id"], "user": 1, "inputs": {}})
+@pytest.fixture
+def awx():
+    return Awx({str(path.relative_to(ROOT)) for path in playbooks(ROOT)})
+
+
+@pytest.fixture
+def setup(awx, tmp_path):
     port = free_port()
     server = serve(awx, port)
-    try:
-        recap, said = configure(port, tmp_path)
-        assert recap["failed"] == 0, said
-        assert recap["changed"] > 5, said
-        assert PASSPHRASE not in said
-        written = len(awx.writes)
-        recap, said = configure(port, tmp_path)
-        assert recap == {"changed": 0, "failed": 0}, said
-        assert awx.writes[written:] == []
-    finally:
-        server.shutdown()
+    yield partial(configure, port, tmp_path)
+    server.shutdown()
+
+
+def credential(awx, name, kind, **owner):
+    [found] = awx.found("credential_types", {"name": kind})
+    return awx.create("credentials", {"name": name, "credential_type": found["id"], "inputs": {}, **owner})
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("release", ["", "7a97ed52"])
+def test_one_command_sets_awx_up_or_updates_it_in_place_and_the_next_changes_nothing(awx, setup, release, tmp_path):
+    # Somebody has created this one by hand.
+    credential(awx, "SSH", "Machine", user=1)
+    if release:
+        subprocess.run(f"git archive {release} | tar -x -C {tmp_path}", shell=True, cwd=ROOT, check=True)
+        assert setup(root=tmp_path)[0]["failed"] == 0
+    other = awx.create("organizations", {"name": "Others"})["id"]
+    theirs = [credential(awx, *same, organization=other) for same in (("Git", "Source Control"), ("SSH", "Machine"))]
+    for kind in ("inventories", "projects"):
+        theirs.append(awx.create(kind, {"name": "plainkube", "organization": other}))
+    before = {(number, made.get("name")) for objects in awx.objects.values() for number, made in objects.items()}
+
+    recap, said = setup()
+    assert (recap["failed"], recap["changed"] > 5, PASSPHRASE in said) == (0, True, False), said
+    written = len(awx.writes)
+    recap, said = setup()
+    assert (recap, awx.writes[written:]) == ({"changed": 0, "failed": 0}, []), said
+    assert "kept their secrets: Git, Images, SSH, State" in " ".join(said.split())
+    # Permissions belong to the ID of an object.
+    assert before < {(number, made.get("name")) for objects in awx.objects.values() for number, made in objects.items()}
+    for made in theirs:
+        assert [write for write in awx.writes if made["url"] in write] == []
+        del awx.objects[made["url"].split("/")[3]][made["id"]]
     check_what_there_is(awx)
     check_credentials(awx)
     check_restore_survey(awx)
+
+
+@pytest.mark.long
+def test_a_later_setup_finds_new_playbooks_replaces_secrets_and_fails_without_hosts(awx, setup):
+    template = {"name": "new", "project": "plainkube", "inventory": "plainkube", "playbook": "new.yml"}
+    few = partial(setup, controller_templates=[template], controller_workflows=[], controller_schedules=[])
+    assert "The project plainkube does not have new.yml yet" in " ".join(few()[1].split())
+    awx.playbooks.add("new.yml")
+    assert few(awx_setup_update_project=True, awx_setup_inventory_path="typo")[0]["failed"] == 1
+    assert "has imported no host" in " ".join(few(awx_setup_inventory_path="inventories/empty")[1].split())
+    state = {**SITE["awx_setup_credentials"][1], "inputs": {"passphrase": "another"}}
+    recap, said = few(awx_setup_credentials=[state], awx_setup_update_secrets=True)
+    assert (recap["failed"], "These credentials have kept" in said) == (0, False), said
+    assert state["inputs"] in [made["inputs"] for made in awx.objects["credentials"].values()]
+    assert [made["name"] for made in awx.objects["job_templates"].values()] == ["new"]
+
+
+def test_the_execution_environment_of_another_organization_is_not_taken_over(awx, setup):
+    other = awx.create("organizations", {"name": "Others"})["id"]
+    awx.create("execution_environments", {"name": "plainkube", "organization": other})
+    recap, said = setup()
+    assert (recap["failed"], "Choose another awx_setup_name" in " ".join(said.split()), awx.writes) == (1, True, [])
 
 
 def check_credentials(awx: Awx) -> None:
@@ -99,7 +146,7 @@ def check_credentials(awx: Awx) -> None:
     names = {number: credential["name"] for number, credential in awx.objects["credentials"].items()}
     assert sorted(names.values()) == ["Git", "Images", "SSH", "State"]
     for kind, name in {"projects": "Git", "execution_environments": "Images"}.items():
-        assert [names[made["credential"]] for made in awx.objects[kind].values()] == [name]
+        assert {names[made["credential"]] for made in awx.objects[kind].values()} == {name}
 
 
 def check_restore_survey(awx: Awx) -> None:
@@ -122,10 +169,14 @@ def check_what_there_is(awx: Awx) -> None:
     for template in templates:
         assert len(awx.links["job_templates", template["id"], "credentials"]) == 2, template
     assert way(awx, "plainkube: change the cluster") == [
+        "proposed",
+        "proposed inventory",
+        "plan a change",
+        "approve the change",
+        "proposed",
+        "confirm the revision",
         "plainkube",
         "inventory",
-        "check",
-        "approve the change",
         "site",
         "verify",
     ]
@@ -136,3 +187,13 @@ def check_what_there_is(awx: Awx) -> None:
     ]
     idle = [schedule["name"] for schedule in awx.objects["schedules"].values() if schedule.get("enabled") is False]
     assert idle == ["plainkube: refresh of the twin, hourly"]
+    assert len(awx.objects["schedules"]) == 7
+    [drift] = awx.found("schedules", {"name": "plainkube: drift, daily"})
+    assert drift["extra_data"] == {"plainkube_fail_on_drift": "true"}
+    named = {template["name"].removeprefix("plainkube: "): template for template in templates}
+    for key in ("project", "inventory"):
+        unapproved = {name for name, template in named.items() if template[key] != named["site"][key]}
+        assert unapproved == {"plan a change", "confirm the revision"}
+    assert named["maintain hosts"]["ask_limit_on_launch"] is named["maintain hosts"]["ask_job_type_on_launch"] is True
+    # Who may only start a dry run must not be able to make it real.
+    assert [name for name, one in named.items() if one["job_type"] == "check" and one["ask_job_type_on_launch"]] == []

@@ -15,3 +15,4 @@ def test_a_cluster_that_is_up_to_date_has_only_the_last_stage_of_its_control_pla
     assert done.returncode == 0, done.stdout + done.stderr
     assert "Stage 1 of 1, finalize: check that the control plane runs" in done.stdout
     assert "Nothing stands in the way" in done.stdout
+    assert done.stdout.rpartition("WHAT WOULD CHANGE")[2].lstrip(" *\n").startswith("Stage 1 of 1, finalize")

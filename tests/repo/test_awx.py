@@ -23,6 +23,7 @@ NOT_IN_AWX = (
     "*_baseline",
     "*_audit_manifests",
     "ansible_*",
+    "awx_setup_*",
     "drill_export_dir",
     "etcd_migrate_*",
     "quota_file",
@@ -100,3 +101,24 @@ def test_the_execution_environment_has_the_programs_of_the_catalogue(name):
     for arch in known["architectures"]:
         artifact = catalogue.resolve(known, name, version, arch)
         assert {artifact.url, artifact.sha256} <= set(step.replace("$arch", arch).split())
+
+
+def test_the_execution_environment_has_every_program_that_the_controller_runs():
+    source = "".join(
+        path.read_text() for path in ROOT.glob("plugins/*/**/*.py") if "module" not in path.relative_to(ROOT).parts[1]
+    )
+    # Of alternatives, one is enough. Tunnels use Ansible's own ssh.
+    run = {"ssh", *re.findall(r'(?:\.run\(\[|is_installed\(|for command in \(.*\[)"([\w-]+)"', source)}
+    downloads = re.findall(r"curl -fsSL -o (\w+)", (ROOT / "execution-environment.yml").read_text())
+    programs = {"git": "git", "git-core": "git", "openssh-client": "ssh", "openssh-clients": "ssh"}
+    for platform in ("rpm", "dpkg"):
+        packages = re.findall(rf"(\S+) \[platform:{platform}", (ROOT / "meta/ee-bindep.txt").read_text())
+        assert {*downloads, *map(programs.get, packages)} == run
+
+
+def test_a_job_warns_about_every_report_that_it_loses():
+    for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
+        for name in re.findall(r"(?m)^      (\w+_report_\w+):", path.read_text()):
+            assert re.search(rf"do: job_files(\n .*)+\b{name}\b", (path.parents[1] / "tasks/main.yml").read_text()), (
+                name
+            )

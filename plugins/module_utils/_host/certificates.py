@@ -11,6 +11,7 @@ import hashlib
 import ipaddress
 import re
 from collections.abc import Mapping, Sequence
+from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -230,11 +231,16 @@ def validity(leaf: Leaf, host: str, now: datetime, authority_not_after: datetime
     return not_before, min(not_before + staggered_lifetime(leaf.lifetime, leaf.name, host), authority_not_after)
 
 
+# A certificate is due when 1/DUE_AT of its lifetime is left. A check for drift only counts overdue ones.
+DUE_AT = ContextVar("due_at", default=3)
+OVERDUE_AT = 6
+
+
 def time_reason(not_before: datetime, not_after: datetime, now: datetime) -> str | None:
     """Return why a certificate must be renewed because of its age, or None."""
     if now >= not_after:
         return EXPIRED
-    if now >= not_after - (not_after - not_before) / 3:
+    if now >= not_after - (not_after - not_before) / DUE_AT.get():
         return NEARLY_OVER
     return None
 

@@ -229,16 +229,19 @@ def component_refusals(
     return found
 
 
-def outcome(done: Plan, left_out: Sequence[str]) -> str:
+def outcome(done: Plan, left_out: Sequence[str], in_workflow: bool = False) -> str:
     """Return what a run says when all its stages have passed."""
     if BACK in done.stages:
         return f"The control plane is back on Kubernetes {done.target}. Everything that was written meanwhile is kept."
     if not done.later:
         rest = f", except on {', '.join(left_out)}: run this again when they answer" if left_out else " on all hosts"
         return f"The cluster runs Kubernetes {done.target}{rest}."
-    way_back = f" To go back to {done.former}, run it with -e upgrade_roll_back=true."
-    is_open = "control_plane" in done.stages and "finalize" in done.later
-    return (
-        f"The upgrade is paused before the stage {done.later[0]}. To go on, run this again with "
-        f"-e plainkube_kubernetes_version={done.target}.{way_back if is_open else ''}"
+    go_on, go_back = (
+        f"run this again with -e plainkube_kubernetes_version={done.target}",
+        "run it with -e upgrade_roll_back=true",
     )
+    if in_workflow:
+        go_on, go_back = "approve the next step", 'deny that step, and use the template "upgrade"'
+    is_open = "control_plane" in done.stages and "finalize" in done.later
+    way_back = f" To go back to {done.former}, {go_back}." if is_open else ""
+    return f"The upgrade is paused before the stage {done.later[0]}. To go on, {go_on}.{way_back}"

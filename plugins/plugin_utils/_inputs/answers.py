@@ -63,6 +63,9 @@ def changes(
         text = typed.get(name)
         # A later -e may have replaced the value that was typed.
         new = _as_wanted(text if text is not None and _read(text) == value else value, option, name in OBJECT_PATTERNS)
+        # A question with several choices, of which none was selected.
+        if text == value == [] and "choices" in option:
+            new = None
         if new is None or new != value:
             changed[name] = new
     return changed

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
@@ -12,6 +13,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 
 # Type of an input -> type of the question in AWX, where it is not a single line of text.
 QUESTIONS = {"bool": "multiplechoice", "int": "integer", "float": "float", "list": "textarea", "dict": "textarea"}
+# Sentences that help nobody who answers a survey.
+COMMAND_LINE = re.compile(r" -e |the variable confirm")
 
 
 class SurveyError(PlainkubeError):
@@ -35,20 +38,24 @@ def survey_of(
 
 def _question(name: str, option: Mapping[str, Any], required: bool) -> dict[str, Any]:
     """Return the question for one input. It has no default, so that an empty answer keeps the inventory's value."""
-    first, _end, more = _plain(option["description"]).partition(". ")
-    kind = option.get("type", "str")
-    if kind == "list":
-        more = f"{more} One per line.".lstrip()
+    first, *more = re.split(r"(?<=\.) ", _plain(option["description"]))
+    more = [text for text in more if not (COMMAND_LINE.search(text) or (required and text.startswith("If empty")))]
+    kind, default = option.get("type", "str"), option.get("default")
+    if kind == "list" and "choices" not in option:
+        more.append("One per line.")
+    if default not in (None, "", [], {}) and not required:
+        more.append(f"Default: {default if isinstance(default, str) else json.dumps(default)}.")
     question = {
         "question_name": first.rstrip("."),
-        "question_description": more,
+        "question_description": " ".join(more),
         "variable": name,
         "type": QUESTIONS.get(kind, "text"),
         "required": required,
         "default": "",
     }
     choices = ["true", "false"] if kind == "bool" else option.get("choices")
-    return {**question, "type": "multiplechoice", "choices": "\n".join(choices)} if choices else question
+    choice = "multiselect" if kind == "list" else "multiplechoice"
+    return {**question, "type": choice, "choices": "\n".join(choices)} if choices else question
 
 
 def _plain(description: str | list[str]) -> str:

@@ -42,6 +42,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
     StateFolder,
     authority_key,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 
 # A copy contains these files of the folder, and everything in these subfolders.
 FILES = (CLUSTER_NAME, ADMIN_KUBECONFIG)
@@ -264,8 +265,7 @@ def passphrases_of(task_vars: Mapping[str, Any], templar: Any) -> tuple[str, str
 
 def refuse_to_lose(folder: StateFolder, passphrase: str, task_vars: Mapping[str, Any]) -> None:
     """Raise SealedStateError if a new state would be lost together with the container of an AWX job."""
-    in_job = any(name in task_vars for name in ("awx_job_id", "tower_job_id"))
-    if in_job and not passphrase and Path.home() in folder.path.parents and not folder.path.exists():
+    if jobs.is_job(task_vars) and not passphrase and Path.home() in folder.path.parents and not folder.path.exists():
         raise SealedStateError(
             f"{folder.path} is removed when this AWX job ends, and with it the only keys of the new cluster. Add a "
             "credential with plainkube_state_passphrase to the job template, so that the hosts keep a sealed copy: "

@@ -12,6 +12,8 @@ from typing import Any
 from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import DUE_AT, OVERDUE_AT
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import idle_plays
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError, packed, sources_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned, end_with_playbook
@@ -40,6 +42,10 @@ class BaseAction(ActionBase):
         end_with_playbook()
         result: dict[str, Any] = super().run(tmp, task_vars)
         self._discovered: dict[str, Any] = {}
+        if self._task.check_mode and is_true(
+            self._templar.template((task_vars or {}).get("plainkube_fail_on_drift", False))
+        ):
+            DUE_AT.set(OVERDUE_AT)
         try:
             result.update(self.answer(task_vars or {}))
         except PlainkubeError as error:

@@ -47,6 +47,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence import
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.archive import CLUSTER, Section
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import Finding, Rank
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries, listing, reports
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
@@ -172,12 +173,15 @@ class Evidence:
         except OSError as error:
             problem = f"Cannot write {path} on the controller: {error.strerror}. Set evidence_folder to another folder."
             raise PlainkubeError("\n".join([problem, "", *lines])) from None
-        lines += [
-            "",
-            f"Archive: {path} ({len(content) / 1e6:.1f} MB)",
-            "Read it before you pass it on: docs/evidence.md",
-        ]
-        return {"changed": False, "path": str(path), "summary": lines}
+        size, advice = f"({len(content) / 1e6:.1f} MB)", "Read it before you pass it on: docs/evidence.md"
+        if not jobs.is_lost(path, self.task.variables):
+            return {"changed": False, "path": str(path), "summary": [*lines, "", f"Archive: {path} {size}", advice]}
+        return {"changed": False, "path": str(path), "summary": lines, "keeper": self._keeper(results)}
+
+    def _keeper(self, results: dict[str, Any]) -> str:
+        """Return the host for an archive that the controller would lose. No worker may read that of the others."""
+        names = [host["name"] for host in self.renderer.variable("cluster_facts")["topology"]["control_plane"]]
+        return str(min(names, key=lambda name: bool(results[name].get("unreachable") or results[name].get("failed"))))
 
 
 def _versions(task: Task) -> str:

@@ -17,6 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.grants 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.grant_file import GrantFile
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
@@ -75,6 +76,7 @@ def run(
     warnings = [
         f"No grant or person is called {name!r}, so none was ended. Compare it with the list." for name in unknown
     ]
+    warnings += jobs.loss_warnings({"grant_access_file": target.path} if target else {}, task.variables)
     return {"changed": bool(changes), "report": report, "warnings": warnings}
 
 

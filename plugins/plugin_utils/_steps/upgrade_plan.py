@@ -21,6 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.relea
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import catalogue_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 # Besides three times the database: the snapshot, its restored copy, and the one before.
@@ -187,7 +188,7 @@ class Planner:
             "back": {"title": back.title, "hosts": back.hosts, "release": back.release._asdict()},
             "outcome": f"Nothing stands in the way of Kubernetes {plan.target}. Nothing was changed."
             if checking
-            else upgrade.outcome(plan, left_out),
+            else upgrade.outcome(plan, left_out, jobs.is_in_workflow(self.task.variables)),
         }
 
 

@@ -18,6 +18,10 @@ DONE = {"restart": "restarted", "reload": "reloaded", "stop": "stopped", "start"
 REASONS_SHOWN = 2
 PROCESSES_SHOWN = 3
 OUR_PROGRAMS = "Plainkube's programs"
+# The name under which a dry run keeps its table of changes for its last task.
+DIFFERENCES = "differences"
+# The messages of these tasks say what a dry run of a procedure would do.
+PLAN_TASKS = ("Show the plan", "Show which snapshot is restored")
 MOMENT = re.compile(r" at [0-9-]+ [0-9:.]+ UTC")
 
 
@@ -54,6 +58,14 @@ def stage_of(task: str, message: object) -> str:
     role, _colon, name = task.partition(" : ")
     said = [text for text in (name, message) if isinstance(text, str) and text.startswith("Stage ")]
     return said[0].partition(":")[0] if said and role.startswith("plainkube.cluster.") else ""
+
+
+def plan_of(task: str, message: object) -> list[str]:
+    """Return the lines of the plan that a task of our roles shows, if it does."""
+    role, _colon, name = task.partition(" : ")
+    if not (role.startswith("plainkube.cluster.") and name in PLAN_TASKS and message):
+        return []
+    return [str(line) for line in message] if isinstance(message, list) else [str(message)]
 
 
 def table(

@@ -6,3 +6,5 @@ awx_setup_project_branch: ""
 awx_setup_playbooks: playbooks
 awx_setup_credentials: []
 awx_setup_is_twin: false
+awx_setup_update_secrets: false
+awx_setup_update_project: false

@@ -66,21 +66,25 @@ controller_credential_types:
 
 controller_credentials: "{{ awx_setup_credentials | map('combine', {'organization': awx_setup_organization}) }}"
 
-# The project and the inventory are not updated when a job starts, so that exactly what was approved is applied.
+# The project and the inventory are only updated after an approval. A change is planned in a second pair, with which no job changes anything.
 controller_projects:
-  - name: "{{ awx_setup_name }}"
+  - &project
+    name: "{{ awx_setup_name }}"
     organization: "{{ awx_setup_organization }}"
     scm_type: git
     scm_url: "{{ awx_setup_project_url }}"
     scm_branch: "{{ awx_setup_project_branch }}"
     credential: "{{ awx_setup_credentials | selectattr('credential_type', 'equalto', 'Source Control') | map(attribute='name') | first | default(omit) }}"
+  - &proposed_project {<<: *project, name: &proposed "{{ awx_setup_name }}: proposed"}
 
 controller_inventories:
   - name: "{{ awx_setup_name }}"
     organization: "{{ awx_setup_organization }}"
+  - &proposed_inventory {name: *proposed, organization: "{{ awx_setup_organization }}"}
 
 controller_inventory_sources:
-  - name: "{{ awx_setup_name }}: inventory"
+  - &source
+    name: "{{ awx_setup_name }}: inventory"
     organization: "{{ awx_setup_organization }}"
     inventory: "{{ awx_setup_name }}"
     source: scm
@@ -88,6 +92,7 @@ controller_inventory_sources:
     source_path: "{{ awx_setup_inventory_path }}"
     overwrite: true
     overwrite_vars: true
+  - &proposed_source {<<: *source, name: "{{ awx_setup_name }}: proposed inventory", inventory: *proposed, source_project: *proposed}
 
 # Common settings of all templates.
 __awx_setup_common: &common
@@ -107,17 +112,39 @@ controller_templates:
     name: "{{ awx_setup_name }}: check"
     description: Show what the template site would change
     playbook: "{{ awx_setup_playbooks }}/site.yml"
+    ask_limit_on_launch: true
     job_type: check
     diff_mode: true
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'plainkube_fail_on_drift') }}"
+  - &plan
+    <<: *common
+    name: "{{ awx_setup_name }}: plan a change"
+    description: Part of the workflow that changes the cluster. Show what the newest commit would change
+    project: *proposed
+    inventory: *proposed
+    playbook: "{{ awx_setup_playbooks }}/site.yml"
+    job_type: check
+    diff_mode: true
+  - &confirm
+    <<: *common
+    name: "{{ awx_setup_name }}: confirm the revision"
+    description: Part of the workflow that changes the cluster. Fail if somebody has pushed since the plan
+    project: *proposed
+    inventory: *proposed
+    playbook: "{{ awx_setup_playbooks }}/describe_cluster.yml"
   - <<: *common
     name: "{{ awx_setup_name }}: site"
     description: Create the cluster, apply changes of the inventory, renew certificates
     playbook: "{{ awx_setup_playbooks }}/site.yml"
+    ask_job_type_on_launch: true
+    ask_limit_on_launch: true
     diff_mode: true
   - <<: *common
     name: "{{ awx_setup_name }}: verify"
     description: Check the health of every part of the cluster
     playbook: "{{ awx_setup_playbooks }}/verify_cluster.yml"
+    ask_limit_on_launch: true
   - <<: *common
     name: "{{ awx_setup_name }}: describe"
     description: Show hosts, versions and firewall ports
@@ -126,10 +153,12 @@ controller_templates:
     name: "{{ awx_setup_name }}: upgrade"
     description: Upgrade Kubernetes without approvals, or take the control plane back
     playbook: "{{ awx_setup_playbooks }}/upgrade_cluster.yml"
+    ask_job_type_on_launch: true
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'plainkube_kubernetes_version', 'upgrade_stop_after', 'upgrade_roll_back',
-      'upgrade_ignore_removed_apis') }}
+      'upgrade_ignore_removed_apis', 'upgrade_batch_size', 'plainkube_accept_risks') }}
   - <<: *common
     name: "{{ awx_setup_name }}: plan an upgrade"
     description: Part of the workflow that upgrades Kubernetes, which asks for the version
@@ -153,6 +182,7 @@ controller_templates:
     name: "{{ awx_setup_name }}: remove a host"
     description: Drain a host, remove it from the cluster, and update the others
     playbook: "{{ awx_setup_playbooks }}/remove_node.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'remove_node_host', 'remove_node_confirm', 'remove_node_lost', 'plainkube_accept_risks',
@@ -161,6 +191,8 @@ controller_templates:
     name: "{{ awx_setup_name }}: maintain hosts"
     description: Install updates and reboot, one host at a time
     playbook: "{{ awx_setup_playbooks }}/maintain_hosts.yml"
+    ask_job_type_on_launch: true
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'maintain_reboot', 'plainkube_accept_risks') }}
@@ -168,6 +200,7 @@ controller_templates:
     name: "{{ awx_setup_name }}: run a drill"
     description: Inject a fault that the hosts roll back by themselves, and check a hypothesis
     playbook: "{{ awx_setup_playbooks }}/run_drill.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'drill_name', 'drill_confirm', 'drill_target', 'drill_seconds', required=['drill_name']) }}
@@ -175,11 +208,14 @@ controller_templates:
     name: "{{ awx_setup_name }}: harden hosts"
     description: Apply the CIS controls to the operating system, and show the exceptions
     playbook: "{{ awx_setup_playbooks }}/harden_hosts.yml"
+    ask_job_type_on_launch: true
+    ask_limit_on_launch: true
     diff_mode: true
   - <<: *common
     name: "{{ awx_setup_name }}: rotate keys"
     description: Replace the CAs and keys, or go on with a rotation, or take it back
     playbook: "{{ awx_setup_playbooks }}/rotate_keys.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'rotate_keys_confirm', 'rotate_keys_only', 'rotate_keys_stop_after', 'rotate_keys_roll_back',
@@ -192,6 +228,7 @@ controller_templates:
     name: "{{ awx_setup_name }}: defragment etcd"
     description: Free unused space in etcd's database files
     playbook: "{{ awx_setup_playbooks }}/defragment_etcd.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec:
       name: ""
@@ -207,6 +244,7 @@ controller_templates:
     name: "{{ awx_setup_name }}: replace an etcd member"
     description: Rebuild an etcd member that has lost its data
     playbook: "{{ awx_setup_playbooks }}/replace_etcd_member.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'etcd_replace_member', 'etcd_replace_confirm', required=['etcd_replace_member']) }}"
   - <<: *common
@@ -222,12 +260,14 @@ controller_templates:
     name: "{{ awx_setup_name }}: refresh the twin"
     description: Copy the objects of another cluster from its newest backup. Only for the inventory of a twin
     playbook: "{{ awx_setup_playbooks }}/refresh_twin.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'twin_snapshot') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: activate the twin"
     description: Start the workloads that the twin has held
     playbook: "{{ awx_setup_playbooks }}/activate_twin.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'twin_confirm', 'twin_accept_incomplete') }}"
   - <<: *common
@@ -240,6 +280,7 @@ controller_templates:
     name: "{{ awx_setup_name }}: apply quotas"
     description: Apply the quotas of tenants
     playbook: "{{ awx_setup_playbooks }}/apply_quotas.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'quota_on_shrink', 'quota_force', 'quota_delete_namespaces') }}"
   # It cannot issue a grant: the kubeconfig would be lost with the job.
@@ -247,12 +288,14 @@ controller_templates:
     name: "{{ awx_setup_name }}: list or end grants"
     description: List the kubeconfigs that were issued to people, and end them
     playbook: "{{ awx_setup_playbooks }}/grant_access.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'grant_access_end') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: apply guard rails"
     description: Apply the audit's rules as admission policies
     playbook: "{{ awx_setup_playbooks }}/apply_guard_rails.yml"
+    ask_job_type_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'guard_rails_state', 'guard_rails_force') }}"
   - <<: *common
@@ -273,24 +316,28 @@ controller_templates:
     name: "{{ awx_setup_name }}: list certificates"
     description: List all certificates, and fail if one expires soon
     playbook: "{{ awx_setup_playbooks }}/list_certificates.yml"
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'certificate_list_minimum_days') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: collect evidence"
     description: Show the worst findings, and write logs, configuration and state to an archive
     playbook: "{{ awx_setup_playbooks }}/collect_evidence.yml"
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'evidence_folder', 'evidence_hours', 'evidence_application_logs') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: explain a host"
     description: List what is on a host, and what it is for
     playbook: "{{ awx_setup_playbooks }}/explain_host.yml"
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'explain_only_host') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: explain a node"
     description: Say why a node is NotReady, or was last time
     playbook: "{{ awx_setup_playbooks }}/explain_node.yml"
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'explain_only_host') }}"
   - <<: *common
@@ -303,9 +350,18 @@ controller_templates:
     name: "{{ awx_setup_name }}: reset"
     description: Remove the cluster from its hosts
     playbook: "{{ awx_setup_playbooks }}/reset.yml"
+    ask_job_type_on_launch: true
+    ask_limit_on_launch: true
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'reset_confirm', 'reset_remove_state', 'reset_remove_snapshots', 'reset_unverified_hosts') }}
+
+# What the workflow that changes the cluster needs. The role adds it to lists that users have replaced.
+__awx_setup_for_plans:
+  projects: [*proposed_project]
+  inventories: [*proposed_inventory]
+  sources: [*proposed_source]
+  templates: [*plan, *confirm]
 
 # The role's own default is a file on the controller, which a job does not have.
 __awx_setup_backup_questions:
@@ -327,7 +383,7 @@ __awx_setup_backup_questions:
 
 controller_workflows:
   - name: "{{ awx_setup_name }}: change the cluster"
-    description: Update the project, show what would change, and apply it after an approval
+    description: Show what the newest commit would change, and apply it after an approval
     organization: "{{ awx_setup_organization }}"
     allow_simultaneous: false
     survey_enabled: true
@@ -335,12 +391,17 @@ controller_workflows:
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'plainkube_kubernetes_version', 'etcd_version', 'etcd_allow_downgrade', 'etcd_backup_new_repository') }}
     simplified_workflow_nodes:
-      - {identifier: fetch, unified_job_template: "{{ awx_setup_name }}", success_nodes: [inventory]}
-      - {identifier: inventory, unified_job_template: "{{ awx_setup_name }}: inventory", success_nodes: [check]}
-      - {identifier: check, unified_job_template: "{{ awx_setup_name }}: check", success_nodes: [approve]}
+      - {identifier: fetch, unified_job_template: "{{ awx_setup_name }}: proposed", success_nodes: [inventory]}
+      - {identifier: inventory, unified_job_template: "{{ awx_setup_name }}: proposed inventory", success_nodes: [check]}
+      - {identifier: check, unified_job_template: "{{ awx_setup_name }}: plan a change", success_nodes: [approve]}
       - identifier: approve
-        approval_node: {name: "{{ awx_setup_name }}: approve the change", description: Read the output of the check first}
-        success_nodes: [site]
+        approval_node: {name: "{{ awx_setup_name }}: approve the change", description: Read the plan first}
+        success_nodes: [fetch_again]
+      # AWX can only update a project to the head of its branch, which must still be what was approved.
+      - {identifier: fetch_again, unified_job_template: "{{ awx_setup_name }}: proposed", success_nodes: [confirm]}
+      - {identifier: confirm, unified_job_template: "{{ awx_setup_name }}: confirm the revision", success_nodes: [accept]}
+      - {identifier: accept, unified_job_template: "{{ awx_setup_name }}", success_nodes: [accept_inventory]}
+      - {identifier: accept_inventory, unified_job_template: "{{ awx_setup_name }}: inventory", success_nodes: [site]}
       - {identifier: site, unified_job_template: "{{ awx_setup_name }}: site", success_nodes: [verify]}
       - {identifier: verify, unified_job_template: "{{ awx_setup_name }}: verify"}
   - name: "{{ awx_setup_name }}: upgrade Kubernetes"
@@ -384,6 +445,9 @@ controller_workflows:
         success_nodes: [restore]
       - {identifier: restore, unified_job_template: "{{ awx_setup_name }}: restore etcd"}
 
+# AWX only accepts the answers of a schedule that its template asks for, and users may have replaced the template.
+__awx_setup_check: "{{ controller_templates | selectattr('name', 'equalto', awx_setup_name ~ ': check') | first | default({}) }}"
+
 # Times are UTC.
 controller_schedules:
   - name: "{{ awx_setup_name }}: health, daily"
@@ -391,6 +455,7 @@ controller_schedules:
     rrule: DTSTART:20260101T040000Z RRULE:FREQ=DAILY;INTERVAL=1
   - name: "{{ awx_setup_name }}: drift, daily"
     unified_job_template: "{{ awx_setup_name }}: check"
+    extra_data: "{{ {'plainkube_fail_on_drift': 'true'} if 'plainkube_fail_on_drift' in __awx_setup_check.survey_spec | default('') | string else omit }}"
     rrule: DTSTART:20260101T043000Z RRULE:FREQ=DAILY;INTERVAL=1
   - name: "{{ awx_setup_name }}: backups work, daily"
     unified_job_template: "{{ awx_setup_name }}: back up etcd"

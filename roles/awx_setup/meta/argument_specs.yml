@@ -39,6 +39,14 @@ argument_specs:
         type: bool
         description: Whether the cluster is a twin that waits for its activation. This enables the hourly refresh.
         default: false
+      awx_setup_update_secrets:
+        type: bool
+        description: Whether to overwrite the secrets of existing credentials. AWX does not show them, so they cannot be compared.
+        default: false
+      awx_setup_update_project:
+        type: bool
+        description: Whether to update the project and its inventory to the head of the branch. Jobs then use that commit without an approval.
+        default: false
       awx_setup_credentials:
         type: list
         elements: dict
@@ -58,4 +66,4 @@ argument_specs:
             description: Its type, such as V(Machine) or V(Plainkube sealed state).
           inputs:
             type: dict
-            description: Its values. They are set only when the credential is created, because AWX does not show secrets and they cannot be compared later.
+            description: Its values. An existing credential keeps its secrets without O(awx_setup_update_secrets).

@@ -2,6 +2,13 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Name the files that this AWX job will lose
+  plainkube.cluster._step:
+    do: job_files
+    inputs: [certificate_list_report_json, certificate_list_report_metrics]
+  run_once: true
+  when: awx_job_id is defined
+
 - name: Find the third parties that the host uses
   ansible.builtin.set_fact:
     __certificate_list_names: >-

@@ -124,6 +124,9 @@ plainkube_nfs_clients: false
 plainkube_metrics: "{{ plainkube_monitoring }}"
 plainkube_monitoring: false
 
+# Whether a dry run of site.yml fails if it would change something
+plainkube_fail_on_drift: false
+
 # Components that are removed, although they would be kept after their option was turned off
 plainkube_remove_kept: []
 

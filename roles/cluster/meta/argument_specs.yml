@@ -323,6 +323,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      plainkube_fail_on_drift:
+        description:
+          - Whether a dry run of C(site.yml) fails if it would change something.
+          - A certificate then only counts once less than a sixth of its lifetime is left, because the next run renews it in time.
+        type: bool
+        default: false
       plainkube_accept_risks:
         description:
           - The refusals of upgrades, maintenance and removals that you overrule. Each refusal names its value.

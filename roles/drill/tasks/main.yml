@@ -2,6 +2,13 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Name the files that this AWX job will lose
+  plainkube.cluster._step:
+    do: job_files
+    inputs: [drill_report_dir]
+  run_once: true
+  when: awx_job_id is defined
+
 # The plan names what fails in these two with all other obstacles.
 - name: Check every component of the host
   plainkube.cluster.health:

@@ -4,11 +4,11 @@ argument_specs:
     short_description: Collect logs, configuration and state into one archive
     description:
       - Writes one archive on the controller, with a summary that has the worst findings first. Leaves out secrets.
-      - Changes nothing on hosts. Goes on without the API and without hosts that do not answer.
+      - Changes nothing in the cluster. Goes on without the API and without hosts that do not answer.
     options:
       evidence_folder:
         type: str
-        description: Folder on the controller for the archive.
+        description: Folder on the controller for the archive. In AWX, the archive goes to a control-plane host unless this is on a volume.
         default: ~/plainkube-evidence
       evidence_hours:
         type: int

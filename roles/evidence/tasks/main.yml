@@ -29,3 +29,23 @@
     # AWX shows text as one long line, but lists line by line.
     msg: "{{ __evidence_archive.summary if awx_job_id is defined else __evidence_archive.summary | join('\n') }}"
   run_once: true
+
+- name: Keep an archive that this AWX job would lose
+  when: __evidence_archive.keeper is defined
+  run_once: true
+  vars: {__evidence_kept: /var/lib/plainkube-evidence/}
+  block:
+    - name: Copy the archive to a control-plane host
+      ansible.builtin.copy:
+        src: "{{ __evidence_archive.path }}"
+        dest: "{{ __evidence_kept }}"
+        mode: "0600"
+        directory_mode: "0700"
+      delegate_to: "{{ __evidence_archive.keeper }}"
+      diff: false
+
+    - name: Show where the archive is
+      ansible.builtin.debug:
+        msg:
+          - "Archive: {{ __evidence_archive.keeper }}:{{ __evidence_kept }}{{ __evidence_archive.path | basename }}"
+          - "Fetch it as root, and delete it there. Read it before you pass it on: docs/evidence.md"

@@ -2,6 +2,13 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Name the files that this AWX job will lose
+  plainkube.cluster._step:
+    do: job_files
+    inputs: [export_monitoring_directory]
+  run_once: true
+  when: awx_job_id is defined
+
 - name: Check that the cluster serves metrics
   ansible.builtin.assert:
     that: plainkube_metrics | bool

@@ -12,7 +12,7 @@ argument_specs:
       guard_rails_state:
         type: str
         choices: [present, absent]
-        description: V(absent) removes all guard rails.
+        description: Whether the cluster has guard rails. V(absent) removes all guard rails.
         default: present
       guard_rails_rules:
         type: list

@@ -2,6 +2,13 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Name the files that this AWX job will lose
+  plainkube.cluster._step:
+    do: job_files
+    inputs: [ingress_audit_report_html, ingress_audit_report_json, ingress_audit_report_junit, ingress_audit_report_sarif, ingress_audit_report_folder]
+  run_once: true
+  when: awx_job_id is defined
+
 - name: Audit every Ingress
   plainkube.cluster.ingress_audit:
     kubeconfig: "{{ omit if ingress_audit_manifests else ingress_audit_kubeconfig }}"

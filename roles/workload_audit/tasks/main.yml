@@ -2,6 +2,15 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Name the files that this AWX job will lose
+  plainkube.cluster._step:
+    do: job_files
+    inputs: "{{ __workload_audit_reports + (['workload_audit_baseline'] if workload_audit_write_baseline | bool else []) }}"
+  vars:
+    __workload_audit_reports: [workload_audit_report_html, workload_audit_report_json, workload_audit_report_junit, workload_audit_report_sarif]
+  run_once: true
+  when: awx_job_id is defined
+
 - name: Check variables that have an old name
   plainkube.cluster._step: {do: old_names, inputs_of: workload_audit}
   run_once: true

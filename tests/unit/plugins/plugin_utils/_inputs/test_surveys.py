@@ -21,6 +21,7 @@ def question(**option: Any) -> dict[str, Any]:
         ({"type": "str"}, "text", None),
         ({"type": "str", "choices": ["low", "high"], "default": "high"}, "multiplechoice", "low\nhigh"),
         ({"type": "bool", "default": False}, "multiplechoice", "true\nfalse"),
+        ({"type": "list", "choices": ["a", "b"]}, "multiselect", "a\nb"),
         ({"type": "int"}, "integer", None),
         ({"type": "list", "elements": "str"}, "textarea", None),
     ],
@@ -52,3 +53,11 @@ def test_inputs_that_must_be_answered_are_marked() -> None:
 def test_what_is_no_input_is_named(names: list[str], required: list[str]) -> None:
     with pytest.raises(SurveyError, match="workload_audit_fail_no: not an input"):
         survey_of(names, required, RoleInputs().option)
+
+
+def test_the_help_has_the_default_and_nothing_about_the_command_line_or_a_missing_answer():
+    names = ["maintain_reboot", "reset_confirm", "plainkube_kubernetes_version", "rotate_keys_only"]
+    spec = survey_of(names, names[2:3], RoleInputs().option)["spec"]
+    reboot, confirm, version, keys = (asked["question_description"] for asked in spec)
+    assert (reboot.endswith("Default: due."), confirm, "If empty" in version) == (True, "", False)
+    assert keys == "If empty, all of them."
