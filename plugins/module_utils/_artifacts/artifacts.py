@@ -113,6 +113,8 @@ def compare(root: str, item: dict[str, Any], state: dict[str, Any], arch: str) -
     """
     reasons = faults_of_files(item, state, arch)
     wanted = wanted_links(root, item)
+    if item.get("shared"):
+        wanted = {path: target for path, target in wanted.items() if state["links"].get(path) != ""}
     links = {path: target for path, target in wanted.items() if state["links"].get(path) != target}
     load = bool(item["reference"]) and not state["image"]
     faults = [

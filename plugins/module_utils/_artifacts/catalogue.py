@@ -246,6 +246,7 @@ def describe(catalogue: dict[str, Any], name: str, version: str) -> dict[str, An
         "kind": artifact.kind,
         "members": list(artifact.members),
         "links": artifact.links,
+        "shared": name in catalogue.get("shared", ()),
         "reference": artifact.reference,
         "pinned": catalogue.get("checksums", {}).get(name, {}).get(version, {}),
     }

@@ -29,6 +29,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 
 display = Display()
 CHECKSUMS_AT_ONCE = 8
+# The installer of the user's own pod network may replace these programs, as those of Calico and Cilium do.
+SHARED_BY_NETWORK = {"none": ["cni-plugins"]}
 
 
 def settings(action: ActionBase, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -44,18 +46,23 @@ def settings(action: ActionBase, arguments: Mapping[str, Any], task_vars: Mappin
         "folder": str(arguments.get("folder") or variable("plainkube_artifact_folder") or ""),
         "proxy": Proxy(proxy, tuple((variable("cluster_facts") or {}).get("no_proxy", ()))) if proxy else NONE,
         "checksums": arguments.get("checksums") or variable("plainkube_artifact_checksums"),
+        "network": variable("plainkube_network"),
         "catalogue": load(arguments["catalogue"]) if arguments.get("catalogue") else shipped_catalogue(),
     }
 
 
 def catalogue_for(where_from: Mapping[str, Any]) -> dict[str, Any]:
     """Return the catalogue with the user's checksums. where_from: the result of settings()."""
-    return with_checksums(where_from["catalogue"], where_from["checksums"])
+    catalogue = with_checksums(where_from["catalogue"], where_from["checksums"])
+    return {**catalogue, "shared": SHARED_BY_NETWORK.get(where_from["network"], [])}
 
 
 def catalogue_of(action: ActionBase, task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Return the shipped catalogue with the user's checksums, for a task that may not need the other settings."""
-    return with_checksums(shipped_catalogue(), action._templar.template(task_vars.get("plainkube_artifact_checksums")))
+    checksums, network = (
+        action._templar.template(task_vars.get(name)) for name in ("plainkube_artifact_checksums", "plainkube_network")
+    )
+    return catalogue_for({"catalogue": shipped_catalogue(), "checksums": checksums, "network": network})
 
 
 def supplies(where_from: Mapping[str, Any], plans: list[Any], artifacts: list[Any]) -> list[dict[str, Any]]:

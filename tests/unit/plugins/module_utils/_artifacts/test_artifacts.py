@@ -141,3 +141,9 @@ def test_sources(source: str) -> None:
 @pytest.mark.parametrize("source", ["", "mirror", "file://srv/mirror", "ftp://m", "/srv/mirror"])
 def test_what_is_no_source(source: str) -> None:
     assert source_fault(source) is not None
+
+
+def test_a_shared_folder_keeps_the_programs_of_others_and_gets_the_missing_ones():
+    theirs, missing = list(LINKS)[:2]
+    plan = compare(ROOT, {**ITEM, "shared": True}, {**PRESENT, "links": {**LINKS, theirs: "", missing: None}}, "amd64")
+    assert (list(plan["links"]), plan["faults"]) == ([missing], [])
