@@ -4,11 +4,16 @@
 
 from __future__ import annotations
 
+import fcntl
 import runpy
+import threading
 from pathlib import Path
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import missing_packages
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import (
+    missing_packages,
+    pending_updates,
+)
 
 TOOL = runpy.run_path(str(Path(__file__).resolve().parents[2] / "tools/cluster"))
 PRESENT = {
@@ -63,3 +68,11 @@ def test_a_package_that_is_in_the_way_is_named_and_stays(capfd):
     printed = capfd.readouterr().out
     assert "containerd.io" in printed
     assert "Remv" not in printed and "Inst " not in printed
+
+
+def test_a_run_waits_while_a_first_boot_updates_the_package_lists(tmp_path):
+    with (tmp_path / "var/lib/apt/lists/lock").open("w") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        threading.Timer(3, lock.close).start()
+        pending_updates(refresh=True)
+        assert lock.closed

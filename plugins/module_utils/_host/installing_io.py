@@ -12,18 +12,20 @@ from pathlib import Path
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts, packages_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import FAMILIES
 
 # Long, because interrupting the package manager would leave packages half installed.
 SECONDS = 3600
+# At their first boot, cloud images update themselves.
+LOCK_SECONDS = 300
 APT = (
     *("env", "DEBIAN_FRONTEND=noninteractive"),
     # needrestart would otherwise restart etcd and the API server, on all hosts at once.
     "NEEDRESTART_SUSPEND=1",
     *("apt-get", "--quiet", "--yes"),
-    # At their first boot, cloud images update themselves.
-    *("-o", "DPkg::Lock::Timeout=300"),
+    *("-o", f"DPkg::Lock::Timeout={LOCK_SECONDS}"),
     *("-o", "Dpkg::Options::=--force-confold"),
 )
 # A new kernel is a new package. Nothing is removed.
@@ -142,7 +144,15 @@ def _finish_dpkg() -> str:
 
 
 def _run(*argv: str) -> str:
-    return commands.output(argv, PackageError, SECONDS)
+    """Return what a command prints. apt only waits for the lock of dpkg, not for those of its lists and downloads."""
+    ending = attempts(LOCK_SECONDS, 1)
+    while True:
+        last = next(ending)
+        try:
+            return commands.output(argv, PackageError, SECONDS)
+        except PackageError as error:
+            if last or "Could not get lock" not in str(error):
+                raise
 
 
 def _all_installed(family: str) -> str:
@@ -179,7 +189,8 @@ def _with_dnf(names: Sequence[str]) -> None:
     try:
         _run("dnf", "--quiet", "--assumeyes", "install", *names)
     except PackageError as error:
-        hint = " restic is only in the repository EPEL." if "restic" in names else ""
+        hint = " restic and the programs for monitoring are not in the base repositories: try EPEL."
+        hint = hint if any(re.search("restic|prometheus|exporter|alertmanager", name) for name in names) else ""
         raise PackageError(
             f"Cannot install {', '.join(names)}. Check this host's repositories, then run this again.{hint}\n{error}"
         ) from None

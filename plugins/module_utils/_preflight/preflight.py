@@ -126,6 +126,9 @@ def _kernel(facts: Facts) -> Iterator[Words]:
     missing = [module for module in asked["kernel_modules"] if facts["kernel_modules"].get(module) == "missing"]
     if missing:
         remedy = "Install the distribution's package with extra kernel modules, or another kernel."
+        if facts["family"] == "rhel":
+            # Without the release, dnf may bring the modules of another kernel.
+            remedy = f"Run `dnf install kernel-modules-extra-{facts['kernel']}`."
         yield f"missing kernel modules: {', '.join(missing)}", remedy
 
 
