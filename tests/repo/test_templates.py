@@ -545,3 +545,13 @@ def test_a_new_volume_only_closes_a_directory_that_is_for_volumes(there: str, mo
     tmp_path.chmod(0o755)
     subprocess.run(["env", f"VOL_DIR={tmp_path}/pvc-2_a_b", "sh", "-c", script], check=True)
     assert [path.stat().st_mode & 0o777 for path in (tmp_path, tmp_path / "pvc-2_a_b")] == [mode, 0o777]
+
+
+def test_no_two_sections_of_an_haproxy_have_one_name():
+    """HAProxy 3.3 refuses that."""
+    names = [
+        (path, name)
+        for path in TEMPLATES
+        for name in re.findall(r"(?m)^(?:frontend|backend|listen) (.+)", path.read_text())
+    ]
+    assert len(set(names)) == len(names) > 5
