@@ -79,7 +79,7 @@ options:
         default: []
         version_added: 1.1.0
       _nodes:
-        description: Internal. The own addresses of the nodes that may hold those already.
+        description: Internal. The own addresses of the nodes that the host expects in its network.
         type: list
         elements: str
         default: []

@@ -49,6 +49,7 @@ def routing(host: Mapping[str, Any], has_pods: bool) -> dict[str, Any]:
             "routes": list(islice(foreign, MOST_ROUTES)),
             "services": {str(service): way_to(str(service[1])) for service in services},
             "peers": {peer: way_to(peer) for peer in peers},
+            "_nodes": {node: way_to(node) for node in host.get("_nodes", ())},
             "controller": ssh_client(os.getpid()),
         }
     except OSError as error:

@@ -76,6 +76,7 @@ def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
     """Add what prevents a first installation. A cluster that exists only gets warnings, so that runs can repair it."""
     exists = any(facts["kubernetes_version"] or facts["etcd_data"]["own_unit"] for facts in hosts.values())
     addresses = {facts["asked"][key] for facts in hosts.values() for key in ("address", "address_ipv6")} - {""}
+    nodes = {facts["asked"]["address"] for facts in hosts.values() if _is_node(facts["asked"])}
     checks: tuple[Callable[[Facts], Iterator[Words]], ...] = (
         resources.reserves,
         resources.mounts,
@@ -85,6 +86,7 @@ def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
         routes.unreadable,
         partial(routes.overlaps, cluster_addresses=addresses),
         partial(routes.missing_service_route, version=4),
+        partial(routes.routed_nodes, nodes=nodes),
         routes.etcd_sources,
     )
     for check in checks:

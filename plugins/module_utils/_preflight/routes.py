@@ -64,6 +64,21 @@ def missing_service_route(facts: Facts, version: int) -> Iterator[Words]:
             yield f"no route to the Service network {network}, so programs on the host cannot reach Services", remedy
 
 
+def routed_nodes(facts: Facts, nodes: Collection[str]) -> Iterator[Words]:
+    """Find a pod network of plain routes between nodes that have a router between them. nodes: their addresses."""
+    network, routing = facts["asked"]["network"], facts["routing"]
+    is_plain = network["kind"] == "bridge" or (network["kind"], network["backend"]) == ("flannel", "host-gw")
+    ways = {
+        **{peer: way for peer, way in routing.get("peers", {}).items() if peer in nodes},
+        **routing.get("_nodes", {}),
+    }
+    routed = sorted(node for node, way in ways.items() if way.get("via"))
+    if routed and is_plain and _is_node(facts):
+        problem = f"the node at {routed[0]} is behind a router, so plain routes cannot reach its pods"
+        remedy = "Before the first installation, set plainkube_network: flannel and plainkube_network_backend: vxlan."
+        yield problem, remedy
+
+
 def etcd_sources(facts: Facts) -> Iterator[Words]:
     """Find connections that other members refuse, since their source is not in this member's certificate."""
     own = facts["asked"]["address"]

@@ -46,7 +46,8 @@ __preflight_host:
   etcd_data_dir: "{{ preflight_etcd_data_dir }}"
   _etcd_quota_bytes: "{{ __preflight_etcd_quota_bytes if cluster_is_etcd else 0 }}"
   _routers: "{{ __cluster_routers }}"
-  _nodes: "{{ cluster_facts.topology.nodes | map(attribute='address') | list if __cluster_routers else [] }}"
+  # Any node may hold a shared address. To tell whether all are on one segment, the first is enough.
+  _nodes: "{{ (cluster_facts.topology.nodes if __cluster_routers else cluster_facts.topology.nodes[:1]) | map(attribute='address') | list }}"
   network:
     kind: "{{ plainkube_network }}"
     backend: "{{ plainkube_network_backend }}"

@@ -9,7 +9,7 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts, files
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import Report, evaluate
-from preflight_hosts import host
+from preflight_hosts import ASKED, host
 
 NEW = {"kubernetes_version": "", "etcd_data.own_unit": False, "etcd_data.database": False, "network": {}}
 ROUTE = {"to": "10.96.4.0/24", "via": "192.0.2.1", "interface": "eth0"}
@@ -122,3 +122,13 @@ def test_a_new_host_under_a_limit_cannot_join_with_another_minor_release():
     new["versions"] = {"kubernetes": ""}
     (fault,) = evaluate({"new": new}, outside={"old": {"kubernetes_version": "1.36.7"}}).faults
     assert "the cluster runs Kubernetes 1.36.7" in str(fault)
+
+
+@pytest.mark.parametrize(
+    ("kind", "backend", "refused"),
+    [("bridge", "vxlan", True), ("flannel", "host-gw", True), ("flannel", "vxlan", False)],
+)
+def test_nodes_behind_a_router_need_a_tunnel(kind, backend, refused):
+    ways, network = {"198.51.100.7": {"via": "192.0.2.1"}}, {**ASKED["network"], "kind": kind, "backend": backend}
+    report = evaluate({"a": host({**NEW, "routing._nodes": ways}, network=network)})
+    assert ["set plainkube_network: flannel" in str(fault) for fault in report.faults] == [True] * refused
