@@ -52,8 +52,9 @@
           ansible.builtin.include_tasks: _node.yml
           vars: {__cluster_release: {node: "{{ __upgrade_plan.target }}"}}
       rescue:
+        # If that fails on one node, the others of its batch still go back.
         - name: Take the kubelet and kube-proxy back
-          ansible.builtin.include_tasks: _node.yml
+          ansible.builtin.include_tasks: {file: _node.yml, apply: {any_errors_fatal: false}}
           vars: {__cluster_release: {node: "{{ __preflight_facts.facts.kubernetes_version }}"}}
 
         - name: Report the failure

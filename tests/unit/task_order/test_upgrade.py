@@ -15,7 +15,7 @@ CHANGES = ("role:control_plane", "drain", "role:node", "uncordon")
 FINALIZED = {"a": Release(NEW, "", NEW), **dict.fromkeys("wxy", Release(node=OLD))}
 
 
-def run_upgrade(play, releases, faults=None, roll_back=False, batch_size=1):
+def run_upgrade(play, releases, faults=None, roll_back=False, batch_size=1, **variables):
     def as_variable(stage):
         return {**stage._asdict(), "release": stage.release._asdict()}
 
@@ -37,7 +37,9 @@ def run_upgrade(play, releases, faults=None, roll_back=False, batch_size=1):
         "outcome": upgrade.outcome(plan, []),
     }
     answers = {"upgrade_plan": answer}
-    return play("upgrade_cluster", "".join(hosts), answers, faults, fails=bool(faults), upgrade_soak_seconds=77)
+    return play(
+        "upgrade_cluster", "".join(hosts), answers, faults, fails=bool(faults), upgrade_soak_seconds=77, **variables
+    )
 
 
 def changes(calls):
@@ -145,6 +147,17 @@ def test_a_canary_that_fails_goes_back_and_no_node_follows(play):
 def test_a_batch_goes_back_as_a_whole_and_is_uncordoned(play):
     run = run_upgrade(play, FINALIZED, {"soak w": FAILED}, batch_size=2)
     assert changes(run.afterwards) == [f"role:node w {OLD}", f"role:node x {OLD}", "uncordon w", "uncordon x"]
+
+
+def test_a_node_that_cannot_go_back_does_not_keep_its_batch_from_it(play):
+    run = run_upgrade(play, FINALIZED, {"role:node x": FAILED, "role:kube_proxy w": FAILED}, batch_size=2)
+    assert run.afterwards.steps("soak", "uncordon", "drain") == ["soak x", "uncordon w", "uncordon x"]
+    assert (f"x runs {OLD} as before" in run.output, f"w runs {OLD}" in run.output) == (True, False)
+
+
+def test_shared_addresses_are_away_while_their_node_is_drained(play):
+    run = run_upgrade(play, {name: FINALIZED[name] for name in "aw"}, __cluster_found={"shared-addresses": {}})
+    run.calls.only("* w").require_order("addresses:move_away", "drain", "uncordon", "addresses:come_back")
 
 
 def test_a_batch_that_cannot_be_drained_is_only_uncordoned(play):
