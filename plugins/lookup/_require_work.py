@@ -63,8 +63,8 @@ class LookupModule(LookupBase):
             self._loader, variables, [str(name) for name in load_extra_vars(self._loader)]
         ):
             raise AnsibleError(printable(" ".join([*faults, "Nothing was done."])))
-        if message := jobs.revision_fault(variables):
-            raise AnsibleError(printable(message))
+        if other_revision := jobs.revision_fault(variables):
+            raise AnsibleError(printable(other_revision))
         for group in filter(None, terms):
             if message := selection.missing_hosts(group, variables["groups"], variables["ansible_inventory_sources"]):
                 raise AnsibleError(message)

@@ -108,7 +108,10 @@ def test_the_execution_environment_has_every_program_that_the_controller_runs():
         path.read_text() for path in ROOT.glob("plugins/*/**/*.py") if "module" not in path.relative_to(ROOT).parts[1]
     )
     # Of alternatives, one is enough. Tunnels use Ansible's own ssh.
-    run = {"ssh", *re.findall(r'(?:\.run\(\[|is_installed\(|for command in \(.*\[)"([\w-]+)"', source)}
+    run = {
+        "ssh",
+        *re.findall(r'(?:(?:commands|subprocess)\.run\(\[|is_installed\(|for command in \(.*\[)"([\w-]+)"', source),
+    }
     downloads = re.findall(r"curl -fsSL -o (\w+)", (ROOT / "execution-environment.yml").read_text())
     programs = {"git": "git", "git-core": "git", "openssh-client": "ssh", "openssh-clients": "ssh"}
     for platform in ("rpm", "dpkg"):
