@@ -7,7 +7,8 @@ major_changes:
     servers one at a time. It also restarts the pool's HAProxy once, which ends its connections.
 minor_changes:
   - >-
-    Availability - Traefik tries another pod after 1 s instead of 5 s, up to five times, and NGINX after 2 s instead of 60 s.
+    Availability - Traefik tries another pod after 1 s instead of 5 s, up to five times, and NGINX after 2 s instead of 60 s. The next
+    ``site.yml`` replaces Traefik's pods, one host at a time.
   - >-
     Drills - ``etcd-leader-frozen`` and ``api-server-frozen`` are new, and experiments can ``freeze`` units. ``etcd-member-cut-off`` and
     ``zone-lost`` have stricter limits. A drill waits until the workloads that it has hit have their ready pods again.

@@ -42,9 +42,8 @@ class BaseAction(ActionBase):
         end_with_playbook()
         result: dict[str, Any] = super().run(tmp, task_vars)
         self._discovered: dict[str, Any] = {}
-        if self._task.check_mode and is_true(
-            self._templar.template((task_vars or {}).get("plainkube_fail_on_drift", False))
-        ):
+        drift_fails = (task_vars or {}).get("plainkube_fail_on_drift")
+        if drift_fails and self._task.check_mode and is_true(self._templar.template(drift_fails)):
             DUE_AT.set(OVERDUE_AT)
         try:
             result.update(self.answer(task_vars or {}))

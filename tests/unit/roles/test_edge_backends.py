@@ -280,7 +280,7 @@ def test_backends_share_what_they_watch() -> None:
     assert list(collections) == ["/api/v1/nodes?labelSelector=node-role.kubernetes.io/ingress&"]
 
 
-class StubbornHAProxy:
+class StubbornHAProxy(edge_backends.HAProxy):
     """A fake of the parts of haproxy's socket that reconcile() uses."""
 
     def __init__(self, slots: dict[str, list[Any]]) -> None:

@@ -57,7 +57,7 @@ def test_any_number_of_hosts_becomes_a_sound_inventory(count: int, etcd: str, wo
     assert groups["etcd"] == groups["control_plane"] == list(etcd)
     assert groups["workers"] == list(workers)
     assert groups["ingress"] == list(workers)[:2]
-    shared = {**SOUND, **yaml.safe_load(tool.GROUP_VARS.format(name="mine"))}
+    shared = {**SOUND, **yaml.safe_load(tool.GROUP_VARS.format(name="mine", addresses=tool.address_lines([], [])))}
     values = {name: {key: shared[key] for key in SOUND} | own for name, own in hosts.items()}
     assert contract_faults(SPECIFICATION, Inventory(groups, values, {"a": shared}), version_words) == []
 

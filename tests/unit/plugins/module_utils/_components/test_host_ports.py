@@ -137,6 +137,7 @@ def test_every_port_of_a_host_is_kept_free_at_its_address_for_its_process() -> N
     }
     member = {"192.0.2.1:2379 etcd", "192.0.2.1:2380 etcd", "127.0.0.1:2379 etcd", "127.0.0.1:2381 etcd"}
     servers = {
+        "127.0.0.1:2378 haproxy",
         "192.0.2.1:6443 kube-apiserver",
         "127.0.0.1:10257 kube-controller-manager",
         "127.0.0.1:10259 kube-scheduler",

@@ -25,7 +25,7 @@ def facts(of_hosts: dict[str, Any] | None = None, **inputs: Any) -> dict[str, An
 
 def test_every_fact_is_documented() -> None:
     documented = {name: entry["type"] for name, entry in yaml.safe_load(RETURN).items()}
-    assert documented == {name: type(value).__name__ for name, value in facts().items()}
+    assert documented == {name: type(value).__name__ for name, value in facts().items() if not name.startswith("_")}
 
 
 def test_endpoints_follow_the_groups_and_the_api_port() -> None:

@@ -29,7 +29,7 @@ class Host:
             raise DrillError("it fails")
 
     def arm(self, **fault):
-        order = {"run": "r", "seconds": 0, "table": "", "kill": [], "stop": ["etcd.service"], **fault}
+        order = {"run": "r", "seconds": 0, "table": "", "kill": [], "freeze": [], "stop": ["etcd.service"], **fault}
         host_io.install(fault_io.FOLDER, {}, order)
         fault_io.UNIT_FILE.touch()
         fault_io.NOTES.mkdir()
@@ -55,6 +55,14 @@ def test_the_fault_ends_by_itself_and_leaves_nothing(host, tmp_path):
     assert host.commands[:2] == [STOP, START]
     assert list(fault_io.end("r")) == ["began", "injected", "ending", "ended"]
     assert [path.name for path in tmp_path.iterdir()] == ["claim"]
+
+
+def test_a_frozen_unit_goes_on_without_a_restart(host):
+    host.arm(stop=[], freeze=["etcd.service"])
+    assert fault_io.main() == 0
+    assert [command for command in host.commands if "etcd" in command] == [
+        f"systemctl kill --signal={name} etcd.service" for name in ("STOP", "CONT")
+    ]
 
 
 def test_a_fault_that_fails_halfway_is_rolled_back(host):

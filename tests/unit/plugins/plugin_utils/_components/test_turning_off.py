@@ -167,7 +167,9 @@ def test_a_record_names_all_that_its_removal_needs(name):
 def test_ports_count_for_as_long_as_their_component_runs(name):
     def ports(components):
         topology = {group: [{"name": "a", "address": "192.0.2.1"}] for group in GROUPS}
-        cluster = host_ports.complete({"topology": topology, "api_port": 6443, "_states": components})
+        cluster = host_ports.complete(
+            {"topology": topology, "api_port": 6443, "_pool": ["192.0.2.8"], "_states": components}
+        )
         return [port for defined, port in host_ports.needed(cluster, "a") if defined.component == name]
 
     assert ports({name: WANTED}) == ports({name: KEPT}) == ports({name: LEAVING}) != []
