@@ -71,6 +71,9 @@ def test_a_package_that_is_in_the_way_is_named_and_stays(capfd):
 
 
 def test_a_run_waits_while_a_first_boot_updates_the_package_lists(tmp_path):
+    # A simulation takes no lock.
+    settings = tmp_path / "apt.conf"
+    settings.write_text(settings.read_text().replace('Simulate "true"', 'Simulate "false"'))
     with (tmp_path / "var/lib/apt/lists/lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         threading.Timer(3, lock.close).start()
