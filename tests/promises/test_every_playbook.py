@@ -50,8 +50,13 @@ def test_a_dry_run_without_the_options_shows_each_removal_and_makes_none(lab):
     hosts = ["alpha", "beta", "front", "store", "watch"]
     before = lab.each(hosts, listed)
     run = lab.converge("--check", "--diff", extra=REMOVED)
-    # Here, kube-router is also the pod network.
-    units = [unit["name"] for name, one in optional().items() if name != "kube-router" for unit in one.get("units", ())]
+    # Here, kube-router is also the pod network, and the edge has the pool.
+    units = [
+        unit["name"]
+        for name, one in optional().items()
+        if name not in ("kube-router", "node-pool")
+        for unit in one.get("units", ())
+    ]
     assert [unit for unit in units if f"\n-/etc/systemd/system/{unit}\n" not in run.output] == []
     assert "Deployment plainkube-storage/local-path-provisioner" in run.output
     assert "\n-/var/lib/plainkube-prometheus" not in run.output

@@ -8,4 +8,3 @@ __shared_addresses_ingress_requests: >-
   {{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
 
 __shared_addresses_interface: "{{ cluster_host_facts['_interface'] | plainkube.cluster._text_for('keepalived', 'The name of the interface') }}"
-__shared_addresses_pool_leaves: "{{ 'node-pool' in __cluster_found and not __cluster_pool_is_on_nodes }}"
