@@ -274,7 +274,7 @@ elsewhere:
     - make release VERSION=1.1.0
   tests/repo/test_lint.py::test_a_linter_has_nothing_to_say:
     - make lint
-  tests/integration/test_awx.py::test_one_command_sets_awx_up_or_updates_it_in_place_and_the_next_changes_nothing:
+  tests/integration/test_awx.py::test_one_command_sets_awx_up_and_the_next_one_changes_nothing:
     - ansible-playbook playbooks/configure_awx.yml -e @awx.yml --ask-vault-password
   tests/faults/test_production_days.py::test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute:
     - systemctl reload nftables

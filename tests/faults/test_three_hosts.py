@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Three hosts share the addresses of the API, the ingress and Services. The client is outside, and never retries.
 
-The tests run in order. test_life.py has edge hosts, so nodes cannot hold its pool. It covers the moves of an upgrade.
+The tests run in order. test_life.py has edge hosts, so nodes cannot hold its pool.
 """
 
 from __future__ import annotations
 
+import json
 import socket
 import ssl
 import threading
@@ -17,9 +18,10 @@ from http.client import HTTPConnection, HTTPException, HTTPSConnection
 import pytest
 import sick
 from all_options import EMPTY
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain_io import FIELD_MANAGER
 from faults_lab import api_at, wait_for
 from plainkube_lab.access import lab_folder
-from procedures import NEW_LIBRARY, SOURCES, said
+from procedures import ANNOTATION, NEW_LIBRARY, SOURCES, said
 
 INVENTORY = "faults-three"
 STATE = lab_folder(INVENTORY) / "state"
@@ -176,6 +178,15 @@ def test_maintenance_moves_the_addresses_first(lab):
     lab.each([*lab.nodes], SOURCES.format(""))
     lab.ssh("alpha", NEW_LIBRARY)
     moves_first(lab, "playbooks/maintain_hosts.yml", "-e", "maintain_reboot=never")
+    settled(lab)
+
+
+def test_an_upgrade_moves_the_addresses_first(lab):
+    """It finishes a node that a killed run has left, which needs no second release. test_life.py has a whole one."""
+    node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "alpha", "annotations": {ANNOTATION: "upgrade"}}}
+    apply = f"kubectl --kubeconfig=/etc/kubernetes/admin.conf apply --server-side --field-manager={FIELD_MANAGER} -f -"
+    lab.ssh("alpha", apply, json.dumps({**node, "spec": {"unschedulable": True}}))
+    moves_first(lab, "playbooks/upgrade_cluster.yml")
     settled(lab)
 
 

@@ -91,7 +91,7 @@ def credential(awx, name, kind, **owner):
 
 @pytest.mark.long
 @pytest.mark.parametrize("release", ["", "7a97ed52"])
-def test_one_command_sets_awx_up_or_updates_it_in_place_and_the_next_changes_nothing(awx, setup, release, tmp_path):
+def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(awx, setup, release, tmp_path):
     # Somebody has created this one by hand.
     credential(awx, "SSH", "Machine", user=1)
     if release:

@@ -20,7 +20,7 @@ def test_every_role_with_keys_is_rotated():
         files = [*record.parent.glob("vars/*.yml"), *record.parent.rglob("*.j2")]
         with_keys |= {record.parent.name for path in files if "cluster._keys" in path.read_text()}
     assert set(site_roles.rotated(role_names())) == (with_keys - {"kube_router"}) | {
-        *records()["kube-router"]["run_by"]
+        role for name in ("kube-router", "node-pool") for role in records()[name]["run_by"]
     }
 
 

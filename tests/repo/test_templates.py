@@ -44,6 +44,7 @@ def role_of(template: Path) -> str:
     return template.relative_to(ROOT / "roles").parts[0]
 
 
+@cache
 def role_variables(loader: DataLoader, role: str, part: str) -> dict[str, Any]:
     path = ROOT / "roles" / role / part / "main.yml"
     return (loader.load_from_file(str(path), trusted_as_template=True) or {}) if path.is_file() else {}
@@ -112,11 +113,19 @@ def rendered_with(template: Path, variables: dict[str, Any]) -> str:
     return str(templar.template(text, escape_backslashes=False, overrides={"trim_blocks": True}))
 
 
+@cache
+def computed_once(inventory: str) -> dict[str, Any]:
+    """Return what is equal for all hosts. A run does not compute it again for each use either."""
+    variables = next(iter(variables_of("cluster", inventory).values()))
+    templar = Templar(loader=DataLoader(), variables=variables)
+    return {name: templar.template(variables[name]) for name in ("cluster_facts", "cluster_versions", "cluster_ports")}
+
+
 @pytest.mark.parametrize("inventory", INVENTORIES)
 @pytest.mark.parametrize("template", TEMPLATES, ids=lambda path: str(path.relative_to(ROOT / "roles")))
 def test_a_template_renders_for_every_host(template: Path, inventory: str) -> None:
     for name, variables in variables_of(role_of(template), inventory).items():
-        rendered = rendered_with(template, variables)
+        rendered = rendered_with(template, {**variables, **computed_once(inventory)})
         assert rendered.strip(), name
         # Prometheus fills labels into the texts of alerts.
         assert "{{" not in rendered.replace("{{ $labels.", ""), (name, rendered)
