@@ -39,7 +39,7 @@ class Past:
             certificate.subject,
             certificate.public_key(),
             x509.random_serial_number(),
-            now - timedelta(days=365),
+            now + self.left - timedelta(days=365),
             now + self.left,
             list(certificate.extensions),
         )
