@@ -200,7 +200,7 @@ def test_jobs_install_a_chart_notice_drift_and_leave_their_evidence(execution_en
 
     single.ssh(host, "echo Nice=1 >>/etc/systemd/system/kube-proxy.service")
     drifted = jobs.run("site.yml", "--check", fails=True, **given).output.rpartition("WHAT WOULD CHANGE")[2]
-    assert "/etc/systemd/system/kube-proxy.service" in drifted
+    assert "would restart kube-proxy: its unit files changed" in " ".join(drifted.split())
 
     [archive] = re.findall(rf"Archive: {host}:(\S+\.gz)", jobs.run("playbooks/collect_evidence.yml").output)
     assert f"/{host}/" in single.ssh(host, f"tar -tf {archive}")
