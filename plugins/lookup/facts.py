@@ -117,6 +117,10 @@ class Rendered(dict[str, Any]):
         super().__init__()
         self.templar, self.variables = templar, variables
 
+    def get(self, name: str, default: Any = None) -> Any:
+        """Return a variable. That of dict would only know those that were read before."""
+        return self[name] if name in self.variables else default
+
     def __missing__(self, name: str) -> Any:
         if name not in self.variables:
             raise PlainkubeError(f"{name} is not defined. Import the role plainkube.cluster.cluster first.")

@@ -48,8 +48,8 @@ def test_the_lab_loads_the_modules_that_a_host_would() -> None:
     assert set(kernel.inspect().modules) == set(re.findall(r"'(\w+)'", default))
 
 
-def artifacts_of(inventory: str, *options: str) -> set[str]:
-    """Return the artifacts that an inventory's hosts install, according to playbooks/describe_cluster.yml."""
+def description(inventory: str, *options: str) -> dict:
+    """Return what playbooks/describe_cluster.yml says about an inventory."""
     program = str(Path(sys.executable).with_name("ansible-playbook"))
     done = subprocess.run(
         [program, "-i", f"inventories/{inventory}", "playbooks/describe_cluster.yml", *options],
@@ -64,7 +64,16 @@ def artifacts_of(inventory: str, *options: str) -> set[str]:
     [described] = [
         result["msg"] for task in tasks for result in task["hosts"].values() if isinstance(result.get("msg"), dict)
     ]
-    return {artifact.partition("=")[0] for artifact in described["artifacts"]}
+    return described
+
+
+def artifacts_of(inventory: str, *options: str) -> set[str]:
+    return {artifact.partition("=")[0] for artifact in description(inventory, *options)["artifacts"]}
+
+
+def test_make_cluster_knows_all_shared_addresses_without_the_validation():
+    first = {kind: addresses[0] for kind, addresses in description("lab")["shared_addresses"].items()}
+    assert first == {"api": "10.89.77.100", "ingress": "10.89.77.101", "pool": "10.89.77.110"}
 
 
 def test_make_cluster_fetches_what_its_hosts_install_and_nothing_else() -> None:
