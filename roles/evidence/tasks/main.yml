@@ -41,7 +41,7 @@
         dest: "{{ __evidence_kept }}"
         mode: "0600"
         directory_mode: "0700"
-      delegate_to: "{{ __evidence_archive.keeper }}"
+      delegate_to: "{{ __evidence_archive.keeper | default(inventory_hostname) }}"
       diff: false
 
     - name: Show where the archive is
