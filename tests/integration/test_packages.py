@@ -26,7 +26,7 @@ SOURCES = ("tools", "tests/lab", "tests/integration", "plugins")
 PLACES = ("/bin", "/sbin", "/usr/bin", "/usr/sbin")
 # Ignore strings that happen to be program names, commands suggested to users, and commands run on lab nodes.
 NO_PROGRAMS = {"file", "init", "kubectl", "look", "node", "patch", "red", "route", "time", "view", "write"}
-NO_PROGRAMS |= {"GET", "HEAD", "POST", "nginx", "open"}
+NO_PROGRAMS |= {"GET", "HEAD", "POST", "nginx", "open", "shutdown"}
 # Tests unpack these from Debian's packages.
 NO_PROGRAMS |= {"prometheus", "prometheus-alertmanager", "promtool"}
 ON_NODES = {"poweroff"}
