@@ -340,6 +340,8 @@ class Member:
         """Make the server hang: its ports stay open, but it does not respond."""
         assert self.process
         self.process.send_signal(signal.SIGSTOP)
+        # On a busy machine, its threads may answer for a moment longer.
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def thaw(self) -> None:
         assert self.process
