@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
     removal_fault,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
@@ -40,7 +41,7 @@ class ActionModule(BaseAction):
         playing = sorted(task_vars["ansible_play_hosts_all"])
         faults = self._faults(arguments, folder, playing, task_vars["hostvars"])
         cluster, confirm = arguments["cluster_name"], arguments["confirm"]
-        in_job = "awx_job_id" in task_vars or "tower_job_id" in task_vars
+        in_job = jobs.is_job(task_vars)
         said = announcement(cluster, playing, folder, arguments["remove_state"], in_job)
         if faults:
             survey = " In a job, answer the survey instead of adding -e." if in_job else ""

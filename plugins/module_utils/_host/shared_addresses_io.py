@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import our_text, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import routes_io
 
 CONFIGURATION = "/etc/plainkube/shared-addresses.conf"
@@ -37,10 +37,7 @@ def move_away() -> list[str]:
     """Let other hosts take the addresses, and return those that none has taken."""
     AWAY.parent.mkdir(exist_ok=True)
     AWAY.write_text("1\n", encoding="utf-8")
-    for _last in attempts(MOVE_SECONDS, 0.2):
-        if not held():
-            break
-    return held()
+    return wait_for(held, MOVE_SECONDS, 0.2)
 
 
 def come_back() -> bool:
