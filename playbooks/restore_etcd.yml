@@ -33,11 +33,13 @@
   order: sorted
   any_errors_fatal: true
   tasks:
+    - name: Load the cluster's variables
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
     - name: Restart the components that cache API objects
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         state: restarted
-      loop: "{{ ['kubelet.service', 'kube-proxy.service'] + cluster_facts.network_units }}"
+      loop: "{{ __cluster_node_units + cluster_facts.network_units }}"
 
 - name: Verify the cluster
   hosts: _plainkube_hosts

@@ -163,6 +163,8 @@ def proxy_faults() -> list[str]:
         return [f"the state of kube-proxy: {error}"]
     if unit.running:
         return []
+    if unit.load == "not-found":
+        return ["this node has no kube-proxy: use the tools of your pod network to follow a packet"]
     return [f"{PROXY} is {unit.active} ({unit.sub}): its rules may be outdated"]
 
 

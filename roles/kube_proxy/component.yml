@@ -38,6 +38,9 @@ pod-routes:
 kube-proxy:
   purpose: "forwards Services to their endpoints, with nftables rules"
   hosts: nodes
+  when: "{{ plainkube_kube_proxy | bool }}"
+  option: "`plainkube_kube_proxy`"
+  when_off: remove
   verify: [kube-proxy, cluster-dns]
   ports:
     - {name: node_ports, port: &node_ports 30000-32767, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
@@ -86,3 +89,14 @@ kube-proxy:
   explained:
     # The API server chooses these ports.
     listeners: {kube-proxy: "health check of a Service with external traffic policy Local, for load balancers"}
+
+own-services:
+  purpose: your pod network forwards Services to their endpoints
+  hosts: nodes
+  when: "{{ not plainkube_kube_proxy | bool }}"
+  option: "`plainkube_kube_proxy: false`"
+  when_off: ignore
+  verify: [cluster-dns]
+  ports:
+    - {port: *node_ports, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
+    - {port: *node_ports, protocol: udp, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}

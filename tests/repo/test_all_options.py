@@ -54,7 +54,8 @@ def test_every_optional_component_is_on(inventory, tmp_path):
 
 
 def test_the_tests_turn_every_optional_component_off(tmp_path):
-    assert wanted(FAULTS, tmp_path, OFF) == set()
+    # It needs a successor: see test_own_network.py.
+    assert wanted(FAULTS, tmp_path, OFF) == {"kube-proxy"}
 
 
 def test_every_playbook_runs_in_the_scenario():

@@ -35,13 +35,14 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     members_of,
     name_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import pool_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL, pool_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     agreement_faults,
     checked_by_type,
     spelling_faults,
     without_secret,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.twin import twin_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS, split_port
 
@@ -117,6 +118,7 @@ def contract_faults(
     faults += pool_faults(hosts, shared, [name for name in edge_hosts if name in hosts])
     faults += shared_addresses.faults(hosts, shared, bool(members_of(inventory, shared, "ingress")), bool(edge_hosts))
     faults += _bgp_faults(shared)
+    faults += _kube_proxy_faults(shared, bool(edge_hosts))
     faults += _ingress_faults(inventory, shared)
     faults += oidc.provider_faults(shared.get(oidc.VARIABLE, ()), str(shared.get("plainkube_cluster_domain")))
     return [without_secret(fault) for fault in faults]
@@ -243,6 +245,18 @@ def _bgp_faults(shared: Variables) -> Iterator[Fault]:
             f"Use the smallest MTU between nodes minus {IPIP_OVERHEAD}, which is {1500 - IPIP_OVERHEAD} on most "
             "networks.",
         )
+
+
+def _kube_proxy_faults(shared: Variables, has_edge: bool) -> Iterator[Fault]:
+    variable = "plainkube_kube_proxy"
+    if is_true(shared.get(variable, True)):
+        return
+    if shared.get("plainkube_network", "none") != "none":
+        problem = f"is off, but the pod network {shared['plainkube_network']} does not serve Services"
+        yield Fault(INVENTORY, variable, "", problem, "Turn it on, or install your own with plainkube_network: none.")
+    if shared.get(POOL) and not has_edge:
+        problem = f"is off, but nodes need kube-proxy to serve {POOL}"
+        yield Fault(INVENTORY, variable, "", problem, "Add edge hosts, or let your pod network announce addresses.")
 
 
 def _ingress_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:

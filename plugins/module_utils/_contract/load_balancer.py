@@ -57,7 +57,7 @@ def pool_faults(hosts: Mapping[str, Variables], shared: Variables, edge_hosts: S
         return
     if addresses and not all(hosts[name].get("plainkube_edge_address") for name in edge_hosts):
         problem = "needs edge hosts with plainkube_edge_address, whose holder answers for the pool"
-        yield Fault(INVENTORY, POOL, "", problem, "Set that address. Only without edge hosts do nodes hold the pool.")
+        yield Fault(INVENTORY, POOL, "", problem, "Set that address on every edge host.")
     for name, own in hosts.items() if addresses else ():
         services = own.get("plainkube_edge_services", ()) if name in edge_hosts else ()
         used = {

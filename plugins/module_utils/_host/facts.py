@@ -51,6 +51,8 @@ CONFIGURED_UNITS = {
 NETWORK_FOLDER = "/etc/cni/net.d"
 OWN_NETWORK = "10-plainkube.conflist"
 FLANNEL_CONFIGURATION = "/etc/plainkube/flannel.json"
+# What precedes them in the configuration of kube-proxy. On a node without it, the unit pod-routes has them.
+POD_NETWORKS = r'(?m)^(?:clusterCIDR: *"?|ExecStart=\S+/pod-routes )'
 
 # systemd-resolved lists its upstream name servers here.
 RESOLVED_FILE = "/run/systemd/resolve/resolv.conf"
@@ -202,14 +204,14 @@ def present_network(
     configuration and of kube-controller-manager's unit. foreign: the names of CNI configurations of other installers.
     """
     kinds = [kind for kind, (unit, word) in networks.UNITS.items() if unit in units and word in units[unit]]
-    # If our kube-proxy runs, but the first CNI configuration is not ours, the user has installed another pod network.
+    # If the host is a node, but the first CNI configuration is not ours, the user has installed another pod network.
     brought = bool(proxy) and any(name < OWN_NETWORK for name in foreign)
     found = {"kind": kinds[0]} if kinds else {"kind": "none"} if brought else {}
     if kinds[:1] == ["flannel"]:
         found["backend"] = str((_json_object(flannel).get("Backend") or {}).get("Type", ""))
     for name, text, pattern in (
-        ("pod_cidr", proxy, r"(?m)^clusterCIDR: *\"?([0-9./]+)"),
-        ("pod_cidr_ipv6", proxy, r"(?m)^clusterCIDR: *\"?[0-9./]+,([0-9a-f:./]+)"),
+        ("pod_cidr", proxy, POD_NETWORKS + "([0-9./]+)"),
+        ("pod_cidr_ipv6", proxy, POD_NETWORKS + "[0-9./]+[, ]([0-9a-f:./]+)"),
         ("node_cidr_size", controller_manager, r"--node-cidr-mask-size(?:-ipv4)?=([0-9]+)"),
         ("node_cidr_size_ipv6", controller_manager, r"--node-cidr-mask-size-ipv6=([0-9]+)"),
     ):

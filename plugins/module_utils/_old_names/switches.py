@@ -19,6 +19,6 @@ def components_of_switches(cluster: Mapping[str, Any]) -> list[str]:
         "keepalived": cluster.get("edge_address"),
         "load-balancer": cluster.get("load_balancer"),
         "metrics-proxy pod-targets node-exporter": cluster.get("metrics"),
-        "ingress prometheus alertmanager blackbox-exporter": True,
+        "kube-proxy ingress prometheus alertmanager blackbox-exporter": True,
     }
     return [name for names, is_on in switches.items() if is_on for name in names.split()]

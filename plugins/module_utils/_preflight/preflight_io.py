@@ -53,7 +53,6 @@ RESOLVE_SECONDS = 5.0
 FSYNC_BYTES = 2300
 FSYNC_WRITES = 200
 FSYNC_SECONDS = 3.0
-# Ansible's names of the distribution families.
 
 
 def nearest_existing(path: str) -> Path:
@@ -215,7 +214,7 @@ def present_network(foreign: list[str]) -> dict[str, str]:
     return host_facts.present_network(
         {unit: text for unit, text in units.items() if text},
         our_text(host_facts.FLANNEL_CONFIGURATION),
-        our_text("/etc/kubernetes/kube-proxy.yml"),
+        our_text("/etc/kubernetes/kube-proxy.yml") or our_text("/etc/systemd/system/pod-routes.service"),
         our_text("/etc/systemd/system/kube-controller-manager.service"),
         foreign,
     )

@@ -86,7 +86,8 @@ class Candidate:
         release = self._release
         if {release.control_plane or self._version, release.node} == {self._version}:
             return []
-        programs = [*(CONTROL_PLANE if release.control_plane else ()), *NODE]
+        of_node = [name for name in NODE if records.is_on(self._renderer(name, release), name)]
+        programs = [*(CONTROL_PLANE if release.control_plane else ()), *of_node]
         missing = self._missing([*programs, *(["kubectl"] if release.control_plane else [])])
         asked = [{**item, **source} for item, source, _artifact in missing if {"path", "url"} & set(source)]
         [refusals] = self.task.call(partial(unavailable, asked)) if asked else [[]]

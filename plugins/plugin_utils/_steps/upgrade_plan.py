@@ -9,6 +9,7 @@ from typing import Annotated, Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
     drain,
@@ -99,7 +100,9 @@ class Planner:
 
     def _is_unsettled(self, name: str, nodes: dict[str, Any]) -> bool:
         facts, node = self._facts[name], nodes.get(name)
-        versions = {facts["kubernetes_version"], facts["kube_proxy_version"], *([_kubelet(node)] if node else [])}
+        versions = {facts["kubernetes_version"], *([_kubelet(node)] if node else [])}
+        if is_true(self.task.variable("plainkube_kube_proxy")):
+            versions.add(facts["kube_proxy_version"])
         return len(versions) > 1 or bool(node and drain.is_marked(node))
 
     def _needs_drain(self, name: str, plan: upgrade.Plan, nodes: dict[str, Any]) -> bool:

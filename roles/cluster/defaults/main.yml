@@ -89,6 +89,7 @@ plainkube_drain_discard: []
 plainkube_network: bridge
 plainkube_network_backend: vxlan
 plainkube_network_policy: true
+plainkube_kube_proxy: true
 plainkube_pod_mtu: 0
 plainkube_bgp_as_number: 64512
 plainkube_bgp_peers: []

@@ -357,6 +357,10 @@ argument_specs:
         type: str
         choices: [vxlan, host-gw, wireguard]
         default: vxlan
+      plainkube_kube_proxy:
+        description: Whether nodes run kube-proxy. Turn it off if your own pod network serves Services, as Cilium can.
+        type: bool
+        default: true
       plainkube_network_policy:
         description: Whether NetworkPolicies are enforced. With O(plainkube_network=none), your own network must do that.
         type: bool

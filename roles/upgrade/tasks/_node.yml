@@ -8,6 +8,6 @@
 - name: Check that the node is Ready and stays so
   plainkube.cluster._step:
     do: soak
-    units: [kubelet.service, kube-proxy.service]
-    checks: [kubelet, node, node-reports, kube-proxy, cluster-dns]
+    units: "{{ __cluster_node_units }}"
+    checks: "{{ ['kubelet', 'node', 'node-reports', 'cluster-dns'] + (['kube-proxy'] if plainkube_kube_proxy | bool else []) }}"
     seconds: "{{ __upgrade_settle_seconds }}"
