@@ -24,3 +24,11 @@ nfs-clients:
   packages: {Debian: [nfs-common], RedHat: [nfs-utils]}
   explained:
     listeners: {rpcbind: port mapper that comes with the NFS client, rpc.statd: locks of NFSv3 volumes}
+
+iscsi-clients:
+  purpose: lets storage drivers such as Longhorn attach iSCSI volumes
+  hosts: nodes
+  when: "{{ plainkube_iscsi_clients | bool }}"
+  option: "`plainkube_iscsi_clients`"
+  when_off: remove
+  packages: {Debian: [open-iscsi], RedHat: [iscsi-initiator-utils]}

@@ -15,7 +15,8 @@ from faults_lab import CHECKOUT, environment, program
 
 SCENARIO, FAULTS = "molecule/external-etcd/inventory", "tests/faults/inventories/faults-options"
 # A cluster has one ingress controller, and nodes only hold the pool without edge hosts: see test_three_hosts.py.
-ALTERNATIVES = {"nginx", "node-pool"}
+# iSCSI needs a kernel of its own: see test_own_kernel.py.
+ALTERNATIVES = {"nginx", "node-pool", "iscsi-clients"}
 LOOKUP = """
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states

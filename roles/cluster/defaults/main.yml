@@ -121,6 +121,7 @@ plainkube_tenants: {}
 
 plainkube_storage: false
 plainkube_nfs_clients: false
+plainkube_iscsi_clients: false
 
 plainkube_metrics: "{{ plainkube_monitoring }}"
 plainkube_monitoring: false

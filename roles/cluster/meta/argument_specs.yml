@@ -688,6 +688,10 @@ argument_specs:
         description: Whether to install what nodes need to mount NFS volumes.
         type: bool
         default: false
+      plainkube_iscsi_clients:
+        description: Whether to install what nodes need to attach iSCSI volumes, such as those of Longhorn.
+        type: bool
+        default: false
       plainkube_remove_kept:
         description:
           - Components to remove that still run after you have turned their option off. Each run names them in a warning.

@@ -31,6 +31,8 @@ __control_plane_description:
     plainkube_firewall: "{{ plainkube_firewall | bool }}"
     plainkube_hardening: "{{ plainkube_hardening | bool }}"
     plainkube_ingress: "{{ plainkube_ingress }}"
+    plainkube_iscsi_clients: "{{ plainkube_iscsi_clients | bool }}"
+    plainkube_kube_proxy: "{{ plainkube_kube_proxy | bool }}"
     plainkube_metrics: "{{ plainkube_metrics | bool }}"
     plainkube_monitoring: "{{ plainkube_monitoring | bool }}"
     plainkube_network: "{{ plainkube_network }}"
