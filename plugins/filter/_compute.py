@@ -46,6 +46,7 @@ FUNCTIONS = {
     "api_check": "plugin_utils._text.haproxy_text.api_check",
     "awx_ids": "plugin_utils._inputs.awx_objects.with_ids",
     "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
+    "containerd_drop_ins": "plugin_utils._text.containerd_text.drop_ins",
     "etcd_newcomers": "module_utils._etcd.members.newcomers",
     "etcd_replacement_refusal": "module_utils._etcd.members.replacement_refusal",
     "finding_lines": "module_utils._audit.finding_lines.finding_lines",

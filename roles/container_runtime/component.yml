@@ -14,13 +14,17 @@ containerd:
     - {name: pause, version: "{{ cluster_versions.pause }}"}
   # The images of all components. A separate task imports them when containerd runs.
   archives: "{{ container_runtime_images }}"
-  files: "{{ __container_runtime_files + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files(container_runtime_registries)) }}"
+  files: >-
+    {{ __container_runtime_files + (container_runtime_drop_ins | plainkube.cluster._compute('containerd_drop_ins'))
+       + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files(container_runtime_registries)) }}
   pruned:
     - {path: /etc/containerd/certs.d}
+    - {path: /etc/containerd/conf.d}
   units:
     - name: containerd.service
       trial: [config, dump]
       ready: [container-runtime]
+      also_reads: [/etc/containerd/conf.d]
       # It reads the settings of a registry for each pull.
       ignores: [/etc/containerd/certs.d/*, /etc/crictl.yaml]
   checks:

@@ -8,6 +8,8 @@ from pathlib import Path
 
 HEADER = "Managed by plainkube.cluster"
 HEADER_BYTES = 2000
+# Installers of runtimes write this file again without its comments. It stays ours while it names the other one of ours.
+REWRITTEN = {"/etc/containerd/config.toml": "/etc/containerd/container.json"}
 
 
 def text_of(path: str) -> str:
@@ -23,11 +25,16 @@ def has_header(content: bytes) -> bool:
     return HEADER.encode() in content[:HEADER_BYTES]
 
 
+def is_rewritten(path: str) -> bool:
+    """Return whether a file is ours although another program may have dropped its header."""
+    return path in REWRITTEN and REWRITTEN[path] in text_of(path) and is_ours(Path(REWRITTEN[path]))
+
+
 def is_ours(path: Path) -> bool:
     """Return whether a file has this collection's header. False for folders and unreadable files."""
     try:
         with path.open("rb") as stream:
-            return has_header(stream.read(HEADER_BYTES))
+            return has_header(stream.read(HEADER_BYTES)) or is_rewritten(str(path))
     except OSError:
         return False
 

@@ -22,7 +22,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io i
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header, text_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import (
+    has_header,
+    is_rewritten,
+    text_of,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, sysctls
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, Found, Wanted
 
@@ -106,7 +110,7 @@ def inspect(wanted: Wanted) -> Found:
         gid=status.st_gid,
         content=content,
         names=names,
-        managed=has_header(content),
+        managed=has_header(content) or is_rewritten(str(path)),
         ineffective=tuple(sysctls.ineffective(sysctls.parse(text_of(str(path)))))
         if str(path) == sysctls.OUR_FILE
         else (),

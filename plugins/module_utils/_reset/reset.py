@@ -67,6 +67,7 @@ LINK_PLACES = ("/usr/local/bin", "/opt/cni/bin")
 PRUNED = (
     "/etc/containerd/certs.d/*",
     "/etc/containerd/certs.d",
+    "/etc/containerd/conf.d",
     "/etc/containerd",
     "/etc/cni/net.d",
     "/etc/cni",

@@ -9,4 +9,5 @@ container_runtime_restrict_oom_score: false
 container_runtime_raw_packets: false
 container_runtime_open_files: 1048576
 container_runtime_extra_config: ""
+container_runtime_drop_ins: {}
 container_runtime_oom_score_adjust: -999

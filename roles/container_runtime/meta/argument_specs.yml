@@ -82,6 +82,13 @@ argument_specs:
         description: TOML to add at the end of the configuration. If it is set, C(--diff) does not show the file.
         default: ""
         no_log: true
+      container_runtime_drop_ins:
+        type: dict
+        description:
+          - Files for C(/etc/containerd/conf.d), as a mapping of names to TOML, for example with further runtimes. See C(docs/runtimes.md).
+          - C(--diff) does not show them. Files that other software has put there stay.
+        default: {}
+        no_log: true
       container_runtime_oom_score_adjust:
         type: int
         description:

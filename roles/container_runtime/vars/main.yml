@@ -6,6 +6,7 @@ __container_runtime_files:
   # The folder protects config.toml, which may contain secrets. Another mode of the file itself would restart containerd.
   - {path: /etc/containerd, state: directory, mode: "0700"}
   - {path: /etc/containerd/certs.d, state: directory, mode: "0755"}
+  - {path: /etc/containerd/conf.d, state: directory, mode: "0755"}
   - template: etc/containerd/config.toml.j2
     mode: "0644"
     # The run that moves a password from the first of these to the second must not show it either.
