@@ -136,12 +136,14 @@ artifacts:
       packages: {crictl: sigs.k8s.io/cri-tools/cmd/crictl}
       variables: {sigs.k8s.io/cri-tools/pkg/version.Version: "v{version}"}
 
-  # A pod network. Its publisher provides no checksums, so it is built from source, which Go's checksum database verifies.
+  # A pod network. Its release has no file of checksums, so they come from the description of the release.
   - names: [flannel]
     versions: ["0.28.9"]
     on_demand: true
     kind: archive
     file: flannel-v{version}-linux-{arch}.tar.gz
+    url: https://github.com/flannel-io/flannel/releases/download/v{version}/flannel-v{version}-linux-{arch}.tar.gz
+    published: https://api.github.com/repos/flannel-io/flannel/releases/tags/v{version}
     members: [flanneld]
     links: /usr/local/bin
     build:

@@ -95,13 +95,12 @@ def test_without_go_make_cluster_fills_its_mirror_by_downloading(publishers, run
 def test_the_guide_fills_and_pins_a_mirror_that_hosts_accept(publishers, run, tmp_path):
     mirror = Mirror(tmp_path / "disk: 1")
     tool, options = (sys.executable, "tools/artifacts"), ("--mirror", mirror.folder, "--arch=amd64", "--arch=arm64")
-    last = run(*tool, "fill", "--all", *options).splitlines()[-1]
-    assert last.startswith("Left out for arm64: flannel") and "or newer is not installed" in last
+    assert "Left out" not in run(*tool, "fill", "--all", *options)
     run(*tool, "verify", *options)
     pins = yaml.safe_load(run(*tool, "pin", *options))["plainkube_artifact_checksums"]
     catalogue = with_checksums(publishers.catalogue, pins)
     for artifact in select(catalogue, [], architectures=["amd64", "arm64"], everything=True):
-        if artifact.name in ("flannel", "versitygw", "rest-server"):
+        if artifact.name in ("versitygw", "rest-server"):
             assert not mirror.checksum(artifact)
             continue
         assert_downloaded(mirror, artifact)

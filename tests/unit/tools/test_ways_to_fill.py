@@ -14,7 +14,7 @@ from mirror import command, fill, publishers
 
 ENTRIES = entries(load())
 FOR_TESTS = {"versitygw", "rest-server"}
-ONLY_BUILT = {"flannel", *FOR_TESTS}
+ONLY_BUILT = set(FOR_TESTS)
 ONLY_DOWNLOADED = {"nginx-ingress"}
 
 

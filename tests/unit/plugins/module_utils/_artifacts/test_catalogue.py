@@ -31,7 +31,7 @@ EVERYTHING = [
 
 
 # Upstream publishes no checksums for these. The last two are only used by tests.
-BUILT_ONLY = {"flannel", "rest-server", "versitygw"}
+BUILT_ONLY = {"rest-server", "versitygw"}
 
 
 # Not available as a Go module.
