@@ -57,6 +57,13 @@ rollback:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/plainkube
 
+exemptions:
+  purpose: keeps needrestart and NetworkManager away from the cluster's services and interfaces
+  hosts: and_edge
+  files:
+    - {template: etc/needrestart/conf.d/plainkube.conf.j2, mode: "0644", when: "{{ 'needrestart' in __host_habits }}"}
+    - {template: etc/NetworkManager/conf.d/plainkube.conf.j2, mode: "0644", when: "{{ 'network_manager' in __host_habits and 'nodes' in cluster_kinds }}"}
+
 certificate-metrics:
   purpose: metrics about when certificates expire
   hosts: and_edge

@@ -28,6 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io im
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
     firewall,
+    habits_io,
     identity,
     packages_io,
     routes_io,
@@ -312,6 +313,7 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "name_servers": facts["name_servers"],
         "_interface": facts["link"].get("name", ""),
         "_ssh_ports": sshd_io.ports(),
+        "_habits": habits_io.habits(),
         "_components": {
             **optional_io.find(order["traces"]),
             **(components_in_api(order["found_at"]) if facts["cluster_nodes"] else {}),

@@ -54,6 +54,8 @@ HEADER_PLACES = (
     "/etc/keepalived",
     "/etc/kubernetes",
     "/etc/modules-load.d",
+    "/etc/needrestart/conf.d",
+    "/etc/NetworkManager/conf.d",
     "/etc/plainkube",
     "/etc/security/limits.d",
     "/etc/sysctl.d",

@@ -19,3 +19,5 @@ __host_users_missing: "{{ __host_users | map(attribute='name') | difference(__cl
 __host_lacks_something: "{{ __host_lacks_packages or __host_users_missing | length > 0 }}"
 
 __host_key_generation: "{{ lookup('plainkube.cluster._keys', 'number') }}"
+
+__host_habits: "{{ __cluster_inspected['_habits'] | default([]) }}"
