@@ -9,6 +9,7 @@
 #   creates    empty files, if they are missing        drops      words to take out of a file
 #   expects    words that a file must have afterwards  reports    packages that only their owner may remove
 #   unless     leaves the control out, by a key of `conditions` in exceptions.yml
+#   only       debian: it needs the packages or files of Debian and Ubuntu
 #
 # A sysctl under conf.default also applies to each interface.
 # A value can differ by release, as {12: a, 13: b}. {name} stands for the input host_hardening_<name>.
@@ -38,6 +39,7 @@ kernel:
   core-dumps:
     does: Crashes leave no core dumps, which can contain keys.
     rules: [sysctl_fs_suid_dumpable, disable_users_coredumps, coredump_disable_*]
+    unless: apport
     sysctls: {fs.suid_dumpable: 0}
     settings:
       /etc/systemd/coredump.conf.d/plainkube-hardening.conf: {Storage: none, ProcessSizeMax: 0}
@@ -46,6 +48,7 @@ kernel:
   apparmor:
     does: AppArmor is installed, so that containerd confines containers from its next start on.
     rules: [package_apparmor*, all_apparmor_profiles_*]
+    only: debian
     packages: [apparmor, apparmor-utils]
 
 network:
@@ -80,6 +83,7 @@ network:
   martians:
     does: Packets with impossible addresses are logged.
     rules: [sysctl_net_ipv4_conf_*_log_martians]
+    unless: ufw
     sysctls: {net.ipv4.conf.all.log_martians: 1, net.ipv4.conf.default.log_martians: 1}
   router-advertisements:
     does: IPv6 router advertisements are ignored.
@@ -123,6 +127,7 @@ ssh:
   ssh-algorithms:
     does: SSH uses neither SHA-1 nor short MACs.
     rules: [sshd_use_strong_*]
+    only: debian
     settings:
       /etc/ssh/sshd_config:
         Ciphers: chacha20-poly1305@openssh.com,aes256-gcm@openssh.com,aes128-gcm@openssh.com,aes256-ctr,aes192-ctr,aes128-ctr
@@ -135,6 +140,7 @@ privileges:
   sudo:
     does: sudo uses a terminal of its own, asks again after 15 minutes, and logs to `/var/log/sudo.log`.
     rules: [sudo_*, package_sudo_installed]
+    unless: sudo_rs
     packages: [sudo, logrotate]
     lines:
       /etc/sudoers.d/plainkube-hardening: [Defaults use_pty, Defaults timestamp_timeout=15, Defaults logfile=/var/log/sudo.log]
@@ -150,6 +156,7 @@ accounts:
   failed-logins:
     does: After 4 wrong passwords, an account's password is refused for 15 minutes. root and SSH keys still work.
     rules: [accounts_passwords_pam_faillock_*]
+    only: debian
     settings:
       /etc/security/faillock.conf: {deny: 4, unlock_time: 900}
     lines:
@@ -175,10 +182,12 @@ accounts:
   empty-passwords:
     does: Empty passwords are refused.
     rules: [no_empty_passwords_unix]
+    only: debian
     drops: {/etc/pam.d/common-auth: nullok}
   password-quality:
     does: New passwords need 14 characters of all four kinds.
     rules: [package_pam_pwquality_installed, "accounts_password_pam_?credit", accounts_password_pam_di*, accounts_password_pam_enf*, accounts_password_pam_m*]
+    only: debian
     packages: [libpam-pwquality, cracklib-runtime]
     settings:
       /etc/security/pwquality.conf:
@@ -188,6 +197,7 @@ accounts:
   password-history:
     does: The last 24 passwords cannot be used again.
     rules: [accounts_password_pam_pwhistory_*, accounts_password_pam_unix_authtok]
+    only: debian
     lines:
       /usr/share/pam-configs/plainkube-pwhistory:
         - "Name: Refuse former passwords"
@@ -202,17 +212,20 @@ accounts:
   password-expiry:
     does: The passwords of new accounts expire after a year, and cannot be renewed 45 days later. SSH keys still work.
     rules: [accounts_maximum_age_login_defs, accounts_password_warn_age_login_defs, account_disable_post_pw_expiration]
+    only: debian
     settings:
       /etc/login.defs: {PASS_MAX_DAYS: 365, PASS_WARN_AGE: 7}
       /etc/default/useradd: {INACTIVE: 45}
   password-hashes:
     does: New passwords are hashed with yescrypt.
     rules: [set_password_hashing_algorithm_*]
+    only: debian
     settings:
       /etc/login.defs: {ENCRYPT_METHOD: YESCRYPT}
   umask:
     does: What people create is not readable for everybody.
     rules: [accounts_umask_*]
+    only: debian
     settings:
       /etc/login.defs: {UMASK: "027"}
     lines:
@@ -256,6 +269,7 @@ files:
   file-integrity:
     does: Each day, AIDE logs which programs and configuration files have changed, in `journalctl -u plainkube-aide`.
     rules: [package_aide_installed]
+    only: debian
     packages: [aide]
     lines:
       /etc/aide/plainkube.conf:
@@ -306,15 +320,18 @@ software:
   time-service:
     does: systemd-timesyncd keeps the clock right.
     rules: [package_timesyncd_installed, service_timesyncd_enabled, ntp_single_service_active]
+    only: debian
     unless: other_time_service
     packages: [systemd-timesyncd]
   plain-text-clients:
     does: Clients that send passwords in plain text are not installed.
     rules: [package_*telnet_removed, package_*ftp_removed, package_nis_removed, package_rsh_removed, package_talk_removed]
+    only: debian
     removes: [telnet, inetutils-telnet, ftp, tnftp, rsh-client, talk]
   unneeded-software:
     does: The run names servers and tools that the benchmark does not allow. It does not remove them, because something may depend on them.
     rules: [package_*_removed, service_*_disabled]
+    only: debian
     reports: [
       apache2, autofs, avahi-daemon, bind9, bluez, cups, dnsmasq, dovecot-core, inetutils-telnetd, isc-dhcp-server, kea, ldap-utils, nfs-kernel-server,
       nginx, nis, prelink, rpcbind, rsync, samba, slapd, snmpd, squid, telnetd, tftpd-hpa, vsftpd, xinetd, ypserv]

@@ -65,3 +65,9 @@ conditions:
   advertised_routes: {for: site, reason: This host gets its IPv6 routes from router advertisements.}
   other_time_service: {for: site, reason: This host has another time service.}
   no_ssh_groups: {for: site, reason: "Who may log in over SSH: host_hardening_ssh_groups is empty."}
+  apport: {for: site, reason: "apport turns core dumps on at each boot, until you disable apport.service."}
+  sudo_rs: {for: site, reason: sudo-rs has no log file of its own. It logs to the journal.}
+  ufw: {for: site, reason: "ufw decides whether packets with impossible addresses are logged, in /etc/ufw/sysctl.conf."}
+  other_family:
+    for: site
+    reason: "In the RHEL family: passwords, the umask, the algorithms of SSH, SELinux, file integrity, the time service and unneeded packages."

@@ -8,8 +8,11 @@
 #   validate   a command that checks the new file      unit      reads the file, and is reloaded or restarted if it runs
 #   then       a command that has to run afterwards    writes    the files that this command changes
 #   adds_up    keys that are also commented out in included files, because all their lines count
+#   rhel_unit  the name of the unit in the RHEL family
 
-/etc/ssh/sshd_config: {separator: " ", block: top, until: match, adds_up: [AllowGroups], validate: /usr/sbin/sshd -t -f %s, unit: ssh.service, reload: true}
+/etc/ssh/sshd_config:
+  {separator: " ", block: top, until: match, adds_up: [AllowGroups], validate: /usr/sbin/sshd -t -f %s, reload: true,
+   unit: ssh.service, rhel_unit: sshd.service}
 /etc/sudoers.d/plainkube-hardening: {mode: "0440", validate: /usr/sbin/visudo --check --quiet --file %s}
 /etc/logrotate.d/plainkube-sudo: {}
 

@@ -65,7 +65,7 @@ class HardeningSwitch(GuardedSwitch):
         """Return the unit that has to read a file again. Those of the distribution are neither started nor enabled."""
         if "unit" not in form:
             return None
-        name = form["unit"]
+        name = form.get(f"{self.survey.family}_unit", form["unit"])
         item = {"name": name, "state": "started", "enabled": True, "reload": form.get("reload", False), "inputs": []}
         if edits.is_ours(name):
             return None if path in self.going else item

@@ -28,6 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
     files,
     files_io,
     guard,
+    habits_io,
     packages_io,
     sshd_io,
     undo,
@@ -52,19 +53,24 @@ class Survey:
 
     def __init__(self, order: Order) -> None:
         """Read the host. Raises HardeningError."""
-        release = _release()
+        self.family, release, self.has_benchmark = _system()
         held = {*order["conditions"], *_conditions()}
         self.left_out = {
             name: control["unless"] for name, control in order["controls"].items() if control.get("unless") in held
         }
+        if self.family != "debian":
+            of_debian = (name for name, control in order["controls"].items() if control.get("only") == "debian")
+            self.left_out.update(dict.fromkeys(of_debian, "other_family"))
         self.controls = {name: control for name, control in order["controls"].items() if name not in self.left_out}
         self.needs = needs = needs_of(self.controls, release, order["inputs"])
-        installed = packages_io.installed("debian", [*needs.of("removes"), *needs.of("reports")])
-        self.to_install = missing_packages("debian", [*needs.of("packages")])
+        installed = packages_io.installed(self.family, [*needs.of("removes"), *needs.of("reports")])
+        self.to_install = missing_packages(self.family, [*needs.of("packages")])
         self.to_remove = [name for name in needs.of("removes") if name in installed]
         self.unwanted = [name for name in needs.of("reports") if name in installed]
         self.included = list(_included_by_sshd(needs, order["files"][sshd_io.CONFIGURATION]))
-        self.items = [*_items(needs, order["files"]), *self.included, *_key_logins("password-expiry" in self.controls)]
+        self.items = [*_items(needs, order["files"]), *self.included]
+        if self.family == "debian":
+            self.items += _key_logins("password-expiry" in self.controls)
         changes = files_io.plan_changes(self.items, check_mode=True)
         self.files = [change for change in changes if change.reasons or change.leftover]
         self.lacking = lacking(needs)
@@ -115,6 +121,7 @@ def survey(order: Order, with_diff: bool) -> dict[str, Any]:
         "diff": [files.diff(change.wanted, change.found) for change in found.files if with_diff],
         "findings": list(found.findings()),
         "left_out": found.left_out,
+        "has_benchmark": found.has_benchmark,
         "packages": found.to_install,
         "needs_switch": bool(found.files or found.lacking or found.stopped or found.unfinished),
         "too_open": list(found.modes),
@@ -136,17 +143,23 @@ def _refuse_lockout(found: Survey) -> None:
         )
 
 
-def _release() -> str:
+def _system() -> tuple[str, str, bool]:
+    """Return the family, the release of Debian whose values fit the host, and whether the host is that release."""
     system = facts.os_release(text_of("/etc/os-release"))
-    if system.get("ID") != "debian" or system.get("VERSION_ID") not in RELEASES:
+    family = facts.family(system)
+    if family not in packages_io.FAMILIES:
         raise HardeningError(
-            f"The controls are for Debian {' and '.join(RELEASES)}, but this host has "
+            "The controls are for Debian, Ubuntu and the RHEL family, but this host has "
             f"{system.get('PRETTY_NAME', 'another system')}. Nothing was changed. Harden it in another way."
         )
-    return system["VERSION_ID"]
+    if system.get("ID") == "debian" and system.get("VERSION_ID") in RELEASES:
+        return family, system["VERSION_ID"], True
+    # Only the algorithms of SSH differ.
+    return family, "13" if "mlkem768" in sshd_io.effective().get("kexalgorithms", "") else "12", False
 
 
 def _conditions() -> Iterator[str]:
+    yield from habits_io.habits()
     if packages_io.installed("debian", OTHER_TIME_SERVICES):
         yield "other_time_service"
     if any(int(line.split()[8], 16) & ADVERTISED for line in text_of("/proc/net/ipv6_route").splitlines()):

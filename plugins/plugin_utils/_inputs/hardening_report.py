@@ -23,7 +23,11 @@ def report(results: Mapping[str, Mapping[str, Any]]) -> list[str]:
             hosts_of.setdefault(entry, []).append(host)
     counts = sorted({len(result["controls"]) for result in results.values()})
     applied = number_of(counts[-1], "control") if len(counts) == 1 else f"{counts[0]} to {counts[-1]} controls"
-    lines = [f"{applied} of CIS server level 1 on {number_of(len(results), 'host')}: docs/hardening-controls.md"]
+    others = ", ".join(host for host, result in sorted(results.items()) if not result["has_benchmark"])
+    source = "" if others else " of CIS server level 1"
+    lines = [f"{applied}{source} on {number_of(len(results), 'host')}: docs/hardening-controls.md"]
+    if others:
+        lines += paragraph(f"The controls follow the CIS benchmark for Debian, which does not cover {others}.")
     for title in (*(f"Exceptions: {sake}" for sake in SAKES.values()), TURNED_OFF, FINDINGS):
         own = [
             text + ("" if len(hosts) == len(results) else f" ({', '.join(hosts)})")
@@ -37,7 +41,7 @@ def report(results: Mapping[str, Mapping[str, Any]]) -> list[str]:
 def _entries(result: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the heading and the text of everything that a host does not meet."""
     data = shipped("exceptions")
-    conditions: Sequence[Any] = [data["conditions"][name] for name in result["left_out"].values()]
+    conditions: Sequence[Any] = [data["conditions"][name] for name in dict.fromkeys(result["left_out"].values())]
     for exception in (*data["exceptions"], *conditions):
         yield f"Exceptions: {SAKES[exception['for']]}", exception["reason"]
     if off := [

@@ -13,6 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._hardening impor
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.survey_io import COMPONENT, survey
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import FAMILIES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
@@ -59,7 +60,7 @@ def run(
         "warnings": [] if has_work and look else [f"{host}: {text}" for text in found["findings"]],
         "units": units,
         "controls": [name for name in order["controls"] if name not in found["left_out"]],
-        **{key: found[key] for key in ("changes", "diff", "findings", "left_out")},
+        **{key: found[key] for key in ("changes", "diff", "findings", "left_out", "has_benchmark")},
     }
 
 
@@ -87,7 +88,7 @@ def _change(task: Task, order: dict[str, Any], found: dict[str, Any], seconds: i
     # Packages can change how logins work too, so they belong into the turn.
     with growing_turn(C.DEFAULT_LOCAL_TMP, COMPONENT, task.id, host, most):
         steps: list[partial[Any]] = [
-            partial(install, [{"Debian": found["packages"]}], False),
+            partial(install, [dict.fromkeys(FAMILIES.values(), found["packages"])], False),
             partial(hardening_io.switch, order, run, seconds),
         ]
         units: list[Any] = task.claimed_call(*steps)[-1]
