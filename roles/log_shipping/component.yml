@@ -25,6 +25,7 @@ log-shipping:
       content: "{{ log_shipping_certificate_key and lookup('plainkube.cluster._pem', log_shipping_certificate_key) }}\n"
       mode: "0600"
       secret: true
+    - {template: etc/plainkube/log-shipping/apparmor.j2, mode: "0644"}
     - {template: etc/plainkube/log-shipping/rsyslog.conf.j2, mode: "0644"}
     - {template: etc/systemd/system/plainkube-log-shipping.service.j2, mode: "0600"}
     - {path: /usr/local/lib/plainkube/log-reader, entry_point: roles/log_shipping/files/log_reader.py}
