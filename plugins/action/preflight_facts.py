@@ -27,6 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io im
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, host_states, removal
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import oldest_packages
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
@@ -123,7 +124,8 @@ class ActionModule(BaseAction):
         arguments = validated(old_names.with_old_host(self._task.args), ARGUMENTS)
         arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}
         items = self._described(arguments["artifacts"], task_vars)
-        order = {**arguments, "artifacts": items, **from_records()}
+        renderer = Renderer(self._templar, task_vars)
+        order = {**arguments, "artifacts": items, "oldest": oldest_packages(renderer), **from_records()}
         sent = time.time()
         found, claim = self.call(task_vars, partial(inspect, order, self._task.check_mode), partial(latest))
         clock = clock_offset(sent, found["began"], found["ended"], time.time())
@@ -137,7 +139,7 @@ class ActionModule(BaseAction):
         known = {**found["inspected"], "installed_artifacts": installed}
         # Outside of a role, nothing is known about the options.
         if "cluster_kinds" in task_vars:
-            known["_states"] = host_states.of_optional(Renderer(self._templar, task_vars), known["_components"])
+            known["_states"] = host_states.of_optional(renderer, known["_components"])
         return {
             "changed": False,
             "facts": {**found["facts"], "asked": arguments["host"], "clock": clock},

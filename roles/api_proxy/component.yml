@@ -2,6 +2,7 @@
 api-proxy:
   purpose: forwards API requests of this host to a ready API server
   hosts: nodes
+  oldest: {haproxy: "2.4"}
   verify: [api-proxy, kube-api]
   ports:
     - {port: "{api}", program: haproxy, purpose: local endpoint of the API}

@@ -9,6 +9,7 @@ edge-certificates:
 edge:
   purpose: balances client connections between healthy backends
   hosts: edge
+  oldest: {haproxy: "2.4"}
   verify: [edge-proxy]
   packages: "{{ edge_packages }}"
   ports:
@@ -83,6 +84,7 @@ edge-backends:
 keepalived:
   purpose: moves the shared address to a healthy edge host
   hosts: edge
+  oldest: {keepalived: "2.1"}
   when: "{{ __edge_has_address }}"
   option: "`plainkube_edge_address`"
   when_off: remove

@@ -2,6 +2,7 @@
 metrics-proxy:
   purpose: serves the metrics of this host and its pods to the collector
   hosts: and_edge
+  oldest: {haproxy: "2.4"}
   when: "{{ plainkube_metrics | bool }}"
   option: "`plainkube_metrics`"
   when_off: remove

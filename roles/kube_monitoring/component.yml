@@ -2,6 +2,7 @@
 prometheus:
   purpose: collects metrics, and evaluates the alerting rules
   hosts: monitoring
+  oldest: {prometheus: "2.42", golang-github-prometheus: "2.42"}
   when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove
@@ -46,6 +47,7 @@ prometheus:
 alertmanager:
   purpose: sends alerts to their receivers
   hosts: monitoring
+  oldest: {prometheus-alertmanager: "0.22", golang-github-prometheus-alertmanager: "0.22"}
   when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove

@@ -38,6 +38,7 @@ pod-routes:
 kube-proxy:
   purpose: "forwards Services to their endpoints, with nftables rules"
   hosts: nodes
+  oldest: {nftables: "1.0.1"}
   when: "{{ plainkube_kube_proxy | bool }}"
   option: "`plainkube_kube_proxy`"
   when_off: remove

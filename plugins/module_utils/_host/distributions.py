@@ -8,6 +8,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import REMEDY
+
 FAMILIES = ("debian", "rhel")
 # The beginning of PRETTY_NAME in /etc/os-release. The tests run on these: tests/lab/plainkube_lab/model.py.
 TESTED = re.compile(r"Debian GNU/Linux (12|13)\b")
@@ -30,7 +32,7 @@ def untested(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         remedy = f"Use {TESTED_IN_WORDS}, or try it in a test cluster before you depend on it."
         if facts["family"] == "rhel":
             problem = f"{facts['distribution']} is accepted, but this collection has never run on the RHEL family"
-            yield problem, f"{remedy} Backups to a repository need restic, which is only in EPEL: enable that first."
+            yield problem, f"{remedy} restic and the programs for monitoring are only in EPEL: enable that first."
         else:
             yield f"{facts['distribution']} is accepted, but not tested", remedy
 
@@ -43,3 +45,8 @@ def selinux(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             "set SELINUX=permissive in /etc/selinux/config."
         )
         yield "SELinux is enforcing, but this collection has never run with it and sets no labels", remedy
+
+
+def old_packages(facts: Mapping[str, Any], installed: bool) -> Iterator[tuple[str, str]]:
+    """Yield the packages that are too old: those that the host has, or those that it would get."""
+    yield from ((old["problem"], REMEDY) for old in facts.get("_old_packages", ()) if old["is_installed"] == installed)

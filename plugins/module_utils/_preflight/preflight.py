@@ -83,6 +83,7 @@ def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:
         resources.namesakes,
         resources.foreign_files,
         resources.sysctls,
+        partial(distributions.old_packages, installed=True),
         routes.unreadable,
         partial(routes.overlaps, cluster_addresses=addresses),
         partial(routes.missing_service_route, version=4),
@@ -432,6 +433,7 @@ SHARED_FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _missing_members,
     _too_long_packets,
     routes.shared_addresses,
+    partial(distributions.old_packages, installed=False),
 )
 
 

@@ -37,6 +37,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import listeners
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import too_old
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.system_io import (
     control_groups,
     kernel_module_states,
@@ -288,6 +289,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "_address_obstacles": neighbours_io.obstacles(link[0] if link else "", host["_routers"], host["_nodes"]),
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
+    facts["_old_packages"] = too_old(order["packages"], order.get("oldest", {}))
     known = _for_later_roles(facts, order)
     # The action plugin compares them with the catalogue.
     artifacts = installed_io.inspect(ROOT, order["artifacts"])

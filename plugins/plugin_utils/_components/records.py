@@ -20,6 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     with_inputs,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, purposes
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import numbers
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
@@ -96,6 +97,12 @@ def packages(task: Renderer, component: str | None) -> list[dict[str, list[str]]
         role = role_of(component)
         return [role.renderer(task).template(role.records[component].get("packages", {}))]
     return [known.template(record["packages"]) for record, known in of_host(task, "packages")]
+
+
+def oldest_packages(task: Renderer) -> dict[str, str]:
+    """Return the oldest version of each package with which all components of a host work."""
+    pairs = [pair for record, _known in of_host(task, "oldest") for pair in record["oldest"].items()]
+    return dict(sorted(pairs, key=lambda pair: numbers(pair[1])))
 
 
 def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str]:

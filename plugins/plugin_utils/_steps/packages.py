@@ -13,9 +13,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.ahead_io import install_packages
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import REMEDY, too_old
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import fetched_by_host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import oldest_packages
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
@@ -30,7 +33,11 @@ def run(
             items = fetched_by_host(task.action, task.variables, list(artifacts), ARCHITECTURES[machine])
             installing = partial(install_packages, packages, items, ARCHITECTURES[machine])
     facts_cache.forget(task.host)
-    [names] = task.call(installing)
+    # If the host's package lists were empty, preflight could not tell which versions it would get.
+    oldest = oldest_packages(Renderer(task.templar, task.variables))
+    names, old = task.call(installing, partial(too_old, packages, oldest))
+    if problems := [one["problem"] for one in old if one["name"] in names]:
+        raise PlainkubeError(f"A package is too old: {'; '.join(problems)}. {REMEDY}")
     answer = {"changed": bool(names), "changes": [{"what": f"package {name}", "reasons": ["new"]} for name in names]}
     if names and task.diff:
         after = "".join(f"{name}\n" for name in names)
