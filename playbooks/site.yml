@@ -22,6 +22,18 @@
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
 
+- name: Try the network to new hosts
+  hosts: _plainkube_hosts
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless a host is new
+      ansible.builtin.meta: end_play
+      when: not (cluster_preflight['_new_hosts'] and preflight_try_network | bool)
+    - name: Try the network to new hosts
+      ansible.builtin.import_role: {name: plainkube.cluster.preflight, tasks_from: _network, rolespec_validate: false, public: true}
+
 - name: Create the CAs and shared secrets
   hosts: _plainkube_control_plane:_plainkube_etcd
   gather_facts: false

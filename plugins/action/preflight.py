@@ -102,6 +102,7 @@ class ActionModule(BaseAction):
             # Plays skip the roles of optional components that have nothing to install or remove.
             "_roles": site_roles.running(hosts_by_component(components, WANTED, LEAVING)),
             "_turned_off": list(hosts_by_component(components, LEAVING)),
+            "_new_hosts": [host for host in hosts if said[host].get("inspected", {}).get("_is_new")],
         }
         return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, **internal}
 

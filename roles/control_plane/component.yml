@@ -7,6 +7,7 @@ kube-apiserver:
   ports:
     - port: "{api}"
       from: [nodes, pods, controller, clients, edge, monitoring]
+      tried_from: [nodes]
       purpose: the API
       tls: {certificate: /etc/kubernetes/pki/apiserver.crt, address: "{{ control_plane_address }}"}
     - {port: "{api}", program: haproxy, from: [clients, controller], address: "{api}", only: api_address, purpose: the API at its shared address}

@@ -56,11 +56,13 @@ etcd:
     - name: client
       port: &client 2379
       from: [control_plane, etcd]
+      tried_from: [control_plane, etcd]
       purpose: API servers, health checks, backups
       tls: {certificate: /etc/etcd/pki/server.crt, address: "{{ etcd_address }}"}
     - name: peer
       port: 2380
       from: [etcd]
+      tried_from: [etcd]
       purpose: etcd peer traffic
       tls: {name: etcd peers, certificate: /etc/etcd/pki/peer.crt, address: "{{ etcd_address }}"}
     - {port: *client, purpose: etcdctl on this host}

@@ -9,7 +9,7 @@ kube-router:
   verify: "{{ ['kube-router'] + (['network-policy'] if cluster_facts.enforces_policies else []) }}"
   ports:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: kube_router, purpose: "pod traffic between nodes, with pod addresses"}
-    - {name: bgp, port: 179, from: [nodes, peers], only: kube_router, purpose: BGP}
+    - {name: bgp, port: 179, from: [nodes, peers], tried_from: [nodes], only: kube_router, purpose: BGP}
     - {protocol: ipip, program: "", from: [nodes], only: bgp_tunnel, purpose: pod traffic in IP-in-IP (IP protocol 4)}
     - {name: metrics, port: 20241, purpose: metrics of kube-router}
     - {name: health, port: 20244, purpose: health of kube-router}

@@ -7,7 +7,7 @@ node-routes:
   when_off: ignore
   verify: [node-routes]
   ports:
-    - {port: "{pods}", protocol: any, program: "", from: [nodes], purpose: "pod traffic between nodes, with pod addresses"}
+    - {port: "{pods}", protocol: any, program: "", from: [nodes], tried_from: [nodes], purpose: "pod traffic between nodes, with pod addresses"}
   rights: [objects/node-routes.yml.j2]
   certificates:
     - name: node-routes
@@ -46,9 +46,9 @@ flannel:
   when_off: ignore
   verify: [flanneld]
   ports:
-    - {port: "{pods}", protocol: any, program: "", from: [nodes], only: host_gw, purpose: "pod traffic between nodes, with pod addresses"}
-    - {name: vxlan, port: 8472, protocol: udp, program: "", from: [nodes], only: vxlan, purpose: pod traffic in VXLAN}
-    - {port: 51820, protocol: udp, program: "", from: [nodes], only: wireguard, purpose: pod traffic in WireGuard}
+    - {port: "{pods}", protocol: any, program: "", from: [nodes], tried_from: [nodes], only: host_gw, purpose: "pod traffic between nodes, with pod addresses"}
+    - {name: vxlan, port: 8472, protocol: udp, program: "", from: [nodes], tried_from: [nodes], only: vxlan, purpose: pod traffic in VXLAN}
+    - {port: 51820, protocol: udp, program: "", from: [nodes], tried_from: [nodes], only: wireguard, purpose: pod traffic in WireGuard}
     - {port: 51821, protocol: udp, program: "", from: [nodes], only: wireguard_ipv6, purpose: IPv6 pod traffic in WireGuard}
   rights: [objects/flanneld.yml.j2]
   artifacts:

@@ -6,6 +6,7 @@ kubelet:
   ports:
     - port: &api 10250
       from: [control_plane, nodes, pods, monitoring]
+      tried_from: [control_plane]
       address: 0.0.0.0
       purpose: "kubelet API: logs, exec, metrics"
       tls: {certificate: /etc/kubernetes/pki/kubelet.crt}

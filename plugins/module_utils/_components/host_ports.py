@@ -41,6 +41,7 @@ class Port:
     number, a range, a {name} that is filled in here, or empty for protocols without ports. program: the base name of
     the listening program, by default the component's name, empty for the kernel. only: a key of CONDITIONS. address:
     the address that the program binds, or a {name}; by default loopback for local ports and else the host's address.
+    tried_from: the groups of hosts without whose connections the cluster cannot work.
     """
 
     component: str
@@ -52,6 +53,7 @@ class Port:
     purpose: str
     only: str = ""
     address: str = ""
+    tried_from: tuple[str, ...] = ()
 
     @property
     def condition(self) -> str:
@@ -99,6 +101,7 @@ def all_ports() -> list[Port]:
             entry["purpose"],
             entry.get("only", ""),
             entry.get("address", ""),
+            tuple(entry.get("tried_from", ())),
         )
         for name, record in records().items()
         for entry in record.get("ports", ())

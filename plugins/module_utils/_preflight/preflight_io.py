@@ -48,13 +48,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.versions_i
     version_behind,
     versions,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import neighbours_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import neighbours_io, trial_io
 
 RESOLVE_SECONDS = 5.0
 # The typical size of a write to etcd's write-ahead log.
 FSYNC_BYTES = 2300
 FSYNC_WRITES = 200
 FSYNC_SECONDS = 3.0
+# Every host gets it first.
+UNDO_UNIT = "/etc/systemd/system/plainkube-undo.service"
 
 
 def nearest_existing(path: str) -> Path:
@@ -251,6 +253,8 @@ def components_in_api(paths: dict[str, str]) -> dict[str, dict[str, Any]]:
 def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     """Return the facts of this host. order: the task's arguments, and what the records say to look for."""
     began = time.time()
+    # That of a killed run still has the ports.
+    trial_io.finish()
     host = order["host"]
     data = etcd_data(host["etcd_data_dir"] if host["etcd"] else "")
     asked = host["resolv_conf"]
@@ -316,6 +320,7 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "_interface": facts["link"].get("name", ""),
         "_ssh_ports": sshd_io.ports(),
         "_habits": habits_io.habits(),
+        "_is_new": not (facts["kubernetes_version"] or facts["etcd_data"]["own_unit"] or is_ours(Path(UNDO_UNIT))),
         "_components": {
             **optional_io.find(order["traces"]),
             **(components_in_api(order["found_at"]) if facts["cluster_nodes"] else {}),

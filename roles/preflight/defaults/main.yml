@@ -32,6 +32,7 @@ preflight_resolv_conf: /etc/resolv.conf
 preflight_allow_cgroup_v1: false
 preflight_allow_swap: false
 preflight_allow_network_overlap: false
+preflight_try_network: true
 preflight_maximum_clock_offset_seconds: 2
 preflight_expect_time_service: true
 preflight_fsync_p99_warning_milliseconds: 10

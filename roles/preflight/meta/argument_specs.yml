@@ -81,6 +81,10 @@ argument_specs:
         description:
           - Accept swap on nodes, and let the kubelet start with it.
         default: false
+      preflight_try_network:
+        type: bool
+        description: Whether C(site.yml) tries the connections to a new host before it changes anything. Set it for all hosts.
+        default: true
       preflight_allow_network_overlap:
         type: bool
         description:

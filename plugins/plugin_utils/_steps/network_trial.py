@@ -1,0 +1,69 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Tries the network to new hosts: they listen, all hosts send, and they tell what has arrived."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import trial, trial_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+
+def _probes(task: Task) -> list[trial.Probe]:
+    """Return the probes of this run. A probe's number is its place in the list."""
+
+    def plan() -> list[list[str]]:
+        new, present = task.variables["cluster_preflight"]["_new_hosts"], task.variables["ansible_play_hosts"]
+        return list(map(list, trial.probes(task.variable("cluster_traffic"), set(new), set(present))))
+
+    return [trial.Probe(*fields) for fields in facts_cache.made_once("network trial", plan)]
+
+
+def _own(task: Task, side: str) -> list[Mapping[str, Any]]:
+    numbered = enumerate(_probes(task))
+    return [{**probe._asdict(), "number": number} for number, probe in numbered if getattr(probe, side) == task.host]
+
+
+def listen(task: Task, *, interface: str) -> Result:
+    """Wait for the probes to this host. settled: those that need not arrive."""
+    own = _own(task, "target")
+    return {"changed": False, "settled": task.call(partial(trial_io.listen, own, interface))[0] if own else []}
+
+
+def send(task: Task, *, interface: str) -> Result:
+    """Send the probes of this host."""
+    own = _own(task, "sender")
+    return {"changed": False, "settled": task.call(partial(trial_io.send, own, interface))[0] if own else []}
+
+
+def collect(task: Task, *, untried: list[int], habits: list[str]) -> Result:
+    """Stop waiting. Return the probes that have arrived or could not be tried, and the firewall of a new host."""
+    [arrived] = task.call(partial(trial_io.finish)) if _own(task, "target") else [[]]
+    if arrived is None:
+        raise PlainkubeError(
+            "The process that waited for the other hosts has ended early; nothing was changed. Run this again, or "
+            "set preflight_try_network: false."
+        )
+    is_new = task.host in task.variables["cluster_preflight"]["_new_hosts"]
+    firewall = next((name for name in trial.FIREWALLS if name in habits and is_new), "")
+    return {"changed": False, "settled": [*arrived, *untried], "firewall": firewall}
+
+
+def judge(task: Task, *, collected: Registered) -> Result:
+    """Fail with everything that has not arrived."""
+    results, cluster = task.registered(collected), task.variable("cluster_traffic")
+    settled = {number for result in results.values() for number in result["settled"]}
+    firewalls = {host: result["firewall"] for host, result in results.items()}
+    lost = [probe for number, probe in enumerate(_probes(task)) if number not in settled]
+    if faults := list(map(str, trial.faults(cluster, lost, firewalls))):
+        title = f"The network has {number_of(len(faults), 'obstacle')}; nothing was changed."
+        raise Faults(f"{title} To go on anyway, set preflight_try_network: false.", faults)
+    return {"changed": False, "warnings": list(map(str, trial.warnings(cluster, firewalls)))}
