@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER, is_rewritten
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory
@@ -153,7 +153,7 @@ def _our_files() -> tuple[list[str], list[str]]:
     for path in (path for place in reset.HEADER_PLACES for path in _files_at(place)):
         if reset.TEMPORARY.search(path):
             temporary.append(path)
-        elif _has_header(path):
+        elif _has_header(path) or is_rewritten(path):
             headed.append(path)
     return headed, temporary
 

@@ -146,12 +146,12 @@ def _untyped(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tuple
 
 def _wrong(value: Any, rule: Rule) -> tuple[str, str, str] | None:
     """Return the value, what is wrong with it and what to do, if it does not have the syntax."""
+    wanted = syntax(rule.syntax)
     try:
-        text = one_line(value, "the value")
+        text = value if wanted.has_lines and isinstance(value, str) else one_line(value, "the value")
     except Unwritable as error:
         problem, _stop, remedy = str(error).partition(". ")
         return "", problem, remedy
-    wanted = syntax(rule.syntax)
     if wanted.fits(text) or (rule.may_be_empty and not text):
         return None
     return shown(value), wanted.problem, wanted.remedy

@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable
 from typing import NamedTuple
 
+import tomllib
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import keepable
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
@@ -45,6 +46,7 @@ class Syntax(NamedTuple):
     fits: Callable[[str], object]
     problem: str
     remedy: str = "Correct it."
+    has_lines: bool = False
 
 
 def _like(pattern: str) -> Callable[[str], object]:
@@ -100,6 +102,14 @@ def _is_name_server(text: str) -> bool:
         or (_is_host_and_port(server) and names.is_address(server.rpartition(":")[0].strip("[]")))
         for server in servers
     )
+
+
+def _is_toml(text: str) -> bool:
+    try:
+        tomllib.loads(text)
+    except tomllib.TOMLDecodeError:
+        return False
+    return True
 
 
 SYNTAXES = {
@@ -195,6 +205,8 @@ SYNTAXES = {
         "is not a component that is kept after it was turned off",
         "docs/options.md lists them.",
     ),
+    "file_name": Syntax(_like(r"\w[\w.-]*"), "is not the name of a file", "Use letters, digits, - and _."),
+    "toml": Syntax(_is_toml, "is not TOML", "Write it as a block of text, after a |.", has_lines=True),
     "group_name": Syntax(_like(r"[\w][\w.@-]*"), "is not the name of a group"),
     "port_range": Syntax(_is_port_range, "is not a port or a range of ports", "Write it like 9100 or 7000-7010."),
     "listen_address": Syntax(
