@@ -49,7 +49,7 @@ KUBERNETES = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "ku
 # Run all cases, including those that differ only in timing or host. By default, only a few of each kind run.
 ALL = os.environ.get("FAULTS") == "all"
 # Timeout in seconds for a run of site.yml, long enough for a busy machine.
-RUN_AT_MOST = 1800
+RUN_AT_MOST = 3600
 # Base64 prefixes of PEM private keys.
 ENCODED_KEYS = [
     base64.b64encode(f"-----BEGIN {kind}PRIVATE KE".encode()).decode().rstrip("=")[:-1] for kind in ("", "EC ", "RSA ")

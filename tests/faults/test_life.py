@@ -21,10 +21,13 @@ from types import SimpleNamespace
 import pytest
 import sick
 from all_options import OFF, REMOVED, shows_demo
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.rotation_api import rewrite_secrets
 from certificates_past import expire_leaf_certificates, shorten_authorities
 from drift import cause_drift
-from etcd_faults import ETCDCTL, STORE_ACCESS, backup_store, hashes, names, put, restore
+from etcd_faults import ETCDCTL, STORE_ACCESS, backup_store, hashes, names, put, restore, save_snapshot
 from faults_lab import CHECKOUT, FOLDER, Lab, api_at, fetch_kubernetes, is_ready, restarted, wait_for
 from kubernetes.client import ApiException
 from plainkube_lab import podman
@@ -53,6 +56,8 @@ DRIFTING = {
     "edge": "edge-2",
     "monitoring": "watch-1",
 }
+# The inventory without control-3.
+REMAINING = {"plainkube_etcd_group": "remaining", "plainkube_control_plane_group": "remaining"}
 NO_APPLICATIONS = {"plainkube_applications": []}
 KUBECTL = "kubectl --kubeconfig=/etc/kubernetes/admin.conf"
 OBJECTS = (
@@ -167,6 +172,23 @@ def test_the_list_of_certificates_has_every_host(lab, tmp_path):
     lab.converge(extra={"certificate_list_report_json": str(report)}, playbook="playbooks/list_certificates.yml")
     places = [place for line in json.loads(report.read_text())["certificates"] for place in line["places"]]
     assert {place["host"] for place in places if "(metrics-proxy)" in place["place"]} == set(lab.nodes)
+
+
+def test_a_secret_that_has_outlived_its_namespace_is_named_with_a_cure_that_works(lab):
+    """Kubernetes 1.36 refuses to write it."""
+    core = api_at(lab, "control-1")
+    core.create_namespace({"metadata": {"name": "gone"}})
+    core.create_namespaced_secret("gone", {"metadata": {"name": "left", "finalizers": ["example.org/operator"]}})
+    core.delete_namespace("gone")
+    core.replace_namespace_finalize("gone", {"metadata": {"name": "gone"}, "spec": {"finalizers": []}})
+    wait_for("its end", lambda: not core.list_namespace(field_selector="metadata.name=gone").items, 30)
+    with connect(str(lab_folder("faults-options") / "state/admin.conf"), False) as api:
+        with pytest.raises(PlainkubeError, match=r"left.*Run kubectl create namespace gone"):
+            rewrite_secrets(api)
+        core.create_namespace({"metadata": {"name": "gone"}})
+        rewrite_secrets(api)
+    core.patch_namespaced_secret("left", "gone", {"metadata": {"finalizers": None}})
+    core.delete_namespace("gone")
 
 
 def test_kubernetes_is_upgraded_and_the_other_components_follow(lab):
@@ -369,7 +391,10 @@ def test_no_other_listener_answers_for_a_sick_pool(lab):
     pages_answer()
 
 
-def test_a_lost_control_plane_host_is_removed_and_a_new_one_joins(lab):
+def test_a_lost_control_plane_host_is_removed_and_the_next_run_passes(lab):
+    put(lab, "before-the-backup")
+    save_snapshot(lab, "control-1", lab_folder("faults-options"))
+    put(lab, "after-the-backup")
     with served(lab, "loss"):
         # Without its link, the host closes no connection.
         podman.podman("exec", lab.nodes["control-3"].container, "ip", "link", "set", "eth0", "down")
@@ -377,23 +402,34 @@ def test_a_lost_control_plane_host_is_removed_and_a_new_one_joins(lab):
         wait_for("control-3 to be NotReady", lambda: not is_ready(api_at(lab, "control-1"), "control-3"), 180)
         lost = {"host": "control-3", "confirm": "faults-options", "remove_node_lost": True}
         assert "etcd has 2 members now" in said(lab.converge(extra=lost, playbook="playbooks/remove_node.yml"))
+        said(lab.converge(extra=REMAINING))
+
+
+def test_an_older_backup_is_restored_without_that_host_or_a_restart_of_the_application(lab):
+    pod = keeper(lab)
+    run = restore(lab, etcd_restore_snapshot=str(lab_folder("faults-options") / "etcd.db"), **REMAINING)
+    assert "The backup has the Node control-3, which is not in the inventory" in said(run)
+    assert names(lab) & {"before-the-backup", "after-the-backup"} == {"before-the-backup"}
+    assert (keeper(lab), len(nodes(lab))) == (pod, 4)
+    pages_answer()
+    lab.ssh("control-1", f"{KUBECTL} apply -f -", (FOLDER / "manifests/slow.yml").read_text())
+    # Its pod needs a new volume.
+    lab.ssh("control-1", f"{KUBECTL} -n slow rollout status deployment/scratch --timeout=150s", timeout=180)
+    lab.ssh("control-1", f"{KUBECTL} delete namespace slow --wait=false")
+
+
+def test_the_edge_host_with_the_addresses_is_removed_and_new_hosts_join(lab):
+    assert holders(lab) == ["edge-1"] * 2
+    with served(lab, "replacement"):
+        leaving = {**REMAINING, "host": "edge-1", "confirm": "faults-options"}
+        said(lab.converge(extra=leaving, playbook="playbooks/remove_node.yml"))
+        assert holders(lab) == ["edge-2"] * 2
         lab.lab("create")
         said(lab.converge())
-    assert members(lab, "control-1") == dict.fromkeys(lab.members("etcd"), True)
+    assert (members(lab, "control-1"), len(hashes(lab))) == (dict.fromkeys(lab.members("etcd"), True), 1)
     assert is_ready(api_at(lab, "control-1"), "control-3")
     # The firewalls of the others accept the new host.
     lab.ssh("control-3", f"timeout 5 bash -c ': </dev/tcp/{lab.nodes['worker-1'].address}/10250'")
-
-
-def test_a_backup_is_restored_without_a_restart_of_the_application(lab):
-    pod = keeper(lab)
-    put(lab, "before-the-backup")
-    lab.converge(playbook="playbooks/backup_etcd.yml")
-    put(lab, "after-the-backup")
-    said(restore(lab, etcd_restore_snapshot="newest"))
-    assert names(lab) & {"before-the-backup", "after-the-backup"} == {"before-the-backup"}
-    assert (len(hashes(lab)), keeper(lab)) == (1, pod)
-    pages_answer()
 
 
 def test_cas_that_expire_under_the_running_cluster_are_renewed_and_the_pages_stay(lab):

@@ -51,3 +51,7 @@ all:
     monitoring:
       hosts:
         watch-1: {ansible_host: 10.89.97.41}
+    remaining:
+      hosts:
+        control-1:
+        control-2:
