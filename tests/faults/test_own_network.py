@@ -5,22 +5,43 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+import os
 
 import pytest
-from faults_lab import FOLDER, Lab
+from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, wait_for
+from kubernetes import client
+from plainkube_lab.access import installing, lab_folder
+from procedures import pod_spec
 
 KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf"
 HINT = "plainkube_network is none: install your own pod network as described in docs/network.md"
+# Calico renames its plugins over ours, and Cilium replaces a link that dangles in its container.
+INSTALLERS = """cd /opt/cni/bin
+for name in host-local portmap tuning; do cp $name .new && mv .new $name; done
+cp loopback cilium-cni && rm loopback && cp cilium-cni loopback
+"""
+# The same program as ours, but with another path, unit, identity and kind of rules.
+OWN_SERVICES = """cp /usr/local/bin/kube-proxy /root/proxy
+systemd-run --unit=own-services /root/proxy --kubeconfig=/root/proxy.conf --proxy-mode=iptables \
+  --cluster-cidr=10.244.0.0/16 --healthz-bind-address= --metrics-bind-address= --conntrack-max-per-core=0 \
+  --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0
+"""
+RUNTIME = """[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.{0}]
+runtime_type = "io.containerd.runc.v2"
+options = {{BinaryName = "/usr/local/bin/runc", Root = "/run/containerd/{0}"}}
+"""
+LATER = {"plainkube_kube_proxy": False, "container_runtime_drop_ins": {"second": RUNTIME.format("second")}}
 
 
 @pytest.fixture(scope="module")
-def bare() -> Iterator[Lab]:
+def bare() -> Lab:
     """Two hosts with nothing on them, for a cluster without a network."""
     found = Lab(FOLDER / "inventories/faults-none")
-    found.renew()
-    yield found
-    found.lab("destroy")
+    fetch_kubernetes("1.36.7")
+    if not os.environ.get("KEEP"):
+        found.lab("destroy")
+    found.lab("create")
+    return found
 
 
 def configuration(pods: str) -> str:
@@ -67,6 +88,10 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
             if other != node:
                 bare.ssh(node, f"ip route add {parts[other]} via {bare.nodes[other].address}")
 
+    # A cloud provider needs DNS before it can initialize the nodes.
+    bare.ssh(control_plane, f"{KUBECTL} -n kube-system rollout status deployment/coredns --timeout=100s")
+    bare.ssh(control_plane, f"{KUBECTL} taint nodes --all node.cloudprovider.kubernetes.io/uninitialized-")
+
     assert "Show what was checked, and what could not be" in bare.converge().output
     assert bare.converge().changed == set()
     assert bare.site("--check").changed == set()
@@ -74,3 +99,37 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
     for node, pods in parts.items():
         assert bare.ssh(node, "ls /etc/cni/net.d").split() == ["10-own.conflist"]
         assert bare.ssh(node, "cat /etc/cni/net.d/10-own.conflist") == configuration(pods)
+
+
+def test_other_software_replaces_the_plugins_and_kube_proxy_and_adds_a_runtime(bare):
+    hosts = [*bare.nodes]
+    for host in hosts:
+        bare.send(host, (lab_folder("faults-none") / "state/admin.conf").read_bytes(), "/root/proxy.conf")
+    bare.each(hosts, f"{installing('iptables')}\n{INSTALLERS}{OWN_SERVICES}")
+    # As NVIDIA's toolkit does.
+    bare.send("beta", f"version = 3\n{RUNTIME.format('theirs')}".encode(), "/etc/containerd/conf.d/99-theirs.toml")
+    bare.ssh("beta", "sed -i /#/d /etc/containerd/config.toml")
+    bare.converge(extra=LATER)
+    left = "ls /etc/systemd/system /etc/kubernetes /opt/plainkube; nft list tables"
+    assert [host for host, text in bare.each(hosts, left).items() if "kube-proxy" in text] == []
+    assert bare.converge(extra=LATER).changed == set()
+    assert len(bare.ssh("beta", "find /opt/cni/bin -type f").split()) == 5
+
+
+@pytest.mark.parametrize("handler", ["second", "theirs"])
+def test_a_pod_runs_with_a_runtime_from_a_drop_in(bare, handler):
+    core, named = api_at(bare, "alpha"), {"metadata": {"name": handler}}
+    client.NodeV1Api(core.api_client).create_runtime_class({**named, "handler": handler})
+    core.create_namespaced_pod("default", {**named, "spec": pod_spec(core, nodeName="beta", runtimeClassName=handler)})
+    wait_for("the pod", lambda: core.read_namespaced_pod(handler, "default").status.phase == "Running", 90)
+    assert bare.ssh("beta", f"runc --root /run/containerd/{handler}/k8s.io list").count("running") == 2
+    core.delete_namespaced_pod(handler, "default", grace_period_seconds=0)
+
+
+def test_such_a_cluster_can_be_rotated_and_upgraded(bare):
+    keys = {"confirm": "faults-none", "rotate_keys_only": ["front-proxy"], "rotate_keys_settle_seconds": 0}
+    bare.converge(extra={**LATER, **keys}, playbook="playbooks/rotate_keys.yml")
+    newer = {**LATER, "plainkube_kubernetes_version": "1.37.3"}
+    assert "1.36.7 to 1.37.3" in bare.converge("--check", extra=newer, playbook="playbooks/upgrade_cluster.yml").output
+    refused = bare.site("--check", extra={**LATER, "plainkube_pod_cidr": "10.245.0.0/16"})
+    assert "the running cluster has pod addresses from 10.244.0.0/16" in said(refused.output)

@@ -4,6 +4,8 @@ all:
   vars:
     lab_name: faults-none
     plainkube_network: none
+    plainkube_kubernetes_version: 1.36.7
+    node_extra_arguments: {cloud-provider: external}
   children:
     etcd:
       hosts:

@@ -1,0 +1,62 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What needs a virtual machine, but no cluster: AppArmor, and the kernel's part of iSCSI."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+from faults_lab import CHECKOUT, Lab, wait_for
+from plainkube_lab.access import installing
+
+HOST, UNIT = "machine", "plainkube-log-shipping"
+PLAYBOOK = """
+- hosts: machine
+  gather_facts: false
+  roles: [plainkube.cluster.host, plainkube.cluster.log_shipping]
+"""
+# Like Ubuntu's, it attaches to the program, and only allows the usual places.
+PROFILE = """include <tunables/global>
+profile rsyslogd /usr/sbin/rsyslogd {
+  include <abstractions/base>
+  include <abstractions/nameservice>
+  /usr/sbin/rsyslogd mr,
+  /etc/rsyslog.{conf,d/**} r,
+  /var/{log,spool/rsyslog}/** rwk,
+}
+"""
+
+
+@pytest.fixture(scope="module")
+def lab(tmp_path_factory):
+    found, playbook = Lab(CHECKOUT / "molecule/vm/inventory"), tmp_path_factory.mktemp("kernel") / "play.yml"
+    if not os.environ.get("KEEP"):
+        found.lab("destroy")
+    found.lab("create")
+    found.ssh(HOST, installing("apparmor"), timeout=1200)
+    found.ssh(HOST, "tee /etc/apparmor.d/usr.sbin.rsyslogd | apparmor_parser --replace", PROFILE)
+    playbook.write_text(PLAYBOOK)
+    options = {"plainkube_log_server": "syslog+tcp://127.0.0.1:6514", "plainkube_iscsi_clients": True}
+    # Emulation makes each package slow.
+    few = {"host_packages": {"Debian": ["socat"]}, "plainkube_network_policy": False}
+    found.converge(extra={**options, **few}, playbook=str(playbook))
+    return found
+
+
+def test_logs_are_shipped_under_an_enforced_profile(lab):
+    assert "Permission denied" in lab.ssh(HOST, "rsyslogd -N1 -f /etc/plainkube/log-shipping/rsyslog.conf 2>&1; true")
+    assert lab.ssh(HOST, f"cat /proc/$(systemctl show -P MainPID {UNIT})/attr/current") == f"{UNIT} (enforce)\n"
+    lab.ssh(HOST, "systemd-run socat -u TCP-LISTEN:6514,bind=127.0.0.1,fork OPEN:/run/received,creat,append")
+    lab.ssh(HOST, f"systemctl restart {UNIT}; logger of-the-journal; mkdir -p /var/log/pods/a_b_c/d")
+    lab.ssh(HOST, "echo $(date -u +%FT%T.%NZ) stdout F of-a-container >>/var/log/pods/a_b_c/d/0.log")
+    for line in ("of-the-journal", "of-a-container"):
+        wait_for(line, lambda line=line: line in lab.ssh(HOST, "cat /run/received", fatal=False), 120)
+    assert lab.ssh(HOST, f"dmesg | grep 'DENIED.*profile=.{UNIT}'", fatal=False) == ""
+
+
+def test_the_iscsi_initiator_starts_when_it_is_used(lab):
+    # Nothing listens there.
+    lab.ssh(HOST, "timeout 20 iscsiadm --mode discovery --type sendtargets --portal 127.0.0.1", fatal=False)
+    assert lab.ssh(HOST, "systemctl is-active iscsid; ls /sys/class/iscsi_transport").split()[0] == "active"
+    assert "iscsi_tcp" in lab.ssh(HOST, "cat /proc/modules")
