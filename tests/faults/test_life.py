@@ -21,11 +21,9 @@ from types import SimpleNamespace
 import pytest
 import sick
 from all_options import OFF, REMOVED, shows_demo
-from ansible.template import Templar
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.rotation_api import rewrite_secrets
 from certificates_past import expire_leaf_certificates, shorten_authorities
 from drift import cause_drift
@@ -184,11 +182,13 @@ def test_a_secret_that_has_outlived_its_namespace_is_named_with_a_cure_that_work
     core.delete_namespace("gone")
     core.replace_namespace_finalize("gone", {"metadata": {"name": "gone"}, "spec": {"finalizers": []}})
     wait_for("its end", lambda: not core.list_namespace(field_selector="metadata.name=gone").items, 30)
-    with connect(str(lab_folder("faults-options") / "state/admin.conf"), False, Login(Templar(), {})) as api:
-        with pytest.raises(PlainkubeError, match=r"left.*Run kubectl create namespace gone"):
-            rewrite_secrets(api)
-        core.create_namespace({"metadata": {"name": "gone"}})
+    api = Api(
+        {"kubeconfig": str(lab_folder("faults-options") / "state/admin.conf"), "host": "https://10.89.97.11:6443"}
+    )
+    with pytest.raises(PlainkubeError, match=r"left.*Run kubectl create namespace gone"):
         rewrite_secrets(api)
+    core.create_namespace({"metadata": {"name": "gone"}})
+    rewrite_secrets(api)
     core.patch_namespaced_secret("left", "gone", {"metadata": {"finalizers": None}})
     core.delete_namespace("gone")
 
