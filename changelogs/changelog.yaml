@@ -163,8 +163,8 @@ releases:
         - Certificates - ``list_certificates.yml`` lists the certificates of the cluster
           and of the servers that it uses, and fails if one expires within 14 days.
           Hosts write metrics about their expiry.
-        - Connections - Playbooks work through a `bastion host <docs/bastion.md>`__.
-          Hosts can use an `HTTP proxy <docs/proxy.md>`__ and `private registries
+        - Connections - Playbooks work through a `bastion host <docs/closed-network.md>`__.
+          Hosts can use an `HTTP proxy <docs/closed-network.md>`__ and `private registries
           <docs/registries.md>`__.
         - Ingress controllers - New Traefik instances match prefixes as Kubernetes
           specifies, so ``/api`` no longer gets ``/apiary``. Existing instances keep
@@ -255,7 +255,7 @@ releases:
         \ set ``ingress_traefik_reserved_hosts``.\n   - If a NetworkPolicy allows\
         \ the ingress controller by the address of its host, allow the namespace ``plainkube-ingress``\
         \ instead.\n   - If you wrote a firewall from the earlier documentation, compare\
-        \ it with the `list of ports <docs/firewall.md>`__.\n   - Replace pods that\
+        \ it with the `list of ports <docs/ports.md>`__.\n   - Replace pods that\
         \ could not read subfolders of their ConfigMap, Secret, projected or downward\
         \ API volumes.\n\n7. Update your monitoring and pipelines.\n\n   - HAProxy\
         \ and keepalived now run as ``plainkube-api-proxy``, ``plainkube-edge`` and\
@@ -451,7 +451,7 @@ releases:
         - '``playbooks/audit-ingress.yml`` shows what a migration from ingress-nginx
           changes for each Ingress and annotation.'
         - '``playbooks/explain-service.yml`` and ``playbooks/explain-host.yml``, and
-          the firewall ports of each host in docs/firewall.md.'
+          the firewall ports of each host in docs/ports.md.'
         - 'kube-router''s firewall enforces NetworkPolicies with every network. ``plainkube_network_policy:
           false`` turns it off.'
       minor_changes:

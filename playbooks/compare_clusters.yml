@@ -1,5 +1,5 @@
 ---
-# Names the differences between the inventory's cluster and another one: docs/compare.md. It only reads their APIs.
+# Names the differences between the inventory's cluster and another one: docs/twin.md. It only reads their APIs.
 #
 #   ansible-playbook playbooks/compare_clusters.yml -e compare_clusters_other_kubeconfig=FILE
 - name: Check that there are hosts and tasks

@@ -1,6 +1,6 @@
 ---
 # Lists all certificates, soonest expiry first: ansible-playbook playbooks/list_certificates.yml
-# Those on hosts and their ports, in the state folder, in the API, and of the third parties that the inventory names. Changes nothing.
+# Those on hosts and their ports, in the state directory, in the API, and of the third parties that the inventory names. Changes nothing.
 # It fails if one has less than certificate_list_minimum_days left, or cannot be read.
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml

@@ -9,7 +9,7 @@
 #   ... -e etcd_restore_from=kept -e etcd_restore_snapshot=TOKEN                                  the data that a restore replaced
 #   ... -e etcd_restore_again=TOKEN                                                               what the latest restore has restored, once more
 #
-# On new hosts, which may have other addresses: run site.yml with the old state folder first, then this playbook with
+# On new hosts, which may have other addresses: run site.yml with the old state directory first, then this playbook with
 # -e '{"etcd_restore_lost_nodes": ["OLD-HOST", ...]}'. If it was interrupted, run it again.
 
 - name: Validate the inventory and variables

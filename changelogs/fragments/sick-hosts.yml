@@ -3,7 +3,7 @@ major_changes:
   - >-
     Availability - A frozen or half-connected host costs seconds. API servers reach etcd through an HAProxy on their own host
     (``plainkube-etcd-proxy``, port 2378 on loopback), and all proxies close their connections to a peer that no longer answers. If all
-    peers fail their checks, all are tried: `operations <docs/operations.md#a-host-is-sick>`__. The next ``site.yml`` restarts the API
+    peers fail their checks, all are tried: `operations <docs/troubleshooting.md#a-host-is-sick>`__. The next ``site.yml`` restarts the API
     servers one at a time. It also restarts the pool's HAProxy once, which ends its connections.
 minor_changes:
   - >-

@@ -14,7 +14,7 @@ short_description: "[INTERNAL] The traffic that each host's firewall must allow"
 version_added: 0.3.0
 author: Plainkube contributors (@plainkube)
 description:
-  - Returns for each host of the inventory which ports it must open, for which clients and why. See C(docs/firewall.md).
+  - Returns for each host of the inventory which ports it must open, for which clients and why. See C(docs/ports.md).
 options:
   _input:
     description: The settings that determine the ports, C(cluster_traffic).

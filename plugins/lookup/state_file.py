@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: state_file
-short_description: Contents of files in a cluster's state folder on the controller
+short_description: Contents of files in a cluster's state directory on the controller
 description:
   - Returns the joined contents of the named files, each from the start of a line.
   - In check mode, returns a placeholder for a missing file, because the first run creates it.
@@ -14,10 +14,10 @@ author:
   - Plainkube contributors (@plainkube)
 options:
   _terms:
-    description: Paths inside the state folder.
+    description: Paths inside the state directory.
     required: true
   state_dir:
-    description: The state folder. By default, the variable C(plainkube_state_dir) is used.
+    description: The state directory. By default, the variable C(plainkube_state_dir) is used.
     type: str
 """
 

@@ -8,7 +8,7 @@ DOCUMENTATION = r"""
 module: authorities
 short_description: Create the CAs, shared secrets and admin kubeconfig of a cluster on the controller
 description:
-  - Creates the CAs, shared secrets and the admin kubeconfig in the controller's state folder. Connects to no host.
+  - Creates the CAs, shared secrets and the admin kubeconfig in the controller's state directory. Connects to no host.
   - The folder has mode 0700, and secret files have mode 0600. Files are replaced atomically, and the next run completes
     an interrupted one. Concurrent runs wait for each other.
   - Never replaces an existing CA or shared secret. If one is damaged or incomplete, the task fails. Restore it from a
@@ -38,7 +38,7 @@ requirements:
 options:
   state_dir:
     description: >-
-      Absolute path of the state folder on the controller. By default, the variable C(plainkube_state_dir) is used.
+      Absolute path of the state directory on the controller. By default, the variable C(plainkube_state_dir) is used.
     type: str
   cluster_name:
     description:
@@ -97,7 +97,7 @@ options:
     type: dict
     suboptions:
       path:
-        description: Its path on the controller. By default, C(admin.conf) in the state folder.
+        description: Its path on the controller. By default, C(admin.conf) in the state directory.
         type: str
       server:
         description: URL of the API server.
@@ -158,13 +158,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 files:
-  description: One entry for each file, starting with the state folder.
+  description: One entry for each file, starting with the state directory.
   returned: success
   type: list
   elements: dict
   contains:
     name:
-      description: Path inside the state folder, or an absolute path.
+      description: Path inside the state directory, or an absolute path.
       type: str
     changed:
       description: Whether it was changed, or would be in check mode.

@@ -98,7 +98,7 @@ options:
         default: "0600"
   state_dir:
     description: >-
-      The state folder of the cluster on the controller. By default, the variable C(plainkube_state_dir) is used.
+      The state directory of the cluster on the controller. By default, the variable C(plainkube_state_dir) is used.
     type: str
 seealso:
   - module: plainkube.cluster.authorities

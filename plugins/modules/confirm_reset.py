@@ -13,7 +13,8 @@ author: Plainkube contributors (@plainkube)
 description:
   - Evaluates what M(plainkube.cluster.reset_facts) read on all hosts of the play, before anything is removed. Fails
     with all reasons against the reset.
-  - The hosts must belong to the cluster whose CAs are in the state folder. The name in the inventory is not sufficient.
+  - The hosts must belong to the cluster whose CAs are in the state directory. The name in the inventory is not
+    sufficient.
   - The remaining etcd members must keep their quorum, according to etcd's own member list. This does not matter if all
     etcd hosts are reset.
   - Refuses if something is unknown, unless the hosts are listed in O(unverified_hosts).
@@ -31,11 +32,11 @@ options:
     type: str
     required: true
   state_dir:
-    description: The controller's state folder of the cluster.
+    description: The controller's state directory of the cluster.
     type: str
     required: true
   remove_state:
-    description: Whether the state folder will be removed too. This requires all hosts in the play.
+    description: Whether the state directory will be removed too. This requires all hosts in the play.
     type: bool
     default: false
   hosts:

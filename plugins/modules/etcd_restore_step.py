@@ -43,7 +43,7 @@ options:
     type: str
     default: ""
   state_dir:
-    description: The state folder of the cluster on the controller. Hosts of another cluster are refused.
+    description: The state directory of the cluster on the controller. Hosts of another cluster are refused.
     type: str
     required: true
   members:

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lost_secrets
-short_description: "[INTERNAL] Recover shared secrets that the controller's state folder has lost"
+short_description: "[INTERNAL] Recover shared secrets that the controller's state directory has lost"
 version_added: 1.0.0
 description:
   - Recovers the key for encryption at rest and the service-account key from a control-plane host if they are missing in
-    the state folder of an existing cluster.
+    the state directory of an existing cluster.
   - If the hosts have a newer signer than the folder, with the proof that it is this cluster's, recovers its key for
     M(plainkube.cluster.authorities).
   - Otherwise, does nothing and connects to no host.
@@ -31,7 +31,7 @@ requirements:
 options:
   state_dir:
     description: >-
-      Absolute path of the state folder on the controller. By default, the variable C(plainkube_state_dir) is used.
+      Absolute path of the state directory on the controller. By default, the variable C(plainkube_state_dir) is used.
     type: str
   cluster_name:
     description: Name of the cluster. By default, the variable C(plainkube_cluster_name) is used.
@@ -50,7 +50,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Recover shared secrets that the state folder has lost
+- name: Recover shared secrets that the state directory has lost
   plainkube.cluster.lost_secrets:
     hosts: "{{ groups['all'] }}"
     facts: facts_of_host
@@ -58,7 +58,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 files:
-  description: Files of the state folder that were recovered from this host.
+  description: Files of the state directory that were recovered from this host.
   returned: success
   type: list
   elements: str

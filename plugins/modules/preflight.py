@@ -14,8 +14,8 @@ description:
   - Reports for each problem the host, what was found and expected, and what to do. Less serious problems are warnings.
   - Also compares the hosts with each other, so run it once for all of them (C(run_once)).
   - Fails if a host of the play has no facts. An unreachable host that is not in O(needed) only causes a warning.
-  - With O(hosts), also compares the controller's state folder with the cluster of the hosts. Fails if a host belongs to
-    another cluster, or if something is missing in the folder that no host has.
+  - With O(hosts), also compares the controller's state directory with the cluster of the hosts. Fails if a host belongs
+    to another cluster, or if something is missing in the folder that no host has.
   - With O(hosts), also fails if the cluster has another control-plane host, and warns about other nodes that are not in
     the list.
 options:
@@ -35,7 +35,7 @@ options:
     description: Name of the cluster. Required with O(hosts).
     type: str
   state_dir:
-    description: The controller's state folder of the cluster. Required with O(hosts).
+    description: The controller's state directory of the cluster. Required with O(hosts).
     type: str
   kubernetes_version:
     description:

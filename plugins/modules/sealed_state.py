@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: sealed_state
-short_description: "[INTERNAL] Keep an encrypted copy of the controller's state folder on hosts"
+short_description: "[INTERNAL] Keep an encrypted copy of the controller's state directory on hosts"
 version_added: 1.0.0
 description:
-  - Keeps an encrypted copy of the controller's state folder, with the keys of the CAs and of Secrets, on each host of
-    the task, so that the controller can lose the folder. Copies are C(ansible-vault) files.
+  - Keeps an encrypted copy of the controller's state directory, with the keys of the CAs and of Secrets, on each host
+    of the task, so that the controller can lose the folder. Copies are C(ansible-vault) files.
   - Encrypts with the variable C(plainkube_state_passphrase). C(plainkube_state_former_passphrase) opens older copies
     after the passphrase was changed. Neither leaves the controller.
   - Each change of the folder creates a new copy with a higher number. A host refuses a copy that is not newer than its
@@ -39,7 +39,7 @@ options:
     required: true
   state_dir:
     description: >-
-      Absolute path of the state folder on the controller. By default, the variable C(plainkube_state_dir) is used.
+      Absolute path of the state directory on the controller. By default, the variable C(plainkube_state_dir) is used.
     type: str
   cluster_name:
     description: Name of the cluster. By default, the variable C(plainkube_cluster_name) is used.

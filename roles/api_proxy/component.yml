@@ -29,6 +29,6 @@ api-proxy:
       ca: /etc/kubernetes/pki/ca.crt
       contains: ok
       unit: plainkube-api-proxy.service
-      hint: no API server answers through the proxy of this host; see "kubectl does not answer" in docs/operations.md
+      hint: no API server answers through the proxy of this host; see "kubectl does not answer" in docs/troubleshooting.md
   cleanup:
     folders: [/etc/kubernetes]

@@ -110,7 +110,7 @@ kube-apiserver:
       ca: /etc/kubernetes/pki/ca.crt
       contains: ok
       unit: kube-apiserver.service
-      hint: see journalctl -u kube-apiserver on this host, and "kubectl does not answer" in docs/operations.md
+      hint: see journalctl -u kube-apiserver on this host, and "kubectl does not answer" in docs/troubleshooting.md
     kube-apiserver-others:
       type: http_any
       urls: "{{ cluster_facts.api_readiness_urls | difference([cluster_local_api_endpoint ~ '/readyz']) }}"

@@ -34,7 +34,7 @@ edge:
       type: command
       argv: [/usr/local/lib/plainkube/edge-backends, --ask]
       unit: plainkube-edge.service
-      hint: see "Clients get errors from the edge load balancer" in docs/operations.md
+      hint: see "Clients get errors from the edge load balancer" in docs/troubleshooting.md
 
 edge-backends:
   purpose: updates haproxy's backends from the Kubernetes API
@@ -66,7 +66,7 @@ edge-backends:
       urls: "{{ cluster_facts.api_readiness_urls }}"
       ca: /etc/plainkube/edge/ca.crt
       contains: ok
-      hint: see "kubectl does not answer" in docs/operations.md, and check that firewalls let this host reach the API servers
+      hint: see "kubectl does not answer" in docs/troubleshooting.md, and check that firewalls let this host reach the API servers
     edge-backends:
       type: unit
       name: edge-backends.service

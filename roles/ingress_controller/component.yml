@@ -29,4 +29,4 @@ ingress:
            | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
       own_address: "{{ plainkube_address }}"
       unit: kubelet.service
-      hint: see kubectl -n plainkube-ingress get pods -o wide, and "Clients get errors from the ingress" in docs/operations.md
+      hint: see kubectl -n plainkube-ingress get pods -o wide, and "Clients get errors from the ingress" in docs/ingress.md

@@ -83,7 +83,7 @@ kube-proxy:
       name: "kubernetes.default.svc.{{ plainkube_cluster_domain }}"
       expect: "{{ cluster_facts.api_service_ip }}"
       unit: kube-proxy.service
-      hint: see "Names are not resolved" in docs/operations.md
+      hint: see "Names are not resolved" in docs/troubleshooting.md
   cleanup:
     folders: [/etc/kubernetes]
     tables: {kube-proxy: translates addresses of Services to their endpoints}

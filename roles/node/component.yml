@@ -87,7 +87,7 @@ kubelet:
       unit: kubelet.service
       hint: >-
         {{ 'plainkube_network is none: install your own pod network as described in docs/network.md, then run site.yml again'
-           if plainkube_network == 'none' else 'see "A node is NotReady" in docs/operations.md' }}
+           if plainkube_network == 'none' else 'see "A node is NotReady" in docs/troubleshooting.md' }}
     node-reports:
       type: node_reports
       name: "{{ inventory_hostname }}"

@@ -57,4 +57,4 @@ node-dns:
       # The time that the cache needs to notice that its upstream does not answer, and a margin.
       timeout: 5
       unit: node-dns.service
-      hint: see "Names are not resolved" in docs/operations.md
+      hint: see "Names are not resolved" in docs/troubleshooting.md

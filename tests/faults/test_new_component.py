@@ -124,7 +124,7 @@ def test_its_port_is_on_the_firewall_page(copy: Path) -> None:
     subprocess.run([sys.executable, "tools/generate-docs"], cwd=copy, check=True)
     assert (
         f"| nodes | tcp | {PORT} | `python3` | greetings over HTTP | with `plainkube_greeter` |"
-        in (copy / "docs/firewall.md").read_text()
+        in (copy / "docs/ports.md").read_text()
     )
 
 

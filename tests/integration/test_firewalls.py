@@ -19,7 +19,7 @@ from network_namespaces import MARK, inside, ip, namespaces
 from role_templates import rendered
 from test_node_routes import in_network
 
-PAGE = Path(__file__).resolve().parents[2] / "docs/firewall.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/ports.md"
 HOST, POD, NEIGHBOUR, OUTSIDE = (f"{MARK}-fw-{name}" for name in ("host", "pod", "neighbour", "outside"))
 # The addresses of each party: IPv4 as in the example, and IPv6.
 OWN, NODE = ("192.0.2.11", "2001:db8::11"), ("192.0.2.21", "2001:db8::21")

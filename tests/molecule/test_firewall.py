@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cluster works behind the default-deny firewall of docs/firewall.md."""
+"""The cluster works behind the default-deny firewall of docs/ports.md."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ CONNECT = "import socket, sys; socket.create_connection((sys.argv[1], int(sys.ar
 
 def firewall_of(name: str, cluster: dict[str, Any]) -> str:
     """Return the example of the page, changed for one host as the page says."""
-    (text,) = re.findall(r"```nft\n(.*?)```", (CHECKOUT / "docs/firewall.md").read_text(), flags=re.DOTALL)
+    (text,) = re.findall(r"```nft\n(.*?)```", (CHECKOUT / "docs/ports.md").read_text(), flags=re.DOTALL)
     topology, traffic = cluster["topology"], cluster["traffic"]
     controller = connect(name).check_output("printenv SSH_CONNECTION").split()[0]
     values = {

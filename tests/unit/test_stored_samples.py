@@ -126,7 +126,7 @@ def test_a_state_folder_keeps_its_keys_and_whom_it_trusts(samples: Samples) -> N
 @every_release
 def test_a_newer_state_folder_is_refused(samples: Samples) -> None:
     (samples.path / "state/pki/format").write_text("99\n")
-    with pytest.raises(PlainkubeError, match=f"pki/format has state folder {NEWER}"):
+    with pytest.raises(PlainkubeError, match=f"pki/format has state directory {NEWER}"):
         StateFolder(str(samples.path / "state"))
 
 

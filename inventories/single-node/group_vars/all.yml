@@ -6,7 +6,7 @@
 # Tasks on hosts run as root. Tasks on the controller run as you and never ask for sudo.
 ansible_become: true
 
-# The name of the state folder, the CAs and the kubectl context.
+# The name of the state directory, the CAs and the kubectl context.
 plainkube_cluster_name: single-node
 
 # Additional names and addresses for the API. Example: [k8s.example.org]

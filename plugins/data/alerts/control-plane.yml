@@ -11,7 +11,7 @@ groups:
           description: Running pods continue, but no new pod starts, and failed ones are not replaced.
           action: >-
             `ansible-playbook -i <inventory> playbooks/verify_cluster.yml` shows the journal of each failed component. Also see
-            "kubectl does not answer" in docs/operations.md.
+            "kubectl does not answer" in docs/troubleshooting.md.
 
       # For each server, because the others would hide one that fails. 429 is a request that was shed under load.
       - alert: ApiRequestsFailing

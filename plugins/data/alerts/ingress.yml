@@ -45,4 +45,4 @@ groups:
           description: Its users probably get an error, or no answer.
           action: >-
             Request the URL from the monitoring host, to see whether the name, the connection, the certificate or the status is
-            wrong. For an Ingress, see "Clients get errors from the ingress" in docs/operations.md.
+            wrong. For an Ingress, see "Clients get errors from the ingress" in docs/ingress.md.

@@ -368,7 +368,7 @@ def _ingress_checks(view: Mapping[str, Any]) -> dict[str, Any]:
             **_answers(
                 f"{host['address']}:{instance['http_port']}",
                 NAME,
-                f"the ingress on {host['name']} does not reach Service {view['namespace']}/probe: docs/operations.md",
+                f"the ingress on {host['name']} does not reach Service {view['namespace']}/probe: docs/ingress.md",
             ),
             "host": INGRESS_HOST,
         }

@@ -212,7 +212,9 @@ def _access(facts: Data) -> Iterator[Cause]:
         evidence = [
             f"{url}/readyz: {said or 'ok'}" for url, said in {facts["api_url"]: facts["api"], **servers}.items()
         ]
-        advice = 'Check routes and firewalls to the API servers, then "kubectl does not answer" in docs/operations.md.'
+        advice = (
+            'Check routes and firewalls to the API servers, then "kubectl does not answer" in docs/troubleshooting.md.'
+        )
         if not all(servers.values()):
             advice = f"An API server answers, but not through the local proxy: read `journalctl -u {PROXY} -n 50`."
         yield Cause("api", "the kubelet cannot reach the API", evidence, advice)

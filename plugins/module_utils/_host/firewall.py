@@ -44,7 +44,7 @@ def reload_warnings(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if facts["firewall_flushed_by"] and (asked["control_plane"] or asked["worker"]):
         remedy = (
             "The cluster restores them within a minute. Until then, connections to Services fail, and NetworkPolicies "
-            "are not enforced. Delete only your own table instead: docs/firewall.md shows how."
+            "are not enforced. Delete only your own table instead: docs/host-firewall.md shows how."
         )
         problem = (
             f"a reload of the host's firewall also deletes the cluster's rules, since {facts['firewall_flushed_by']} "

@@ -59,7 +59,7 @@ def removed_apis(requests: Iterable[Mapping[str, str]], target: str) -> list[str
 def unready_nodes(nodes: Mapping[str, Object], names: Collection[str]) -> list[str]:
     """Return those of these nodes that are missing or not Ready."""
     return [
-        f"The node {name} is not Ready. Repair it (docs/operations.md), or remove it (docs/hosts.md)."
+        f"The node {name} is not Ready. Repair it (docs/troubleshooting.md), or remove it (docs/hosts.md)."
         for name in sorted(names)
         if not is_ready(nodes.get(name, {}))
     ]

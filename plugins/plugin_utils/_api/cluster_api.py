@@ -51,7 +51,9 @@ class NoRoute(PlainkubeError):
     def __init__(self, url: str, silence: str, misses: list[Miss]) -> None:
         lines = [f"The controller cannot connect to the API server at {url}: {silence}", *(m.words for m in misses)]
         advice = "Check that the API servers are running, and that the controller reaches their port or, with SSH, "
-        super().__init__(". ".join(line.rstrip(".") for line in lines) + f". {advice}their hosts: docs/bastion.md")
+        super().__init__(
+            ". ".join(line.rstrip(".") for line in lines) + f". {advice}their hosts: docs/closed-network.md"
+        )
         self.no_cluster_yet = bool(misses) and all(miss.has_no_server for miss in misses)
 
 

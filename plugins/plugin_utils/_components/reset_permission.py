@@ -151,7 +151,7 @@ def owner_fault(folder: StateFolder, cluster: str) -> str:
     if owner == cluster:
         return ""
     return (
-        f"The state folder {folder.path} belongs to the cluster '{owner}', not to '{cluster}'. Correct "
+        f"The state directory {folder.path} belongs to the cluster '{owner}', not to '{cluster}'. Correct "
         "plainkube_state_dir or plainkube_cluster_name."
     )
 

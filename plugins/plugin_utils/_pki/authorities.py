@@ -66,7 +66,7 @@ WITHOUT_GENERATIONS = 2
 CONTROLLER = "controller"
 RESTORE_SECRET = (
     "it is never replaced automatically, since the running cluster depends on it. "
-    "Restore it from a backup of the state folder"
+    "Restore it from a backup of the state directory"
 )
 
 
@@ -131,7 +131,7 @@ class StateMaker:
         self.outcomes.append(Outcome(str(path), tuple(reasons)))
         if path.exists() and in_git_work_tree(path):
             self.warnings.append(
-                f"the state folder {path} is inside a Git work tree that does not ignore it, so its private keys "
+                f"the state directory {path} is inside a Git work tree that does not ignore it, so its private keys "
                 "could be committed. Set plainkube_state_dir to a folder outside, or add it to .gitignore."
             )
 
@@ -176,7 +176,7 @@ class StateMaker:
             if found != cluster:
                 raise CertificateError(
                     f"state_dir {self.folder.path} belongs to cluster '{found}', not to '{cluster}': "
-                    "each cluster needs its own state folder"
+                    "each cluster needs its own state directory"
                 )
         else:
             reasons = (MISSING,)

@@ -211,9 +211,9 @@ class _Comparer:
             self._note_lost()
         elif self.lost and self.unknown:
             self.faults.append(
-                f"The state folder {self.folder.path} lacks {', '.join(self.lost)}. These files are created only for a "
-                f"new cluster, but {listed(self.unknown)} may already belong to one: run this without --limit when all "
-                "hosts answer."
+                f"The state directory {self.folder.path} lacks {', '.join(self.lost)}. These files are created only "
+                f"for a new cluster, but {listed(self.unknown)} may already belong to one: run this without --limit "
+                "when all hosts answer."
             )
         if self.faults:
             # In the folder of another cluster, an unknown signer is only a consequence.
@@ -228,8 +228,8 @@ class _Comparer:
         if not ahead or not any(self.own.values()):
             return ""
         return (
-            f"{listed(ahead)}: the keys of the cluster have been rotated since the state folder {self.folder.path} was "
-            f"last used, so this run would put old keys back. {WHERE} {GONE}"
+            f"{listed(ahead)}: the keys of the cluster have been rotated since the state directory {self.folder.path} "
+            f"was last used, so this run would put old keys back. {WHERE} {GONE}"
         )
 
     def _name(self) -> None:
@@ -237,8 +237,8 @@ class _Comparer:
             return
         others = {cluster_of(certificate, name) for name, certificate in self.own.items() if certificate}
         self.faults += [
-            f"The state folder {self.folder.path} belongs to the cluster '{other}', not to '{self.cluster}'. Each "
-            "cluster needs its own state folder."
+            f"The state directory {self.folder.path} belongs to the cluster '{other}', not to '{self.cluster}'. Each "
+            "cluster needs its own state directory."
             for other in sorted(others - {self.cluster})
         ]
 
@@ -344,9 +344,9 @@ class _Comparer:
     def _note_lost(self) -> None:
         names = listed(host.name for host in self.members)
         if not any(self.own.values()):
-            what = f"the state folder {self.folder.path} is missing or empty"
+            what = f"the state directory {self.folder.path} is missing or empty"
         else:
-            what = f"the state folder {self.folder.path} lacks {', '.join(self.lost)}"
+            what = f"the state directory {self.folder.path} lacks {', '.join(self.lost)}"
         silent = f" {listed(self.unknown)} may have some of it: run this without --limit." if self.unknown else ""
         self.faults.append(f"The cluster '{self.cluster}' runs on {names}, but {what}.{silent} {WHERE} {GONE}")
 

@@ -173,7 +173,7 @@ def _faults(
         )
         if hosts and needed:
             faults.append(
-                f"{', '.join(hosts)}: the state folder {folder.path} does not know the CA "
+                f"{', '.join(hosts)}: the state directory {folder.path} does not know the CA "
                 f"'{x509.common_name(found.subject)}' of {moment(found.not_valid_before_utc)}, which signs the "
                 "kubelets' certificates, so this run would disconnect them. The folder is probably an old copy: use "
                 "the newest one. If that is lost and no intruder had root on these hosts, accept the CA and run this "

@@ -105,7 +105,7 @@ def unseal(text: str, passphrases: Sequence[str]) -> State | None:
     for name in content["files"]:
         # Users who know the passphrase are trusted, but may make mistakes.
         if ".." in Path(name).parts or (name not in FILES and Path(name).parts[0] not in FOLDERS):
-            raise SealedStateError(f"The sealed state contains {name}, which does not belong into a state folder.")
+            raise SealedStateError(f"The sealed state contains {name}, which does not belong into a state directory.")
     return State(content["cluster"], content["number"], content["files"])
 
 
@@ -206,13 +206,13 @@ class SealedFolder:
             if newer is None:
                 names = {name for name in {*copy.files, *present} if copy.files.get(name) != present.get(name)}
                 raise SealedStateError(
-                    f"The state folder {self.folder.path} differs from {where} in {', '.join(sorted(names))}, and it "
-                    "is unknown which one is newer. To use the sealed state, move the folder away."
+                    f"The state directory {self.folder.path} differs from {where} in {', '.join(sorted(names))}, and "
+                    "it is unknown which one is newer. To use the sealed state, move the folder away."
                 )
             if not same_cluster(present, copy.files):
                 raise SealedStateError(
-                    f"{where} has other CA keys than the state folder {self.folder.path}. One of them is from a former "
-                    "cluster with this name: find out which, and remove it."
+                    f"{where} has other CA keys than the state directory {self.folder.path}. One of them is from a "
+                    "former cluster with this name: find out which, and remove it."
                 )
             if newer:
                 self._write(ARRIVING, text)

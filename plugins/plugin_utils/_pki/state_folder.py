@@ -45,7 +45,7 @@ GENERATIONS = "secrets/generations.json"
 LOCK_SECONDS = 60
 RESTORE = (
     "a CA is never replaced automatically, since the whole cluster trusts it. "
-    "Restore both of its files from a backup of the state folder"
+    "Restore both of its files from a backup of the state directory"
 )
 # Stands for a file in check mode.
 NOT_YET = "(created on the controller in the first run)\n"
@@ -108,7 +108,7 @@ class StateFolder:
             return generations_of(json.loads(self._read(GENERATIONS)))
         except (ValueError, TypeError, KeyError, AttributeError):
             raise CertificateError(
-                f"{self.file(GENERATIONS)} is damaged: restore it from a backup of the state folder"
+                f"{self.file(GENERATIONS)} is damaged: restore it from a backup of the state directory"
             ) from None
 
     def save(self, generations: Generations) -> None:

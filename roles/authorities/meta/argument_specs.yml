@@ -4,7 +4,7 @@ argument_specs:
     short_description: CAs, shared secrets and the admin kubeconfig on the controller
     description:
       - >-
-        Creates everything that only the controller has, in its state folder: the CAs of etcd, the cluster and the front proxy, the signer of the
+        Creates everything that only the controller has, in its state directory: the CAs of etcd, the cluster and the front proxy, the signer of the
         control-plane hosts, the service-account key, the key for encryption at rest, and the admin kubeconfig.
       - >-
         Never replaces existing keys. Back this folder up and protect it: anybody who has it controls the cluster, and without it no certificate can be
@@ -17,7 +17,7 @@ argument_specs:
       - Plainkube contributors
     options:
       authorities_state_dir:
-        description: The state folder, an absolute path on the controller outside of any Git work tree.
+        description: The state directory, an absolute path on the controller outside of any Git work tree.
         type: str
       authorities_cluster_name:
         description:

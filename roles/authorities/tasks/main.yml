@@ -2,7 +2,7 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-- name: Recover shared secrets that the state folder has lost
+- name: Recover shared secrets that the state directory has lost
   plainkube.cluster.lost_secrets:
     state_dir: "{{ authorities_state_dir }}"
     cluster_name: "{{ authorities_cluster_name }}"

@@ -38,7 +38,7 @@
   ignore_unreachable: true
   when: __certificate_list_names | length > 0
 
-- name: Read the certificates in the state folder and in the API
+- name: Read the certificates in the state directory and in the API
   plainkube.cluster.certificate_info:
     state_dir: "{{ plainkube_state_dir if 'state' in certificate_list_sources else omit }}"
     kubeconfig: "{{ cluster_admin_kubeconfig if 'api' in certificate_list_sources else omit }}"

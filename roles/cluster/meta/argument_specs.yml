@@ -8,7 +8,7 @@ argument_specs:
     options:
       plainkube_cluster_name:
         description:
-          - Name of the cluster. It is used for the state folder, the subjects of the CAs and the kubectl context.
+          - Name of the cluster. It is used for the state directory, the subjects of the CAs and the kubectl context.
           - Destructive playbooks ask for it as a confirmation.
         type: str
         default: plainkube
@@ -220,7 +220,7 @@ argument_specs:
           - >-
             HTTP proxy of your site, as C(http://host:port) or C(http://user:password@host:port). Hosts download artifacts and pull images through it, and
             the controller reads checksums through it. Keep a password in a vault.
-          - The package managers of the hosts and your pods have their own settings for a proxy. See C(docs/proxy.md).
+          - The package managers of the hosts and your pods have their own settings for a proxy. See C(docs/closed-network.md).
         type: str
         default: ""
       plainkube_no_proxy:

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: The differences between two clusters in versions, settings and objects
     description:
-      - Reads the APIs of both clusters from the controller, and changes nothing. See C(docs/compare.md).
+      - Reads the APIs of both clusters from the controller, and changes nothing. See C(docs/twin.md).
     options:
       compare_clusters_kubeconfig:
         type: path

@@ -41,7 +41,7 @@ argument_specs:
       drill_report_dir:
         type: str
         description:
-          - The folder for the reports on the controller. The default is the path of the state folder with C(-drills) at its end.
+          - The folder for the reports on the controller. The default is the path of the state directory with C(-drills) at its end.
       drill_export_dir:
         type: str
         description:

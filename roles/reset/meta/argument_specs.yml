@@ -7,7 +7,7 @@ argument_specs:
         Removes everything that the collection installed on a host, including the data of etcd, and nothing else. You cannot undo it. Only local snapshots of
         etcd are kept.
       - Packages, journal logs and loaded kernel modules stay. sysctl values stay until the next boot.
-      - Removes nothing unless the hosts belong to the cluster whose CAs are in the controller's state folder, and the remaining etcd members keep their quorum.
+      - Removes nothing unless the hosts belong to the cluster whose CAs are in the state directory, and the remaining etcd members keep their quorum.
       - Does not need the API. Does not need etcd if all its hosts are reset. Continues after an interrupted reset. In check mode, lists what would be removed.
     options:
       reset_confirm:
@@ -18,7 +18,7 @@ argument_specs:
         type: bool
         description:
           - >-
-            Remove the state folder on the controller too, with the keys of the CAs and the key that encrypts Secrets. Without this key, backups of etcd are
+            Remove the state directory on the controller too, with the keys of the CAs and the key that encrypts Secrets. Without this key, backups of etcd are
             useless. If the folder is kept, the next cluster has the same CAs.
           - Also removes the sealed copies of the folder on etcd hosts.
           - Only possible if all hosts of the cluster are reset.
@@ -32,12 +32,12 @@ argument_specs:
       reset_state_dir:
         type: path
         description:
-          - State folder on the controller, with the keys of the CAs, shared secrets and the admin kubeconfig.
+          - State directory on the controller, with the keys of the CAs, shared secrets and the admin kubeconfig.
       reset_unverified_hosts:
         type: list
         elements: str
         description:
           - >-
-            Names of hosts to reset although it is unknown whether they belong to this cluster (the state folder was lost) or whether etcd keeps its quorum
+            Names of hosts to reset although it is unknown whether they belong to this cluster (the state directory was lost) or whether etcd keeps its quorum
             without them. Hosts of a cluster with another name are refused anyway.
         default: []

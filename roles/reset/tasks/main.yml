@@ -62,7 +62,7 @@
     - cluster_is_etcd
     - reset_remove_state | bool or cluster_facts.topology.etcd | map(attribute='name') | difference(ansible_play_hosts_all) | length > 0
 
-- name: Remove the state folder from the controller
+- name: Remove the state directory from the controller
   ansible.builtin.file:
     path: "{{ reset_state_dir | expanduser }}"
     state: absent

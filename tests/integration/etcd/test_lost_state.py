@@ -119,7 +119,7 @@ def test_what_no_host_has_stops_the_run_before_anything_is_made(cluster: Cluster
     left = cluster.files()
     code, said = cluster.run(AUTHORITIES)
     assert code != 0
-    assert "The cluster 'lab' runs on n1, n2, n3, but the state folder" in said
+    assert "The cluster 'lab' runs on n1, n2, n3, but the state directory" in said
     assert "lacks pki/etcd.key. Restore it from a backup" in said
     assert cluster.files() == left
 
@@ -129,7 +129,7 @@ def test_a_lost_folder_is_not_made_anew(cluster: Cluster) -> None:
     for options in ((), ("--check",), ("--limit=n1",)):
         code, said = cluster.run(AUTHORITIES, *options)
         assert code != 0, options
-        assert f"the state folder {cluster.state} is missing or empty" in said
+        assert f"the state directory {cluster.state} is missing or empty" in said
         assert not cluster.state.exists()
 
 

@@ -102,7 +102,12 @@ def test_without_an_etcd_host_nobody_starts_what_a_restore_stopped() -> None:
         ({"name_servers": []}, ["no name server"]),
         (
             {"firewall_flushed_by": "/etc/nftables.conf"},
-            ["firewall also deletes the cluster's rules", "/etc/nftables.conf", "within a minute", "docs/firewall.md"],
+            [
+                "firewall also deletes the cluster's rules",
+                "/etc/nftables.conf",
+                "within a minute",
+                "docs/host-firewall.md",
+            ],
         ),
         (
             {

@@ -110,7 +110,7 @@ def test_any_lost_file_is_taken_back_or_the_run_is_refused(state: Path, original
     found = compare(state, [host("n1", original), host("n2", original)])
     if name in ("pki/cluster.key", "pki/etcd.key", "pki/front-proxy.key"):
         (fault,) = found.faults
-        assert f"The cluster 'lab' runs on n1, n2, but the state folder {state} lacks {name}." in fault
+        assert f"The cluster 'lab' runs on n1, n2, but the state directory {state} lacks {name}." in fault
         assert "Restore it from a backup" in fault
         return
     assert not found.faults
@@ -137,7 +137,7 @@ def test_a_lost_certificate_is_not_taken_back_without_its_key(state: Path, origi
 
 def test_a_lost_folder_stops_the_run_and_is_described(tmp_path: Path, original: Path) -> None:
     (fault,) = compare(tmp_path / "lost", [host("n1", original), Host("n2")], ["n3"]).faults
-    assert f"The cluster 'lab' runs on n1, but the state folder {tmp_path}/lost is missing or empty." in fault
+    assert f"The cluster 'lab' runs on n1, but the state directory {tmp_path}/lost is missing or empty." in fault
     assert "n3 may have some of it" in fault
     assert "the controller and user that ran site.yml before" in fault
 
@@ -235,7 +235,7 @@ def test_what_replaces_data_minds_other_clusters_and_not_what_the_folder_has_los
 def test_a_folder_without_its_name_does_not_become_another_cluster_s(state: Path) -> None:
     (state / "cluster-name").unlink()
     (fault,) = compare(state, [], cluster="staging").faults
-    assert f"The state folder {state} belongs to the cluster 'lab', not to 'staging'" in fault
+    assert f"The state directory {state} belongs to the cluster 'lab', not to 'staging'" in fault
 
 
 def test_what_a_host_says_may_be_rubbish() -> None:

@@ -195,7 +195,7 @@ def test_a_signer_without_proof_is_refused_with_advice_that_works(tmp_path: Path
     cluster.remove_proofs()
     before, in_use = files(cluster.backup), cluster.hosts["n1"][identity.SIGNER]
     with pytest.raises(
-        CertificateError, match=r"n1, n2: the state folder .* does not know the CA 'lab signer'"
+        CertificateError, match=r"n1, n2: the state directory .* does not know the CA 'lab signer'"
     ) as error:
         cluster.run(cluster.backup, check=check)
     assert files(cluster.backup) == before
@@ -227,7 +227,7 @@ def test_a_control_plane_host_cannot_plant_one_either(cluster: Cluster) -> None:
     planted = stranger()
     listed = host_signers.with_proofs(planted.key, [planted.certificate])
     cluster.hosts["n2"][CLIENT_CA] += listed
-    with pytest.raises(CertificateError, match="- n2: the state folder"):
+    with pytest.raises(CertificateError, match="- n2: the state directory"):
         cluster.run(cluster.folder, without=["w1"])
     # No kubelet needs it.
     cluster.run(cluster.folder)
@@ -237,7 +237,7 @@ def test_a_control_plane_host_cannot_plant_one_either(cluster: Cluster) -> None:
         before = cluster.copy()
         cluster.hosts["n2"][CLIENT_CA] += listed
         cluster.hosts[host][path] = text
-        with pytest.raises(CertificateError, match="- n2: the state folder"):
+        with pytest.raises(CertificateError, match="- n2: the state directory"):
             cluster.run(cluster.folder)
         cluster.hosts = before
 

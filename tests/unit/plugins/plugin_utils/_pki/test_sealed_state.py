@@ -143,11 +143,11 @@ def test_a_host_of_a_former_cluster_does_not_bring_back_its_keys(tmp_path: Path)
     one.seal(0)
     text = seal(State("lab", 57, {**KEYS, "pki/etcd.key": "former\n"}), WORD)
     on_host.keep(one.hosts[1], name_of(text, 57), text, 9)
-    with pytest.raises(SealedStateError, match="has other CA keys than the state folder"):
+    with pytest.raises(SealedStateError, match="has other CA keys than the state directory"):
         one.open()
     assert one.folder.files() == KEYS
     for order in ((0, 1), (1, 0)):
-        with pytest.raises(SealedStateError, match="has other CA keys than the state folder"):
+        with pytest.raises(SealedStateError, match="has other CA keys than the state directory"):
             Controller(tmp_path).open(*order)
 
 
@@ -211,7 +211,7 @@ def test_another_cluster_s_state_is_refused(tmp_path: Path) -> None:
 @pytest.mark.parametrize("name", ["../key", "pki/../../key", "/etc/key", "etcd-restore/snapshot"])
 def test_files_that_belong_elsewhere_are_refused(tmp_path: Path, name: str) -> None:
     controller = Controller(tmp_path)
-    with pytest.raises(SealedStateError, match="does not belong into a state folder"):
+    with pytest.raises(SealedStateError, match="does not belong into a state directory"):
         controller.folder.take(seal(State("lab", 1, {name: ""}), WORD), "a copy")
     assert not controller.path.exists()
 
