@@ -82,12 +82,13 @@ spec:
           image: registry.k8s.io/e2e-test-images/agnhost:2.66.1
           args: [test-webserver, --port=8080]
           ports: [{name: page, containerPort: 8080}]
-          readinessProbe: {httpGet: {path: /, port: page}, periodSeconds: 2}
-          livenessProbe: {tcpSocket: {port: page}, failureThreshold: 6}
+          # With the default timeout of one second, a busy node takes all its pods out of the Service at once.
+          readinessProbe: {httpGet: {path: /, port: page}, periodSeconds: 5, timeoutSeconds: 5}
+          livenessProbe: {tcpSocket: {port: page}, timeoutSeconds: 5, failureThreshold: 6}
           # Gives the ingress controller time to notice that the pod is terminating.
           lifecycle: {preStop: {sleep: {seconds: 5}}}
           resources: &resources
-            requests: {cpu: 10m, memory: 16Mi}
+            requests: {cpu: 50m, memory: 16Mi}
             limits: {memory: 64Mi, ephemeral-storage: 16Mi}
           securityContext: &security
             allowPrivilegeEscalation: false
@@ -99,8 +100,8 @@ spec:
           image: registry.k8s.io/e2e-test-images/agnhost:2.66.1
           args: [serve-hostname, --port=9376]
           ports: [{name: pod, containerPort: 9376}]
-          readinessProbe: {httpGet: {path: /, port: pod}, periodSeconds: 2}
-          livenessProbe: {tcpSocket: {port: pod}, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /, port: pod}, periodSeconds: 5, timeoutSeconds: 5}
+          livenessProbe: {tcpSocket: {port: pod}, timeoutSeconds: 5, failureThreshold: 6}
           lifecycle: {preStop: {sleep: {seconds: 5}}}
           resources: *resources
           securityContext: *security
