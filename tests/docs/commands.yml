@@ -288,7 +288,6 @@ elsewhere:
   tests/integration/test_downloads.py::test_the_guide_fills_and_pins_a_mirror_that_hosts_accept:
     - tools/artifacts fill --all --mirror /media/mirror
   tests/unit/tools/test_ways_to_fill.py::test_every_entry_is_planned_or_refused_with_a_reason:
-    - tools/artifacts fill --only flannel
     - tools/artifacts fill --only nginx-ingress
   tests/molecule/test_network.py::test_pods_of_every_other_node_have_a_way:
     - ip -d link show flannel.1

@@ -54,6 +54,14 @@ def stopped(lab, host, unit):
     return _between(lab, host, f"systemctl stop {unit}", f"systemctl start {unit}")
 
 
+def steered_to(lab, host, server):
+    """Send the new connections of a host to one API server. Its proxy would choose the one with the fewest."""
+    others = [name for name in lab.members("control_plane") if name != server]
+    words = ";".join(f"set server kube-apiserver/{name} state {{0}}" for name in others)
+    command = f"echo '{words}' | socat stdio /run/plainkube-api-proxy/admin.sock"
+    return _between(lab, host, command.format("drain"), command.format("ready"))
+
+
 @contextmanager
 def without_power(lab, host):
     """The host loses its link first, so that it closes no connection."""

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import threading
 import time
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from datetime import timedelta
 from http.client import HTTPConnection
 from types import SimpleNamespace
@@ -276,8 +276,11 @@ def survives(lab, host, fault, meanwhile=lambda: time.sleep(30)):
     """Writes succeed again within 15 s and stay so, and the other hosts are not disturbed."""
     others = [name for name in lab.nodes if name != host]
     processes, ready = lab.processes(others), sick.ready_since(lab)
-    with sick.writing(lab, "worker-1", f"sick-{time.time():.0f}") as writes:
-        time.sleep(3)
+    with ExitStack() as clients:
+        # The connection that one client keeps must lead to the host that falls sick.
+        with sick.steered_to(lab, "worker-1", host):
+            writes = clients.enter_context(sick.writing(lab, "worker-1", f"sick-{time.time():.0f}"))
+            time.sleep(5)
         with fault:
             began = time.time()
             meanwhile()
@@ -294,6 +297,7 @@ def survives(lab, host, fault, meanwhile=lambda: time.sleep(30)):
     )
     assert restarted(processes, lab.processes(others)) == set()
     assert {**sick.ready_since(lab), host: None} == {**ready, host: None}
+    return failed
 
 
 @pytest.mark.parametrize("fault", ["cut off", "frozen"])
@@ -310,7 +314,7 @@ def test_a_sick_api_server_costs_seconds_and_is_named(lab, unit):
         run = lab.site("--limit=control-2", "-e", "verify_deadline=5", playbook="playbooks/verify_cluster.yml")
         assert (run.code != 0, "https://10.89.97.12:6443/readyz" in said(run)) == (True, True)
 
-    survives(lab, "control-2", sick.frozen(lab, "control-2", unit), verify)
+    assert survives(lab, "control-2", sick.frozen(lab, "control-2", unit), verify), "no client has met the fault"
 
 
 def far():
@@ -336,7 +340,7 @@ def test_a_sick_host_without_power_costs_seconds_and_its_pods_are_avoided(lab):
             time.sleep(0.25)
         assert is_ready(api_at(lab, "control-1"), "control-3")
 
-    survives(lab, "control-3", sick.without_power(lab, "control-3"), ask)
+    assert survives(lab, "control-3", sick.without_power(lab, "control-3"), ask), "no client has met the fault"
     print(f"{answers.count('')} of {len(answers)} web requests failed")
     # Each ingress host had one idle connection to that pod. A request that was sent on it is not sent again.
     assert (answers.count("") <= 2, len(answers) > 15) == (True, True)
