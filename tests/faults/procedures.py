@@ -142,6 +142,7 @@ def slow_database(lab, host):
     finally:
         ended.set()
         counter.join()
+        print("Ready replicas of the database:", set(counts))
     assert (min(counts), ready()) == (1, 2)
 
 

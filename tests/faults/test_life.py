@@ -123,8 +123,9 @@ def pages_served(name):
         ended.set()
         for client in clients:
             client.join()
-    print(f"{name}: {len(answers)} web requests")
-    assert [(when, address) for when, address, answered in answers if not answered] == []
+        failed = [(when, address) for when, address, answered in answers if not answered]
+        print(f"{name}: {len(answers)} web requests, of which these failed: {failed}")
+    assert failed == []
 
 
 def keeper(lab):
