@@ -405,7 +405,8 @@ def test_a_lost_control_plane_host_is_removed_and_the_next_run_passes(lab):
     with served(lab, "loss"):
         # Without its link, the host closes no connection.
         podman.podman("exec", lab.nodes["control-3"].container, "ip", "link", "set", "eth0", "down")
-        podman.podman("rm", "--force", "--time=0", "--volumes", lab.nodes["control-3"].container)
+        podman.podman("rm", "--force", "--time=0", lab.nodes["control-3"].container)
+        podman.podman("volume", "rm", *(f"{lab.nodes['control-3'].container}-{name}" for name in podman.VOLUMES))
         wait_for("control-3 to be NotReady", lambda: not is_ready(api_at(lab, "control-1"), "control-3"), 180)
         lost = {"host": "control-3", "confirm": "faults-options", "remove_node_lost": True}
         assert "etcd has 2 members now" in said(lab.converge(extra=lost, playbook="playbooks/remove_node.yml"))
@@ -425,13 +426,17 @@ def test_an_older_backup_is_restored_without_that_host_or_a_restart_of_the_appli
     lab.ssh("control-1", f"{KUBECTL} delete namespace slow --wait=false")
 
 
-def test_the_edge_host_with_the_addresses_is_removed_and_new_hosts_join(lab):
+def test_the_edge_host_with_the_addresses_is_removed(lab):
     assert holders(lab) == ["edge-1"] * 2
-    with served(lab, "replacement"):
+    with served(lab, "removal"):
         leaving = {**REMAINING, "host": "edge-1", "confirm": "faults-options"}
         said(lab.converge(extra=leaving, playbook="playbooks/remove_node.yml"))
-        assert holders(lab) == ["edge-2"] * 2
-        lab.lab("create")
+    assert holders(lab) == ["edge-2"] * 2
+
+
+def test_new_hosts_join(lab):
+    lab.lab("create")
+    with served(lab, "joining"):
         said(lab.converge())
     assert (members(lab, "control-1"), len(hashes(lab))) == (dict.fromkeys(lab.members("etcd"), True), 1)
     assert is_ready(api_at(lab, "control-1"), "control-3")
