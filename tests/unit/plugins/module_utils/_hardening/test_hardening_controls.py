@@ -29,7 +29,7 @@ def test_each_switch_means_one_thing():
 @pytest.mark.parametrize("name", EVERY)
 def test_a_control_has_an_effect_and_only_known_keys(name):
     control = EVERY[name]
-    assert set(control) - EFFECTS - {"expects", "unless"} == {"does", "rules"}
+    assert set(control) - EFFECTS - {"expects", "only", "unless"} == {"does", "rules"}
     assert set(control) & EFFECTS
     assert control.get("unless", "dual_stack") in shipped("exceptions")["conditions"]
 
@@ -64,10 +64,12 @@ def test_at_most_15_rules_are_excepted_for_kubernetes():
 
 
 def test_the_report_names_hosts_only_where_they_differ():
-    plain = {"controls": [*EVERY], "left_out": {}, "findings": []}
+    plain = {"controls": [*EVERY], "left_out": {}, "findings": [], "has_benchmark": True}
     left = [name for name in EVERY if name not in ("umask", "time-service")]
     odd = {"controls": left, "left_out": {"time-service": "other_time_service"}, "findings": ["rsync\x1b[2J"]}
-    lines = report({"a": plain, "b": odd})
+    title, caveat, *_rest = report({"a": plain, "b": {**plain, "has_benchmark": False}})
+    assert ("CIS" in title, caveat.endswith("does not cover b.")) == (False, True)
+    lines = report({"a": plain, "b": {**plain, **odd}})
     assert lines[0].startswith(f"{len(EVERY) - 2} to {len(EVERY)} controls of CIS server level 1 on 2 hosts")
     assert {"  - Mail.", "  - This host has another time service. (b)", "  - umask (b)"} <= set(lines)
     assert "rsync" in lines[-1]
