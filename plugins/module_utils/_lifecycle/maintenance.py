@@ -56,7 +56,7 @@ def line(name: str, host: Host, is_drained: bool, outages: Sequence[str]) -> str
     """Return what happens to a host, for the plan. outages: what stops while it reboots."""
     parts = ["install updates"] if host.updates else []
     parts += [f"reboot, since {host.reboot}"] if host.reboot else []
-    parts += [f"restart {' and '.join(host.outdated)}"] if host.outdated and not host.reboot else []
+    parts += [f"restart {', '.join(host.outdated)}"] if host.outdated and not host.reboot else []
     parts = [*(["drain"] if is_drained else []), *(parts or ["finish what a killed run has begun"])]
     warning = f". It has no spare, so during a reboot {' and '.join(outages)}" if outages else ""
     return f"{name}: {', '.join(parts)}{warning}"

@@ -16,7 +16,7 @@ STAGES = {
     "member": "remove it from etcd's member list",
     "kubelet": "stop its kubelet, which would register again",
     "node": "delete its Node object",
-    "reset": "remove everything that was installed on it, with its copy of etcd's data",
+    "reset": "remove everything that was installed on it, including any data of etcd",
     "others": "update the other hosts, as site.yml does",
 }
 
