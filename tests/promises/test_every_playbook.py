@@ -50,11 +50,11 @@ def test_a_dry_run_without_the_options_shows_each_removal_and_makes_none(lab):
     hosts = ["alpha", "beta", "front", "store", "watch"]
     before = lab.each(hosts, listed)
     run = lab.converge("--check", "--diff", extra=REMOVED)
-    # Here, kube-router is also the pod network, and the edge has the pool.
+    # Here, kube-router is also the pod network, which needs kube-proxy, and the edge has the pool.
     units = [
         unit["name"]
         for name, one in optional().items()
-        if name not in ("kube-router", "node-pool")
+        if name not in ("kube-proxy", "kube-router", "node-pool")
         for unit in one.get("units", ())
     ]
     assert [unit for unit in units if f"\n-/etc/systemd/system/{unit}\n" not in run.output] == []
