@@ -14,6 +14,7 @@ host:
     - {template: etc/sysctl.d/zz-plainkube.conf.j2, mode: "0644"}
     - {template: etc/security/limits.d/95-plainkube.conf.j2, mode: "0644"}
     - {template: etc/sysusers.d/plainkube.conf.j2, mode: "0644"}
+    - {template: etc/NetworkManager/conf.d/plainkube.conf.j2, mode: "0644", when: "{{ 'network_manager' in __host_habits and 'nodes' in cluster_kinds }}"}
   units:
     # Both start at every boot without being enabled.
     - {name: systemd-modules-load.service, enabled: false, inputs: [/etc/modules-load.d/plainkube.conf]}
@@ -46,6 +47,7 @@ rollback:
       content: "# Managed by plainkube.cluster. The last stage of a key rotation on this host.\n{{ __host_key_generation }}\n"
       mode: "0644"
       when: "{{ __host_key_generation > 0 }}"
+    - {template: etc/needrestart/conf.d/plainkube.conf.j2, mode: "0644", when: "{{ 'needrestart' in __host_habits }}"}
   units:
     # Only runs at boot, and only if there is a change to roll back.
     - {name: plainkube-undo.service, state: stopped, enabled: true, inputs: []}
@@ -56,13 +58,6 @@ rollback:
     folders:
       - /usr/local/lib/plainkube/ansible_collections
       - /var/lib/plainkube
-
-exemptions:
-  purpose: keeps needrestart and NetworkManager away from the cluster's services and interfaces
-  hosts: and_edge
-  files:
-    - {template: etc/needrestart/conf.d/plainkube.conf.j2, mode: "0644", when: "{{ 'needrestart' in __host_habits }}"}
-    - {template: etc/NetworkManager/conf.d/plainkube.conf.j2, mode: "0644", when: "{{ 'network_manager' in __host_habits and 'nodes' in cluster_kinds }}"}
 
 certificate-metrics:
   purpose: metrics about when certificates expire
