@@ -56,9 +56,9 @@ def reload_fault(haproxy: Socket, path: str) -> str:
 
 
 def serving_fault(haproxy: Socket, path: str) -> str:
-    """Return why this host should not have the shared addresses. A haproxy that is not installed yet is no reason."""
+    """Return why this host should not have the shared addresses."""
     if not os.access(path, os.F_OK):
-        return ""
+        return "haproxy is not installed yet"
     if fault := reload_fault(haproxy, path):
         return fault
     return "haproxy has no servers yet" if ",MAINT" in haproxy.ask(f"show stat {FILLED} 4 -1") else ""
