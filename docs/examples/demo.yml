@@ -86,7 +86,7 @@ spec:
           readinessProbe: {httpGet: {path: /, port: page}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {tcpSocket: {port: page}, timeoutSeconds: 5, failureThreshold: 6}
           # Gives the ingress controller time to notice that the pod is terminating.
-          lifecycle: {preStop: {sleep: {seconds: 5}}}
+          lifecycle: {preStop: {sleep: {seconds: 10}}}
           resources: &resources
             requests: {cpu: 50m, memory: 16Mi}
             limits: {memory: 64Mi, ephemeral-storage: 16Mi}
@@ -102,7 +102,7 @@ spec:
           ports: [{name: pod, containerPort: 9376}]
           readinessProbe: {httpGet: {path: /, port: pod}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {tcpSocket: {port: pod}, timeoutSeconds: 5, failureThreshold: 6}
-          lifecycle: {preStop: {sleep: {seconds: 5}}}
+          lifecycle: {preStop: {sleep: {seconds: 10}}}
           resources: *resources
           securityContext: *security
       volumes:
