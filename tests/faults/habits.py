@@ -8,7 +8,7 @@ from __future__ import annotations
 PREPARE = """set -e
 systemctl mask systemd-udevd.service systemd-udevd-control.socket systemd-udevd-kernel.socket
 mkdir -p /etc/systemd/system/{manager}.service.d
-printf '[Service]\\nReadOnlyPaths=/sys\\n' >/etc/systemd/system/{manager}.service.d/lab.conf
+printf '[Service]\\nBindReadOnlyPaths=/sys\\n' >/etc/systemd/system/{manager}.service.d/lab.conf
 for name in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$name/accept_redirects; done
 printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
 apt-get update

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import habits
 import pytest
-from faults_lab import FOLDER, Lab
+from faults_lab import FOLDER, Lab, wait_for
 from procedures import NEW_LIBRARY, said
 
 UBUNTU, RHEL = "like-ubuntu", "like-rhel"
@@ -26,9 +26,14 @@ def lab():
     return found
 
 
-def test_routed_hosts_are_refused_with_plain_routes(lab):
+def test_the_hosts_take_on_their_habits(lab):
     with ThreadPoolExecutor() as pool:
         list(pool.map(lambda *words: lab.ssh(*words, timeout=900), (UBUNTU, RHEL), (habits.UBUNTU, habits.RHEL)))
+    wait_for("netplan's routes", lambda: " via " in lab.ssh(UBUNTU, "ip route get 10.89.99.12"), 30)
+    assert " via " in lab.ssh(RHEL, "ip route get 10.89.99.140")
+
+
+def test_routed_hosts_are_refused_with_plain_routes(lab):
     run = lab.site(extra={"plainkube_network": "bridge"})
     assert re.search("is behind a router.*set plainkube_network: flannel", said(run))
     assert (run.code != 0, *lab.each([UBUNTU, RHEL], TRACES).values()) == (True, "", "")

@@ -8,6 +8,7 @@ __preflight_etcd_quota_bytes: 0
 __preflight_kubernetes_version: "{{ '' if __cluster_keeps_versions | default(false) else plainkube_kubernetes_version }}"
 
 __preflight_is_node: "{{ cluster_is_control_plane or cluster_is_worker }}"
+__preflight_is_first_node: "{{ inventory_hostname in cluster_facts.topology.nodes[:1] | map(attribute='name') }}"
 __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
      + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) + (['monitoring'] if 'monitoring' in cluster_kinds else []) }}
@@ -46,8 +47,8 @@ __preflight_host:
   etcd_data_dir: "{{ preflight_etcd_data_dir }}"
   _etcd_quota_bytes: "{{ __preflight_etcd_quota_bytes if cluster_is_etcd else 0 }}"
   _routers: "{{ __cluster_routers }}"
-  # Any node may hold a shared address. To tell whether all are on one segment, the first is enough.
-  _nodes: "{{ (cluster_facts.topology.nodes if __cluster_routers else cluster_facts.topology.nodes[:1]) | map(attribute='address') | list }}"
+  # Any node may hold a shared address. To tell whether all are on one segment, the ways to and from the first are enough.
+  _nodes: "{{ cluster_facts.topology.nodes[:none if __cluster_routers or __preflight_is_first_node else 1] | map(attribute='address') | list }}"
   network:
     kind: "{{ plainkube_network }}"
     backend: "{{ plainkube_network_backend }}"
