@@ -26,3 +26,5 @@ bugfixes:
     HAProxy 3.3 and newer refused the configurations of the API proxy and the edge, whose frontends were named like their backends.
   - >-
     The default pod network failed late if nodes had a router between them. Preflight now refuses it, and names one that works.
+  - >-
+    The hardening failed and rolled back on a host whose sshd is started by ``ssh.socket``.

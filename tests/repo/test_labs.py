@@ -45,7 +45,8 @@ def test_the_overrides_follow_the_machine(swap: bool, cgroup_v1: bool, tmp_path:
 
 def test_the_lab_loads_the_modules_that_a_host_would() -> None:
     default = yaml.safe_load((CHECKOUT / "roles/host/defaults/main.yml").read_text())["host_kernel_modules"]
-    assert set(kernel.inspect().modules) == set(re.findall(r"'(\w+)'", default))
+    always, _plus, _of_options = default.partition("+")
+    assert set(kernel.inspect().modules) == set(re.findall(r"'(\w+)'", always))
 
 
 def description(inventory: str, *options: str) -> dict:

@@ -69,7 +69,9 @@ class HardeningSwitch(GuardedSwitch):
         item = {"name": name, "state": "started", "enabled": True, "reload": form.get("reload", False), "inputs": []}
         if edits.is_ours(name):
             return None if path in self.going else item
-        unit = units_io.show([name])[name]
+        unit, socket = units_io.show([name, name.replace(".service", ".socket")]).values()
+        # An sshd that got its port from a socket dies at a reload. A restart keeps the logins too.
+        item["reload"] &= socket.active != "active"
         inputs = [str(Path(path).parent) if path in self.going else path]
         inputs += [included["path"] for included in self.survey.included if path == sshd_io.CONFIGURATION]
         return {**item, "enabled": unit.unit_file == "enabled", "inputs": inputs} if unit.running else None
