@@ -41,6 +41,9 @@ def _obstacle(path: Path, name: str, key: str, value: str, root: str) -> str:
     """Return why a setting cannot have our value. In sysctl.d, a name wins over a pattern, and else the later file."""
     if not os.access(path, os.W_OK):
         return "this host may not change it"
+    is_loose = key.endswith("*.rp_filter") and text_of(str(path)).strip() == "2"
+    if is_loose and Path(f"{root}/run/NetworkManager").exists():
+        return "NetworkManager loosens it for Multipath TCP, unless connection.mptcp-flags is disabled"
     for file in sysctls.all_files(root):
         for other, theirs in sysctls.parse(text_of(str(file))).items():
             wins = ("*" not in other, file.name) > ("*" not in key, Path(SYSCTLS).name)

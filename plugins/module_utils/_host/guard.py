@@ -102,7 +102,11 @@ def roll_back(component: str, units: Mapping[str, Sequence[str]]) -> None:
     undo.restore(component, undo.FOLDER)
     _run("systemctl", "daemon-reload")
     if units["running"]:
-        _run("systemctl", "reload-or-restart", "--", *units["running"])
+        try:
+            _run("systemctl", "reload-or-restart", "--", *units["running"])
+        except GuardError:
+            # An sshd that got its port from a socket dies at a reload.
+            _run("systemctl", "restart", "--", *units["running"])
     undo.forget(component, undo.FOLDER)
 
 
