@@ -48,7 +48,9 @@ __preflight_host:
   _etcd_quota_bytes: "{{ __preflight_etcd_quota_bytes if cluster_is_etcd else 0 }}"
   _routers: "{{ __cluster_routers }}"
   # Any node may hold a shared address. To tell whether all are on one segment, the ways to and from the first are enough.
-  _nodes: "{{ cluster_facts.topology.nodes[:none if __cluster_routers or __preflight_is_first_node else 1] | map(attribute='address') | list }}"
+  _nodes: >-
+    {{ (cluster_facts.topology.nodes if __cluster_routers or __preflight_is_first_node else cluster_facts.topology.nodes[:1])
+       | map(attribute='address') | list }}
   network:
     kind: "{{ plainkube_network }}"
     backend: "{{ plainkube_network_backend }}"
