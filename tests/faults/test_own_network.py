@@ -130,6 +130,6 @@ def test_such_a_cluster_can_be_rotated_and_upgraded(bare):
     keys = {"confirm": "faults-none", "rotate_keys_only": ["front-proxy"], "rotate_keys_settle_seconds": 0}
     bare.converge(extra={**LATER, **keys}, playbook="playbooks/rotate_keys.yml")
     newer = {**LATER, "plainkube_kubernetes_version": "1.37.3"}
-    assert "1.36.7 to 1.37.3" in bare.converge("--check", extra=newer, playbook="playbooks/upgrade_cluster.yml").output
+    assert "emulating 1.36" in bare.converge("--check", extra=newer, playbook="playbooks/upgrade_cluster.yml").output
     refused = bare.site("--check", extra={**LATER, "plainkube_pod_cidr": "10.245.0.0/16"})
     assert "the running cluster has pod addresses from 10.244.0.0/16" in said(refused.output)
