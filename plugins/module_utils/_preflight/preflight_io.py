@@ -253,7 +253,7 @@ def components_in_api(paths: dict[str, str]) -> dict[str, dict[str, Any]]:
 def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     """Return the facts of this host. order: the task's arguments, and what the records say to look for."""
     began = time.time()
-    # That of a killed run still has the ports.
+    # After a killed run, the receiver of its network trial still has the ports.
     trial_io.finish()
     host = order["host"]
     data = etcd_data(host["etcd_data_dir"] if host["etcd"] else "")

@@ -61,8 +61,8 @@ def faults(cluster: Cluster, lost: Sequence[Probe], firewalls: Mapping[str, str]
             _names({probe.target for probe in dropped}),
             f"packets with the addresses of pods do not arrive from {_names({probe.sender for probe in dropped})}, "
             "so plain routes cannot work",
-            "Turn off your cloud's check of addresses. Or, before the first installation, set plainkube_network: "
-            "flannel and plainkube_network_backend: vxlan.",
+            "Turn off your cloud's source/destination check. Or, before the first installation, set "
+            "plainkube_network: flannel and plainkube_network_backend: vxlan.",
         )
 
 

@@ -49,7 +49,7 @@ def collect(task: Task, *, untried: list[int], habits: list[str]) -> Result:
     [arrived] = task.call(partial(trial_io.finish)) if _own(task, "target") else [[]]
     if arrived is None:
         raise PlainkubeError(
-            "The process that waited for the other hosts has ended early; nothing was changed. Run this again, or "
+            "The listener for the network test has ended early on this host; nothing was changed. Run this again, or "
             "set preflight_try_network: false."
         )
     is_new = task.host in task.variables["cluster_preflight"]["_new_hosts"]
