@@ -237,7 +237,8 @@ def test_a_full_queue_stops_growing_and_reading(host):
     wait_for(lambda: len(open_logs(host)) == 2)
     shutil.rmtree(host.folder / "log/pods/a_b_c")
     wait_for(lambda: host.lost()["deleted"])
-    assert host.queued() < 17 * 2**20
+    # The 112 lines that may have been in memory take 3.5 MiB. The whole file would take 50.
+    assert host.queued() < 19 * 2**20
     with host.receiving() as messages:
         wait_for(lambda: len(set(texts(messages))) == 1600)
     assert host.lost() == {**NOTHING, "deleted": 1}
