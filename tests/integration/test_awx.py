@@ -108,7 +108,7 @@ def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(awx, setup, re
     written = len(awx.writes)
     recap, said = setup()
     assert (recap, awx.writes[written:]) == ({"changed": 0, "failed": 0}, []), said
-    assert "kept their secrets: Git, Images, SSH, State" in " ".join(said.split())
+    assert "kept their secrets: Git, Images, State" in " ".join(said.split())
     # Permissions belong to the ID of an object.
     assert before < {(number, made.get("name")) for objects in awx.objects.values() for number, made in objects.items()}
     for made in theirs:
@@ -128,7 +128,10 @@ def test_a_later_setup_finds_new_playbooks_replaces_secrets_and_fails_without_ho
     assert few(awx_setup_update_project=True, awx_setup_inventory_path="typo")[0]["failed"] == 1
     assert "has imported no host" in " ".join(few(awx_setup_inventory_path="inventories/empty")[1].split())
     state = {**SITE["awx_setup_credentials"][1], "inputs": {"passphrase": "another"}}
-    recap, said = few(awx_setup_credentials=[state], awx_setup_update_secrets=True)
+    personal = credential(awx, "Login", "Machine", user=1)
+    login = {"name": "Login", "credential_type": "Machine", "inputs": {"password": PASSPHRASE}}
+    recap, said = few(awx_setup_credentials=[state, login], awx_setup_update_secrets=True)
+    assert (personal["inputs"], "used as they are: Login" in " ".join(said.split())) == ({}, True), said
     assert (recap["failed"], "These credentials have kept" in said) == (0, False), said
     assert state["inputs"] in [made["inputs"] for made in awx.objects["credentials"].values()]
     assert [made["name"] for made in awx.objects["job_templates"].values()] == ["new"]

@@ -35,17 +35,14 @@
       {{ query('awx.awx.controller_api', 'credentials', query_params={'organization__isnull': 'true'}, return_all=true, max_objects=100000) }}
   no_log: true
 
+# Any user can create a credential with one of these names, and must not get its secret.
 - name: Create or update the credentials
   awx.awx.credential:
     update_secrets: "{{ awx_setup_update_secrets }}"
-  module_defaults:
-    awx.awx.credential: >-
-      {{ dict(__awx_setup_entry | dictsort | rejectattr('0', 'equalto', 'organization'), name=__awx_setup_of_users[0].id | string)
-      if __awx_setup_of_users and __awx_setup_entry.name not in __awx_setup_existing else __awx_setup_entry }}
-  vars:
-    __awx_setup_of_users: "{{ __awx_setup_personal | selectattr('name', 'equalto', __awx_setup_entry.name) }}"
+  module_defaults: {awx.awx.credential: "{{ __awx_setup_entry }}"}
   loop: "{{ controller_credentials }}"
   loop_control: *entry
+  when: __awx_setup_entry.name not in __awx_setup_of_users
   no_log: true
 
 - name: Look up the IDs of the credentials
@@ -175,7 +172,10 @@
   ansible.builtin.debug:
     msg: "These credentials have kept their secrets: {{ __awx_setup_kept | sort | join(', ') }}. To replace them, set awx_setup_update_secrets to true."
   vars:
-    __awx_setup_kept: >-
-      {{ controller_credentials | selectattr('inputs', 'defined') | map(attribute='name')
-      | intersect(__awx_setup_existing + __awx_setup_personal | map(attribute='name')) }}
+    __awx_setup_kept: "{{ controller_credentials | selectattr('inputs', 'defined') | map(attribute='name') | intersect(__awx_setup_existing) }}"
   when: __awx_setup_kept | length > 0 and not awx_setup_update_secrets | bool
+
+- name: Name the credentials that belong to a user
+  ansible.builtin.debug:
+    msg: "These credentials belong to a user, and are used as they are: {{ __awx_setup_of_users | sort | join(', ') }}. Check their owners in AWX."
+  when: __awx_setup_of_users | length > 0

@@ -11,3 +11,7 @@ __awx_setup_projects: "{{ (controller_projects + __awx_setup_added.projects | de
 __awx_setup_inventories: "{{ (controller_inventories + __awx_setup_added.inventories | default([])) | unique(attribute='name') }}"
 __awx_setup_sources: "{{ (controller_inventory_sources + __awx_setup_added.sources | default([])) | unique(attribute='name') }}"
 __awx_setup_templates: "{{ (controller_templates + __awx_setup_added.templates | default([])) | unique(attribute='name') }}"
+
+# The names that only a user's own credential has.
+__awx_setup_of_users: >-
+  {{ controller_credentials | map(attribute='name') | intersect(__awx_setup_personal | map(attribute='name')) | difference(__awx_setup_existing) }}
