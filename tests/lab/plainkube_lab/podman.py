@@ -54,6 +54,8 @@ def run_arguments(node: Node, network: str, image: str, identity: Path, mirror: 
         "--stop-signal", "SIGRTMIN+3", "--stop-timeout", "30",
         # Limit resources as on a real host. podman's default of 2048 processes is too low for a host full of pods.
         "--memory", f"{node.memory}m", "--pids-limit", "16384",
+        # Only counts while the machine is overloaded. The default of two CPUs gives podman's default.
+        "--cpu-shares", str(512 * node.cpus),
         # A file mounted over /etc/hosts could not be replaced.
         "--no-hosts", "--network", network, "--ip", node.address,
         *(["--ip6", node.address_ipv6] if node.address_ipv6 else []),

@@ -3,6 +3,7 @@
 all:
   vars:
     lab_name: faults-options
+    lab_cpus: 4
     plainkube_hardening: true
     plainkube_firewall: true
     plainkube_monitoring: true
@@ -30,6 +31,7 @@ all:
         control-1: {ansible_host: 10.89.97.11, plainkube_zone: room-a}
         control-2: {ansible_host: 10.89.97.12, plainkube_zone: room-b}
         control-3: {ansible_host: 10.89.97.13, plainkube_zone: room-c}
+      vars: {lab_cpus: 6}
     control_plane:
       children:
         etcd:
@@ -37,6 +39,7 @@ all:
       hosts:
         worker-1: {ansible_host: 10.89.97.21, plainkube_zone: room-a}
         worker-2: {ansible_host: 10.89.97.22, plainkube_zone: room-b}
+      vars: {lab_cpus: 5}
     ingress:
       children:
         workers:
