@@ -75,6 +75,16 @@ def warnings(cluster: Cluster, firewalls: Mapping[str, str]) -> Iterator[Finding
             yield Finding(_names(hosts), f"{firewall} is on, and must let the packets of pods pass", remedy)
 
 
+def untried(left_out: Collection[Probe]) -> Iterator[Finding]:
+    """Yield a warning for probes whose port was in use, or whose target is no neighbour on an Ethernet."""
+    if left_out:
+        yield Finding(
+            _names({probe.target for probe in left_out}),
+            f"this traffic could not be tried: {'; '.join(sorted({probe.purpose for probe in left_out}))}",
+            "If the run fails later, check that your network lets it pass.",
+        )
+
+
 def _names(hosts: Collection[str]) -> str:
     return shortened(", ".join(sorted(hosts)))
 

@@ -75,14 +75,15 @@ def _detach(kept: Sequence[socket.socket]) -> None:
 
 def _receive(control: socket.socket, channels: list[socket.socket], expected: set[int]) -> None:
     arrived: set[int] = set()
-    end = time.monotonic() + LIFE_SECONDS
+    end, delays = time.monotonic() + LIFE_SECONDS, 0
     while (left := end - time.monotonic()) > 0:
         ready = select.select([*channels, control], [], [], left)[0]
         for channel in set(ready) - {control}:
             with contextlib.suppress(OSError):
                 arrived |= expected & set(map(int, MARK.findall(_read(channel))))
-        # Only when nothing else waits to be read.
-        if ready == [control]:
+        # What has arrived before the question is read first. But on a busy link, packets never stop.
+        delays = delays + 1 if control in ready else 0
+        if ready == [control] or delays > socket.SOMAXCONN:
             with control.accept()[0] as asker:
                 if _is_own_user(asker):
                     for channel in (*channels, control):

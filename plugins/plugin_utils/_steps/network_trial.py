@@ -33,15 +33,15 @@ def _own(task: Task, side: str) -> list[Mapping[str, Any]]:
 
 
 def listen(task: Task, *, interface: str) -> Result:
-    """Wait for the probes to this host. settled: those that need not arrive."""
+    """Wait for the probes to this host. untried: those that it cannot wait for."""
     own = _own(task, "target")
-    return {"changed": False, "settled": task.call(partial(trial_io.listen, own, interface))[0] if own else []}
+    return {"changed": False, "untried": task.call(partial(trial_io.listen, own, interface))[0] if own else []}
 
 
 def send(task: Task, *, interface: str) -> Result:
     """Send the probes of this host."""
     own = _own(task, "sender")
-    return {"changed": False, "settled": task.call(partial(trial_io.send, own, interface))[0] if own else []}
+    return {"changed": False, "untried": task.call(partial(trial_io.send, own, interface))[0] if own else []}
 
 
 def collect(task: Task, *, untried: list[int], habits: list[str]) -> Result:
@@ -54,16 +54,18 @@ def collect(task: Task, *, untried: list[int], habits: list[str]) -> Result:
         )
     is_new = task.host in task.variables["cluster_preflight"]["_new_hosts"]
     firewall = next((name for name in trial.FIREWALLS if name in habits and is_new), "")
-    return {"changed": False, "settled": [*arrived, *untried], "firewall": firewall}
+    return {"changed": False, "arrived": arrived, "untried": untried, "firewall": firewall}
 
 
 def judge(task: Task, *, collected: Registered) -> Result:
     """Fail with everything that has not arrived."""
     results, cluster = task.registered(collected), task.variable("cluster_traffic")
-    settled = {number for result in results.values() for number in result["settled"]}
+    arrived, untried = ({number for one in results.values() for number in one[key]} for key in ("arrived", "untried"))
     firewalls = {host: result["firewall"] for host, result in results.items()}
-    lost = [probe for number, probe in enumerate(_probes(task)) if number not in settled]
+    missing = {number: probe for number, probe in enumerate(_probes(task)) if number not in arrived}
+    lost = [probe for number, probe in missing.items() if number not in untried]
     if faults := list(map(str, trial.faults(cluster, lost, firewalls))):
         title = f"The network has {number_of(len(faults), 'obstacle')}; nothing was changed."
         raise Faults(f"{title} To go on anyway, set preflight_try_network: false.", faults)
-    return {"changed": False, "warnings": list(map(str, trial.warnings(cluster, firewalls)))}
+    warnings = [*trial.warnings(cluster, firewalls), *trial.untried(missing.values())]
+    return {"changed": False, "warnings": list(map(str, warnings))}

@@ -13,7 +13,7 @@
 - name: Ask a new host what has arrived
   plainkube.cluster._step:
     do: network_trial.collect
-    untried: "{{ __preflight_listening.settled + __preflight_sent.settled }}"
+    untried: "{{ __preflight_listening.untried + __preflight_sent.untried }}"
     habits: "{{ __cluster_inspected['_habits'] }}"
   register: __preflight_collected
 

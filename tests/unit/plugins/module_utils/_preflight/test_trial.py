@@ -4,7 +4,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.trial import faults, probes, warnings
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.trial import (
+    faults,
+    probes,
+    untried,
+    warnings,
+)
 
 HOSTS = [{"name": f"h{number:03}", "address": f"192.0.2.{number}"} for number in range(1, 201)]
 NAMES = [host["name"] for host in HOSTS]
@@ -37,3 +42,9 @@ def test_each_host_gets_the_advice_for_its_own_firewall():
     assert "firewall-cmd --reload" in advice["h002"]
     assert "security group" in advice["h003"]
     assert [finding.host for finding in warnings(CLUSTER, firewalls)] == ["h002", "h001"]
+
+
+def test_what_cannot_be_tried_is_named_once():
+    [finding] = untried([probe for probe in probes(CLUSTER, NAMES[:2], NAMES) if probe.port == "2380"])
+    assert (finding.host, finding.problem) == ("h001, h002", "this traffic could not be tried: etcd peer traffic")
+    assert list(untried([])) == []
