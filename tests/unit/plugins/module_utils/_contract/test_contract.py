@@ -334,3 +334,17 @@ def test_faults_of_ingress_instances_are_faults_of_the_contract() -> None:
     # An unknown key is reported once, along with the valid keys.
     [fault] = faults_of({"plainkube_ingress_instances": [{"name": "traefik", "port": 80}]}, groups=ingress)
     assert fault.variable == "plainkube_ingress_instances[0].port"
+
+
+@pytest.mark.parametrize(
+    ("given", "words"),
+    [
+        ({}, None),
+        ({"plainkube_network": "bridge"}, "does not serve Services"),
+        ({"plainkube_load_balancer_addresses": ["192.0.2.200"]}, "nodes need kube-proxy"),
+    ],
+)
+def test_kube_proxy_is_only_left_out_if_nothing_needs_it(given, words):
+    found = faults_of({"plainkube_kube_proxy": False, "plainkube_network": "none", **given})
+    problems = [fault.problem for fault in found if fault.variable == "plainkube_kube_proxy"]
+    assert [words in problem for problem in problems] == [True] * bool(words)

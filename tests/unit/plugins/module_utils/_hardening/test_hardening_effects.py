@@ -30,6 +30,15 @@ def test_each_interface_is_repaired_unless_the_site_has_made_an_exception(tmp_pa
     assert kernel_differences(wanted, str(tmp_path)) == ({}, others)
 
 
+@pytest.mark.parametrize(("live", "is_repaired"), [("0", True), ("2", False)])
+def test_a_filter_that_network_manager_loosens_is_named_and_left(tmp_path, live, is_repaired):
+    for folder in ("proc/sys/net/ipv4/conf/eth0", "run/NetworkManager"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "proc/sys/net/ipv4/conf/eth0/rp_filter").write_text(live)
+    repairs, others = kernel_differences({"net.ipv4.conf.*.rp_filter": "1"}, str(tmp_path))
+    assert (bool(repairs), "mptcp-flags" in str(others)) == (is_repaired, not is_repaired)
+
+
 def test_the_option_for_keys_is_added_once():
     assert sparing_keys(sparing_keys(PAM)) == PAM.replace(".so \n", ".so no_pass_expiry \n")
 
