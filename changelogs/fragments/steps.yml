@@ -1,3 +1,0 @@
----
-trivial:
-  - The internal actions are typed functions, which one internal action calls.
