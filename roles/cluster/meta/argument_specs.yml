@@ -27,7 +27,7 @@ argument_specs:
         type: dict
         default: {}
       plainkube_etcd_group:
-        description: Inventory group of the etcd members, an odd number of hosts. They can be the control-plane hosts or others.
+        description: Inventory group of the etcd members, which are 1, 3, 5 or 7 hosts. They can be the control-plane hosts or others.
         type: str
         default: etcd
       plainkube_control_plane_group:
