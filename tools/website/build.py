@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
+from itertools import cycle
 from pathlib import Path
 from typing import Any
 
@@ -24,7 +25,7 @@ SOURCE = Path(__file__).resolve().parent
 BUILD = ROOT / ".cache" / "site"
 CONTENTS = "docs/README.md"
 HEADING_OR_PAGE = re.compile(r"^(?:## (.+)|(?:\| |- )\[([^]]+)\]\(([^)]+\.md)\).*)$", re.MULTILINE)
-OPTIONS = re.compile(r"^\| Name \| Type \|.*?\n(?=\n|\Z)", re.MULTILINE | re.DOTALL)
+TABLE = re.compile(r"<table>(.*?)</table>", re.DOTALL)
 CODE_OR_LINK = re.compile(r"```.*?```|`[^`]*`|\[([^][]*)\]\(([^)\s]+)\)", re.DOTALL)
 
 
@@ -46,6 +47,8 @@ def main() -> int:
     command = [str(Path(sys.executable).parent / "zensical"), "build", "--strict", "--clean"]
     if subprocess.run(command, cwd=BUILD, check=False).returncode:
         return 1
+    for built in (BUILD / "html").rglob("*.html"):
+        built.write_text(TABLE.sub(labelled, built.read_text(encoding="utf-8")), encoding="utf-8")
     # Search does not work in pages that a browser opens as files.
     print("To read the site at http://127.0.0.1:8000, run:")
     print(f"  python3 -m http.server --bind 127.0.0.1 --directory {(BUILD / 'html').relative_to(ROOT)}")
@@ -113,10 +116,7 @@ def without_outside_links(page: str, text: str, included: set[str]) -> str:
 
 
 def python_markdown(text: str) -> str:
-    """Return a page as Python-Markdown needs it: the content of list items is indented by four spaces.
-
-    Tables of options get a class, for style.css.
-    """
+    """Return a page as Python-Markdown needs it: the content of list items is indented by four spaces."""
     lines = text.splitlines()
     missing = [0] * len(lines)
     for token in MarkdownIt("commonmark").enable("table").parse(text):
@@ -125,8 +125,17 @@ def python_markdown(text: str) -> str:
             marker = len(f"{token.info}{token.markup} ")
             for number in range(begin + 1, end):
                 missing[number] += max(0, 4 - marker)
-    indented = "".join(f"{' ' * missing[number] if line else ''}{line}\n" for number, line in enumerate(lines))
-    return OPTIONS.sub(r'<div class="options" markdown>\n\n\g<0>\n</div>\n', indented)
+    return "".join(f"{' ' * missing[number] if line else ''}{line}\n" for number, line in enumerate(lines))
+
+
+def labelled(table: re.Match[str]) -> str:
+    """Return a table in HTML. In a wide one, each cell gets its heading, which style.css shows on phones."""
+    headings = [re.sub('<[^>]*>|"', "", text) for text in re.findall(r"<th\b[^>]*>(.*?)</th>", table[1])]
+    if len(headings) < 3:
+        return table[0]
+    labels = cycle(headings)
+    cells = re.sub("<td", lambda _cell: f'<td data-label="{next(labels)}"', table[1])
+    return f"<table data-wide>{cells}</table>"
 
 
 def toml(value: Any) -> str:

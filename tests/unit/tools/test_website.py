@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from website.build import python_markdown, without_outside_links
+from website.build import TABLE, labelled, python_markdown, without_outside_links
 
 INCLUDED = {"docs/dns.md", "docs/images/report.png", "roles/dns/README.md"}
 
@@ -56,3 +56,11 @@ def test_the_content_of_list_items_is_indented_by_four_spaces() -> None:
         more
 """
     )
+
+
+def test_only_the_cells_of_wide_tables_get_their_headings():
+    narrow = "<table><thead><th>a</th><th>b</th></thead><td>1</td><td>2</td></table>"
+    wide = f'<table><thead><th></th><th><a href="b">B</a></th><th>"C"</th></thead>{"<td></td>" * 6}</table>'
+    page = TABLE.sub(labelled, narrow + wide)
+    assert page.startswith(f"{narrow}<table data-wide>")
+    assert [part.partition('"')[0] for part in page.split('data-label="')[1:]] == ["", "B", "C"] * 2
