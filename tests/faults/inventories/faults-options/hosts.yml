@@ -4,6 +4,9 @@ all:
   vars:
     lab_name: faults-options
     lab_cpus: 4
+    # On two cores, the pods of the smoke test can starve the controller manager until it loses its lease.
+    verify_deadline: 240
+    verify_ways_deadline: 150
     plainkube_hardening: true
     plainkube_firewall: true
     plainkube_monitoring: true
