@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import base64
 import re
+import shlex
+from collections.abc import Callable
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
@@ -14,7 +16,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from faults_lab import Lab
 
 BLOCK = re.compile("-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----\n?", re.DOTALL)
-ENCODED = re.compile(r"(?<=client-certificate-data: )\S+")
+ENCODED = re.compile(r"(?:(?<=client-certificate-data: )|(?<=certificate-authority-data: ))\S+")
 
 
 class Past:
@@ -47,35 +49,46 @@ class Past:
         return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()  # type: ignore[arg-type]
 
     def text(self, text: str) -> str:
-        """Return the text with its leaf certificates expired, including those embedded in a kubeconfig."""
-        text = BLOCK.sub(lambda block: self.expired(block[0]), text)
-        return ENCODED.sub(
-            lambda word: base64.b64encode(self.expired(base64.b64decode(word[0]).decode()).encode()).decode(), text
-        )
+        """Return the text with its leaf certificates expired."""
+        return rewritten(text, self.expired)
 
 
-def shorten_authorities(state: Path, left: timedelta) -> None:
-    """Leave the three CAs in a state folder only this much time. The next run gives them to the hosts."""
-    past = Past(state, left)
+def rewritten(text: str, change: Callable[[str], str]) -> str:
+    """Return the text with each certificate changed, including those embedded in a kubeconfig."""
+    text = BLOCK.sub(lambda block: change(block[0]), text)
+    return ENCODED.sub(
+        lambda word: base64.b64encode(rewritten(base64.b64decode(word[0]).decode(), change).encode()).decode(), text
+    )
+
+
+def shorten_authorities(lab: Lab, state: Path, left: timedelta) -> None:
+    """Leave the three CAs only this much time, in the state directory and in the files of the hosts."""
+    past, shortened = Past(state, left), {}
     for name in ("cluster", "etcd", "front-proxy"):
-        path = state / f"pki/{name}.crt"
-        path.write_text(past.signed_again(x509.load_pem_x509_certificate(path.read_bytes())))
+        pem = (state / f"pki/{name}.crt").read_text()
+        shortened[pem] = past.signed_again(x509.load_pem_x509_certificate(pem.encode()))
+    rewrite_files(lab, [state / "admin.conf", *state.glob("pki/*.crt")], lambda pem: shortened.get(pem, pem))
 
 
 def expire_leaf_certificates(lab: Lab, state: Path) -> dict[str, list[str]]:
     """Expire the leaf certificates of all hosts and of the administrator. Return the changed paths by host."""
-    past = Past(state)
-    admin = state / "admin.conf"
-    admin.write_text(past.text(admin.read_text()))
+    return rewrite_files(lab, [state / "admin.conf"], Past(state).expired)
+
+
+def rewrite_files(lab: Lab, own: list[Path], change: Callable[[str], str]) -> dict[str, list[str]]:
+    """Change the certificates in these files of the controller, and on all hosts. Return the changed paths by host."""
+    for file in own:
+        file.write_text(rewritten(file.read_text(), change))
     changed: dict[str, list[str]] = {}
     # /etc/etcd does not exist on workers.
     folders = "/etc/kubernetes /etc/etcd /var/lib/kubelet/pki"
-    search = f"grep -rlsE 'BEGIN CERTIFICATE|client-certificate-data' {folders} || true"
+    search = f"grep -rlsE 'BEGIN CERTIFICATE|certificate-(authority-)?data' {folders} || true"
     for host, paths in lab.each([*lab.nodes], search).items():
-        for path in paths.split():
-            before = lab.ssh(host, f"cat {path}")
-            after = past.text(before)
-            if after != before:
-                lab.send(host, after.encode(), path)
+        texts = lab.ssh(host, f"for path in {' '.join(paths.split())}; do cat $path; printf '\\0'; done").split("\0")
+        commands = ""
+        for path, before in zip(paths.split(), texts[:-1], strict=True):
+            if (after := rewritten(before, change)) != before:
+                commands += f"printf %s {shlex.quote(after)} >{path}\n"
                 changed.setdefault(host, []).append(path)
+        lab.ssh(host, "sh -e", commands)
     return changed

@@ -15,6 +15,7 @@ import threading
 import time
 from contextlib import ExitStack, closing, contextmanager
 from datetime import timedelta
+from functools import partial
 from http.client import HTTPConnection
 from types import SimpleNamespace
 
@@ -445,12 +446,18 @@ def test_new_hosts_join(lab):
 
 
 def test_cas_that_expire_under_the_running_cluster_are_renewed_and_the_pages_stay(lab):
-    state, left = lab_folder("faults-options") / "state", timedelta(minutes=10)
+    state, left = lab_folder("faults-options") / "state", timedelta(minutes=5)
     pod, end = keeper(lab), time.monotonic() + left.total_seconds()
-    shorten_authorities(state, left)
-    lab.converge()
-    # So that they have read the CA that expires.
-    lab.ssh("control-1", f"{KUBECTL} -n kube-system rollout restart deployment/coredns")
+    shorten_authorities(lab, state, left)
+    # So that they have read the CAs that expire. With site.yml, this would take a quarter of an hour.
+    for host in lab.members("control_plane"):
+        lab.ssh(host, "systemctl restart etcd && systemctl restart kube-apiserver kube-controller-manager")
+    lab.each([node.metadata.name for node in nodes(lab)], "systemctl restart kubelet kube-proxy")
+    core, short = api_at(lab, "control-1"), (state / "pki/cluster.crt").read_text()
+    published = partial(core.read_namespaced_config_map, "kube-root-ca.crt", "kube-system")
+    wait_for("the CA of pods", lambda: published().data["ca.crt"] == short, 120)
+    for verb in ("restart", "status"):
+        lab.ssh("control-1", f"{KUBECTL} -n kube-system rollout {verb} deployment/coredns")
     time.sleep(end + 5 - time.monotonic())
     # In real life, no certificate outlives its CA.
     expire_leaf_certificates(lab, state)
