@@ -67,7 +67,9 @@ def shorten_authorities(lab: Lab, state: Path, left: timedelta) -> None:
     for name in ("cluster", "etcd", "front-proxy"):
         pem = (state / f"pki/{name}.crt").read_text()
         shortened[pem] = past.signed_again(x509.load_pem_x509_certificate(pem.encode()))
-    rewrite_files(lab, [state / "admin.conf", *state.glob("pki/*.crt")], lambda pem: shortened.get(pem, pem))
+    rewrite_files(
+        lab, [state / "admin.conf", *state.glob("pki/*.crt")], lambda pem: shortened.get(pem, pem), "/etc/plainkube"
+    )
 
 
 def expire_leaf_certificates(lab: Lab, state: Path) -> dict[str, list[str]]:
@@ -75,13 +77,13 @@ def expire_leaf_certificates(lab: Lab, state: Path) -> dict[str, list[str]]:
     return rewrite_files(lab, [state / "admin.conf"], Past(state).expired)
 
 
-def rewrite_files(lab: Lab, own: list[Path], change: Callable[[str], str]) -> dict[str, list[str]]:
+def rewrite_files(lab: Lab, own: list[Path], change: Callable[[str], str], folder: str = "") -> dict[str, list[str]]:
     """Change the certificates in these files of the controller, and on all hosts. Return the changed paths by host."""
     for file in own:
         file.write_text(rewritten(file.read_text(), change))
     changed: dict[str, list[str]] = {}
     # /etc/etcd does not exist on workers.
-    folders = "/etc/kubernetes /etc/etcd /var/lib/kubelet/pki"
+    folders = f"/etc/kubernetes /etc/etcd /var/lib/kubelet/pki {folder}"
     search = f"grep -rlsE 'BEGIN CERTIFICATE|certificate-(authority-)?data' {folders} || true"
     for host, paths in lab.each([*lab.nodes], search).items():
         texts = lab.ssh(host, f"for path in {' '.join(paths.split())}; do cat $path; printf '\\0'; done").split("\0")

@@ -453,6 +453,7 @@ def test_cas_that_expire_under_the_running_cluster_are_renewed_and_the_pages_sta
     for host in lab.members("control_plane"):
         lab.ssh(host, "systemctl restart etcd && systemctl restart kube-apiserver kube-controller-manager")
     lab.each([node.metadata.name for node in nodes(lab)], "systemctl restart kubelet kube-proxy")
+    lab.each(EDGES, "systemctl restart edge-backends plainkube-service-addresses")
     core, short = api_at(lab, "control-1"), (state / "pki/cluster.crt").read_text()
     published = partial(core.read_namespaced_config_map, "kube-root-ca.crt", "kube-system")
     wait_for("the CA of pods", lambda: published().data["ca.crt"] == short, 120)
