@@ -36,7 +36,8 @@ bugfixes:
     Distributions - A run failed while a cloud image updated its package lists. Log shipping could not start under Ubuntu's AppArmor
     profile. HAProxy 3.3 and newer refused the configurations of the API proxy and the edge.
   - >-
-    Edge - With the pool's HAProxy stopped, a host kept the addresses of Services, and other listeners answered for them. A Service without
+    Edge - A Traefik that had just started got requests before it knew its routes, and answered them with 404.
+    With the pool's HAProxy stopped, a host kept the addresses of Services, and other listeners answered for them. A Service without
     node ports got an address that nothing served. The removal of the second last host interrupted the shared address.
   - >-
     etcd - An ``etcd_quota_bytes`` below the size of the database was applied to all members, and made every write fail.

@@ -48,6 +48,10 @@ def completed(service: Service, api_port: int, controller: str = ingress.TRAEFIK
     pings = backends in OF_INGRESS
     # Controllers from elsewhere are expected to answer as Traefik does, unless the service sets check_path.
     ping_path = ingress.PING_PATHS.get(controller, ingress.PING_PATHS[ingress.TRAEFIK])
+    # At another port or path, a controller from elsewhere may answer.
+    is_own_traefik = (
+        pings and controller == ingress.TRAEFIK and not (service.get("check_port") or service.get("check_path"))
+    )
     address = service.get("address") or EVERY_ADDRESS[0]
     return {
         "name": service["name"],
@@ -78,6 +82,7 @@ def completed(service: Service, api_port: int, controller: str = ingress.TRAEFIK
         "check_path": service.get("check_path") or (API_CHECK if is_api else ping_path if pings else ""),
         # While hosts change over to another ingress controller, some have no such path, and answer 404.
         "check_status": "200,404" if pings and not service.get("check_path") else "200",
+        "_sentinel": {"host": ingress.SENTINEL_HOST, "path": ingress.SENTINEL_PATH} if is_own_traefik else {},
         "balance": service.get("balance") or "leastconn",
     }
 

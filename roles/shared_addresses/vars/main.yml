@@ -2,8 +2,12 @@
 # For each kind of address, the arguments of the program that checks whether this host can serve it.
 __shared_addresses_checks:
   api: /run/plainkube-api-proxy/admin.sock
-  ingress: "{{ __shared_addresses_ingress_requests[0].url | default('') }}"
+  ingress: >-
+    {{ __shared_addresses_ingress_requests[0].url | default('') }}
+    {{ __shared_addresses_sentinel.url | default('') }} {{ __shared_addresses_sentinel.host | default('') }}
   pool: "http://127.0.0.1:{{ cluster_ports['kube-proxy'].health }}/healthz"
+# Only Traefik has one.
+__shared_addresses_sentinel: "{{ __shared_addresses_ingress_requests | selectattr('host', 'defined') | first | default({}) }}"
 __shared_addresses_ingress_requests: >-
   {{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
 

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -16,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract import
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Forbidden
 from api_servers import ApiServer, artifacts
 from edge_parts import Backend, Edge
+from role_templates import CHECKOUT
 from server_ports import free_port
 from traefik_process import get, until
 
@@ -106,6 +109,39 @@ def tenant(api_server: ApiServer, namespace: str) -> Iterator[str]:
     api_server.apply(service)
     yield namespace
     api_server.kubectl("-n", namespace, "delete", "ingress", "--all")
+
+
+def test_a_traefik_without_its_routes_gets_neither_requests_from_the_edge_nor_the_address(traefik, tmp_path):
+    service = {
+        "name": "web",
+        "kind": "http",
+        "port": free_port(),
+        "backends": "inventory_ingress",
+        "proxy_protocol": True,
+    }
+    edge = Edge(
+        tmp_path, [{**service, "address": "127.0.0.1", "backend_port": traefik.ports["web"]}], [], 0, ["127.0.0.1"]
+    )
+    edge.services[0]["check_port"] = traefik.ports["ping"]
+    edge.write_configuration(edge_check_interval="200ms")
+    check = [sys.executable, "-IS", CHECKOUT / "roles/shared_addresses/files/address_check.py"]
+    check += [f"http://127.0.0.1:{traefik.ports[port]}/{path}" for port, path in (("ping", "ping"), ("web", "ready"))]
+
+    def verdicts(of_edge):
+        until(lambda: of_edge in edge.tell("show stat web 4 -1"), of_edge)
+        ended = subprocess.run([*check, ingress.SENTINEL_HOST], check=False)
+        return get(traefik.ports["ping"], "/ping")[0], ended.returncode
+
+    edge.start()
+    try:
+        assert verdicts("L7OK,302") == (200, 0)
+        traefik.server.kubectl("-n", "plainkube-ingress", "delete", "ingress", "traefik-ready")
+        until(lambda: get(traefik.ports["web"], "/ready", ingress.SENTINEL_HOST)[0] == 404, "the route has gone")
+        assert verdicts("L7STS,404") == (200, 1)
+    finally:
+        edge.end()
+        traefik.apply("Ingress")
+        until(traefik.is_well, "the route is back")
 
 
 def test_no_route_of_a_tenant_hides_that_traefik_is_well(traefik: Traefik, tenant: str) -> None:

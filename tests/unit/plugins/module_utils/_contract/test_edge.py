@@ -141,6 +141,7 @@ def test_ingress_hosts_are_asked_the_path_that_their_controller_answers(controll
     assert (web["check_path"], own["check_path"], api["check_path"]) == (path, "/well", "/readyz")
     # During a switch of controllers, some hosts still run the other one, which returns 404 for this path.
     assert (web["check_status"], own["check_status"], api["check_status"]) == ("200,404", "200", "200")
+    assert [bool(one["_sentinel"]) for one in (web, own, api)] == [controller == "traefik", False, False]
 
 
 @pytest.mark.parametrize(
