@@ -64,7 +64,7 @@ bugfixes:
     another cluster, and a restore did not restart CoreDNS.
   - >-
     Logs - The logs of containers stalled, and were then lost, on nodes where pods end every few seconds. The queue can now exceed
-    ``log_shipping_queue_mib`` by 16 MiB.
+    ``log_shipping_queue_mib`` by 128 MiB.
   - >-
     Monitoring - Values of Ansible Vault were deployed as their ciphertext. Exported rules fired for other clusters and for components that
     are off, and exported inhibitions held back the alerts of others.

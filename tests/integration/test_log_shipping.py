@@ -237,8 +237,8 @@ def test_a_full_queue_stops_growing_and_reading(host):
     wait_for(lambda: len(open_logs(host)) == 2)
     shutil.rmtree(host.folder / "log/pods/a_b_c")
     wait_for(lambda: host.lost()["deleted"])
-    # The 112 lines that may have been in memory take 3.5 MiB. The whole file would take 50.
-    assert host.queued() < 19 * 2**20
+    # The 1,000 lines that may have been in memory take 32 MiB. The whole file would take 50.
+    assert host.queued() < 47 * 2**20
     with host.receiving() as messages:
         wait_for(lambda: len(set(texts(messages))) == 1600)
     assert host.lost() == {**NOTHING, "deleted": 1}
@@ -246,7 +246,7 @@ def test_a_full_queue_stops_growing_and_reading(host):
 
 @pytest.mark.long
 def test_lines_of_the_journal_that_find_no_room_are_counted(host):
-    host.note(2000, MESSAGE=b"x" * 16000)
+    host.note(7000, MESSAGE=b"x" * 16000)
     host.start()
     wait_for(lambda: host.lost()["queue_full"])
 

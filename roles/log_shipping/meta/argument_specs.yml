@@ -8,7 +8,7 @@ argument_specs:
     options:
       log_shipping_queue_mib:
         type: int
-        description: Disk space in MiB for lines that the server has not taken yet, at least 16. The queue can exceed it by 16 MiB.
+        description: Disk space in MiB for lines that the server has not taken yet, at least 16. The queue can exceed it by 128 MiB.
         default: 1024
       log_shipping_audit:
         type: bool
