@@ -1,17 +1,15 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The parts of the manual that list what stands elsewhere: groups, units, and the remedies of all pages."""
+"""The pages of the manual that list what stands elsewhere: the units of all records, and the remedies of all pages."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import PLACES
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING, group_variables
 
 # On these pages, every section is about a symptom.
 WHOLE = ("troubleshooting.md", "etcd.md")
@@ -29,16 +27,6 @@ def units() -> Iterator[str]:
         ]
         if rows:
             yield from ("", f"## On {words}", "", "| Units | Purpose | Turned on by |", "|---|---|---|", *rows)
-
-
-def with_groups(page: str, options: Mapping[str, Any]) -> str:
-    """Return the page about the inventory, with its table of groups from the options of the role cluster."""
-    rows = ""
-    for name in group_variables({MONITORING: True}).values():
-        given = options[name]["description"]
-        words = (given if isinstance(given, str) else " ".join(given)).replace("Inventory group of the", "The")
-        rows += re.sub(r"O\((\w+)\)", r"`\1`", f"| `{options[name]['default']}` | {words} | `{name}` |\n")
-    return re.sub(r"(?m)^(\| Group \|.*\n.*\n)(\|.*\n)+", lambda table: table[1] + rows, page)
 
 
 def messages(docs: Path) -> Iterator[str]:
