@@ -25,6 +25,8 @@ CHECKOUT = Path(__file__).resolve().parent.parent
 # With these variables, a file may run on another lab than its own, or only in part.
 OVERRIDES = ("KEEP", "LAB_INVENTORY", "PYTEST_ADDOPTS")
 SHARED_LAB = re.compile(r'^INVENTORY = SHARED_LAB = "(.+)"$', re.MULTILINE)
+# Tests print their figures, which docs/performance.md quotes.
+OUTPUT = ("--verbose", "--tb=short", "-rA", "--durations=0", "--durations-min=30")
 PASSED, FAILED = "passed", "FAILED"
 
 
@@ -71,7 +73,7 @@ def doubt(commit: str) -> str:
 
 def run_pytest(name: str, report: Path, sharing: str) -> int:
     """Run all cases of a file, and return the exit status."""
-    command = [sys.executable, "-m", "pytest", f"--junitxml={report}", f"{FOLDER}/{name}"]
+    command = [sys.executable, "-m", "pytest", *OUTPUT, f"--junitxml={report}", f"{FOLDER}/{name}"]
     with subprocess.Popen(
         command, cwd=CHECKOUT, env={**os.environ, "FAULTS": "all", "LAB_HANDOVER": sharing}
     ) as process:

@@ -17,6 +17,7 @@ from pathlib import Path
 
 import pytest
 import watched
+from failures import pytest_runtest_makereport  # noqa: F401
 from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, Lab, api_at, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing

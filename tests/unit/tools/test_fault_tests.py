@@ -33,6 +33,7 @@ def lab():
     faults_lab.CHECKOUT = pathlib.Path.cwd()
     found = object.__new__(faults_lab.Lab)
     found.inventory, found.description = "hosts", types.SimpleNamespace(name="stand-in")
+    found.nodes, found.ssh = ["alpha"], lambda host, command, **more: f"{command} on {host}"
     found.lab("create")
 
 def test_it(lab): ...
@@ -165,6 +166,9 @@ def test_a_failed_setup_leaves_its_lab_only_on_request(repository, keep):
     assert repository.run(PYTHONPATH=os.pathsep.join(sys.path), KEEP=keep) == (1, [A])
     assert "ERROR at setup of test_it" in repository.output
     assert (repository.folder / "hosts").exists() == bool(keep)
+    assert "E   AssertionError" in repository.output.partition("= ERRORS =")[0]
+    folder = repository.output.partition("The journals of the hosts are in ")[2].partition(".\n")[0]
+    assert Path(folder, "stand-in-alpha.log").read_text().startswith("journalctl")
 
 
 def test_files_that_share_a_lab_follow_each_other_and_take_none_from_a_failed_file(repository):
