@@ -32,7 +32,7 @@ print(channel.makefile().read())
 def edge_lab() -> Iterator[Lab]:
     """A running, verified three-host cluster, and an edge host that load-balances its API."""
     found = Lab(FOLDER / "inventories/faults-edge")
-    found.lab("create")
+    found.renew()
     found.converge()
     yield found
     found.lab("destroy")

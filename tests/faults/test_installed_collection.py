@@ -33,9 +33,20 @@ INPUTS: dict[str, dict[str, Any]] = {
     "etcd_restore": {"etcd_restore_confirm": INVENTORY, "etcd_restore_from_member": "alpha"},
     "reset": {"reset_confirm": INVENTORY},
     "quota": {"quota_document": TENANTS},
+    "evidence": {"evidence_folder": "{{ playbook_dir }}/evidence"},
+    "export_monitoring": {"plainkube_metrics": True, "export_monitoring_directory": "{{ playbook_dir }}/prometheus"},
+    "compare_clusters": {"compare_clusters_other_kubeconfig": "{{ plainkube_state_dir }}/admin.conf"},
+    "rotate_keys": {"rotate_keys_confirm": INVENTORY},
+    "twin": {
+        "plainkube_twin_of": "another",
+        "plainkube_twin_repository": "/srv/none",
+        "plainkube_twin_password": "any",
+    },
 }
 # site.yml does not run these roles, so they may report changes. All others must report none.
-CHANGE = {"etcd_restore", "guard_rails", "reset", "quota"}
+CHANGE = {"etcd_restore", "export_monitoring", "guard_rails", "host_hardening", "reset", "quota"}
+# There is no second cluster, so this role only gets as far as its checks. test_twin.py has the rest.
+REFUSALS = {"twin": "has no keys for the Secrets of another"}
 
 
 class Project:
@@ -133,7 +144,8 @@ def test_a_role_runs_alone(cluster: Project, role: str) -> None:
     path = cluster.folder / f"{role}.yml"
     path.write_text(yaml.safe_dump([play(role, INPUTS.get(role))]))
     run = cluster.run(path.name)
-    assert run.code == 0, said(run)
+    assert (run.code != 0) == (role in REFUSALS), said(run)
+    assert REFUSALS.get(role, "") in run.output, said(run)
     assert "no hosts matched" not in run.output
     if role not in CHANGE:
         assert run.changed == set(), said(run, "changed: ")
