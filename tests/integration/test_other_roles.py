@@ -10,11 +10,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-
-pytestmark = pytest.mark.long
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PASSWORD = "only for this test"
@@ -49,7 +46,7 @@ class LookupModule(LookupBase):
             "collection_is_loaded": any(name.endswith("plugin_utils._components.preloading") for name in sys.modules),
             "replaced": sorted(replaced()),
             "threads": [thread.name for thread in threading.enumerate() if is_ours(getattr(thread, "_target", None))],
-            "frozen": gc.get_freeze_count(),
+            "frozen": not any(thing is PluginLoader for thing in gc.get_objects()),
             "on_disk": [str(path) for path in files if b"of-another-role" in path.read_bytes()],
         }]
 """
@@ -90,4 +87,4 @@ def test_another_role_finds_everything_as_it_was_and_none_of_its_templates_on_di
     assert (tmp_path / "own").read_text().endswith("True\n")
     assert [(tmp_path / name).read_text() for name in ("plain", "secret")] == [f"{PLAIN} 2", f"{SECRET} 2"]
     found = json.loads((tmp_path / "probe").read_text())
-    assert found == {"collection_is_loaded": True, "replaced": [], "threads": [], "frozen": 0, "on_disk": []}
+    assert found == {"collection_is_loaded": True, "replaced": [], "threads": [], "frozen": False, "on_disk": []}

@@ -9,7 +9,6 @@ each would read the components' records and import the collection's plugins agai
 from __future__ import annotations
 
 import contextlib
-import gc
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.json import Direction, get_module_encoder
@@ -47,5 +46,3 @@ def preload() -> None:
         Templar(variables={}).evaluate_expression(trust_as_template(WITH_PLUGINS))
         for name in LOOKUPS:
             lookup_loader.get(name, class_only=True)
-    # Otherwise a worker's garbage collection goes through all that is loaded, and so copies its memory.
-    gc.freeze()

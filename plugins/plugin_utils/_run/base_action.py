@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import gc
+import multiprocessing
 from abc import abstractmethod
 from collections.abc import Iterable
 from functools import partial
@@ -40,6 +42,9 @@ class BaseAction(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         end_with_playbook()
+        if multiprocessing.parent_process():
+            # Otherwise a garbage collection goes through all that this worker has inherited, and so copies its memory.
+            gc.freeze()
         result: dict[str, Any] = super().run(tmp, task_vars)
         self._discovered: dict[str, Any] = {}
         drift_fails = (task_vars or {}).get("plainkube_fail_on_drift")
