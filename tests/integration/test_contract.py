@@ -216,8 +216,9 @@ def test_a_host_that_does_not_exist_cannot_be_explained(site: Site) -> None:
 @pytest.mark.long
 def test_variables_from_the_command_line_count(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
-    faults = faults_in(site.run(groups, {}, "-e", '{"plainkube_api_port": 80}', "-e", "plainkube_apiport=6443"))
-    assert [fault.split(":")[1].strip() for fault in faults] == ["plainkube_apiport", "plainkube_api_port"]
+    faults = faults_in(site.run(groups, {}, "-e", '{"plainkube_api_port": 80}'))
+    assert [fault.split(":")[1].strip() for fault in faults] == ["plainkube_api_port"]
+    assert "Did you mean plainkube_api_port? Nothing was done." in site.run(groups, {}, "-e", "plainkube_apiport=6443")
 
 
 @pytest.mark.long
