@@ -40,6 +40,8 @@ bugfixes:
     With the pool's HAProxy stopped, a host kept the addresses of Services, and other listeners answered for them. A Service without
     node ports got an address that nothing served. The removal of the second last host interrupted the shared address.
   - >-
+    etcd - ``migrate_etcd.yml`` reported that nothing prevents the migration although the first member had no ``openssl``.
+  - >-
     etcd - An ``etcd_quota_bytes`` below the size of the database was applied to all members, and made every write fail.
   - >-
     Firewall - It closed the ports of a DNS cache or a keepalived that still ran, and ignored the probes of monitoring hosts and the real

@@ -11,6 +11,7 @@ import pytest
 from etcd_faults import command, play
 from etcd_servers import V3_4, V3_6, binaries
 from faults_lab import FOLDER, KilledRun, Lab, Run, wait_for
+from plainkube_lab.access import installing
 
 MEMBERS = ["first", "second", "third"]
 WRITER = "writer"
@@ -68,6 +69,7 @@ def old() -> Iterator[Lab]:
             lab.ssh(host, f"cat > /etc/systemd/system/{unit}.service", text)
         lab.ssh(host, f"mkdir -m 0700 {DATA} && systemctl daemon-reload")
     lab.each(MEMBERS, "systemctl start etcd")
+    lab.ssh(MEMBERS[0], installing("openssl"))
     lab.ssh(MEMBERS[0], f"python3 - {SEEDS}", FILL)
     lab.send(WRITER, (FOLDER / "v2_writer.py").read_bytes(), "/root/v2_writer.py")
     text = WRITERS_UNIT.format(notes=NOTES, urls=" ".join(url(lab, host) for host in MEMBERS))
@@ -105,6 +107,17 @@ def assert_untouched(lab: Lab, run: Run) -> None:
     assert run.changed_themselves == set()
     assert active(lab, "etcd") == set(MEMBERS)
     assert active(lab, "writer") == {WRITER}
+
+
+def test_a_missing_program_is_named_before_anything_changes(old: Lab) -> None:
+    old.ssh(MEMBERS[0], "mv /usr/bin/openssl /root")
+    try:
+        runs = [migrate(old, "--check"), migrate(old)]
+    finally:
+        old.ssh(MEMBERS[0], "mv /root/openssl /usr/bin")
+    for run in runs:
+        assert "that takes the copy: openssl is not installed on this host" in " ".join(run.output.split())
+        assert_untouched(old, run)
 
 
 # AWX sends an empty value for a question that was not answered.

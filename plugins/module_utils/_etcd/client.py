@@ -198,11 +198,10 @@ def program_path(name: str, search: str) -> str:
     found = shutil.which(name, path=search)
     if not found:
         option = Path(name).name
-        raise EtcdError(
-            f"{name} is not installed on this host (searched {search}): "
-            + ("install the etcd client programs, " if option == name else "")
-            + f"or set its path with {option if option in ('etcdctl', 'etcdutl') else 'the option for it'}"
-        )
+        install = "install the etcd client programs" if option in ("etcdctl", "etcdutl") else "install it"
+        has_option = option in ("etcd", "etcdctl", "etcdutl")
+        advice = f"{install}, or set its path with {option}" if has_option else install
+        raise EtcdError(f"{name} is not installed on this host (searched {search}): {advice}")
     return found
 
 

@@ -12,7 +12,6 @@ back and compared. Any failure before the end restores the old data.
 from __future__ import annotations
 
 import contextlib
-import os
 import shutil
 import time
 from collections.abc import Callable, Iterator
@@ -21,6 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import search_path
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
@@ -253,10 +253,14 @@ class Migration:
                 faults.append(f"members: {member.name} is not a member (members: {', '.join(sorted(known))})")
             if not Path(member.data_dir, "member").is_dir():
                 faults.append(f"members: {member.name}: {member.data_dir} is not an etcd data folder")
-        try:
-            program_path(self.settings.etcd, os.environ.get("PATH", os.defpath) + ":/usr/local/bin")
-        except EtcdError as error:
-            faults.append(f"etcd, the server of the new version: {error}")
+        for program, purpose in (
+            (self.settings.etcd, "etcd, the server of the new version"),
+            ("openssl", "the certificate of the temporary etcd that takes the copy"),
+        ):
+            try:
+                program_path(program, search_path())
+            except EtcdError as error:
+                faults.append(f"{purpose}: {error}")
         host = self.host_of(restore_io.find_layout("/", "look"))
         if not host.tool or not host.tool.can_bump:
             faults.append(

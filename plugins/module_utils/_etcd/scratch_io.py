@@ -12,6 +12,7 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import search_path
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io
@@ -156,7 +157,7 @@ def self_signed(certificate: str, key: str, subject: str) -> None:
 
 def started(program: str, arguments: list[str], log: str) -> subprocess.Popen[bytes]:
     """Start a server that ends with this thread at the latest. Raises EtcdError if it is not installed."""
-    path = program_path(program, os.pathsep.join([os.environ.get("PATH", os.defpath), "/usr/local/bin"]))
+    path = program_path(program, search_path())
     with open(log, "wb") as output:
         return subprocess.Popen(
             [path, *arguments],
