@@ -1,6 +1,12 @@
 ---
 # The commit on which each file last passed with all its cases. Only make faults writes this.
+test_applications.py: bcaa244dea323e06f791a49c5702da9375592c9c
+test_edge.py: bcaa244dea323e06f791a49c5702da9375592c9c
+test_etcd_members.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
+test_etcd_migration.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_habits.py: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc
+test_keys.py: 268bfb8beec69bae4493036eade84798526e3678
+test_old_ansible.py: 268bfb8beec69bae4493036eade84798526e3678
 test_old_etcd.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_own_network.py: f16b05f8a30f063eb997186ccedd292d4e978717
 test_stored_samples.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
