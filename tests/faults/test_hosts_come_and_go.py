@@ -40,10 +40,12 @@ def nodes(lab):
 
 
 def test_a_worker_is_removed(lab):
-    assert "Nothing stands in the way of removing delta" in said(remove(lab, "delta", "--check"))
-    assert "To confirm, add the name of the cluster" in said(remove(lab, "delta", confirm=""))
+    assert "Without delta, no ingress controller would answer" in said(remove(lab, "delta", "--check"))
+    accepted = {"plainkube_accept_risks": ["ingress"]}
+    assert "Nothing stands in the way of removing delta" in said(remove(lab, "delta", "--check", **accepted))
+    assert "To confirm, add the name of the cluster" in said(remove(lab, "delta", confirm="", **accepted))
     with clients_served(lab, "alpha"), no_write_lost(lab, "alpha", "worker"):
-        run = remove(lab, "delta")
+        run = remove(lab, "delta", **accepted)
     assert "delta is no longer part of the cluster" in said(run)
     assert (run.code, nodes(lab), cordoned(lab)) == (0, {"alpha", "beta", "gamma"}, {})
     assert lab.ssh("delta", "ls -d /etc/kubernetes /opt/plainkube 2>/dev/null || true") == ""
