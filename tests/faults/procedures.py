@@ -83,11 +83,10 @@ def web_service(lab):
 def clients_served(lab, host):
     """Ask the API and the web service from a host: no web request fails, and no API request needs a second retry."""
     url = web_service(lab)
-    wait_for(
-        "the Service",
-        lambda: lab.ssh(host, f"nft list table ip kube-proxy | grep -c {NAMESPACE}/web || true").strip() != "0",
-        60,
-    )
+    ask = f"import urllib.request; print(urllib.request.urlopen({url!r}, timeout=2).status)"
+    # Until kube-proxy knows the endpoints of a new Service, its rule refuses connections.
+    wait_for("the rules", lambda: f"{NAMESPACE}/web" in lab.ssh(host, "nft list table ip kube-proxy"), 60)
+    wait_for("the first answer", lambda: lab.ssh(host, "python3 -", ask, fatal=False) == "200\n", 60)
     with lab.asking(host, "api", f"/api/v1/nodes/{host}") as api, lab.asking(host, "http", url, tries=1) as web:
         yield
         found = [api(), web()]
