@@ -5,6 +5,7 @@ test_edge.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_etcd_members.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_etcd_migration.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_habits.py: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc
+test_hosts_come_and_go.py: 1cf02eb69c303bf7cb28251c9e67d7efdba60427
 test_keys.py: 268bfb8beec69bae4493036eade84798526e3678
 test_old_ansible.py: 268bfb8beec69bae4493036eade84798526e3678
 test_old_etcd.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
