@@ -44,6 +44,8 @@ bugfixes:
   - >-
     etcd - An ``etcd_quota_bytes`` below the size of the database was applied to all members, and made every write fail.
   - >-
+    Evidence - In a play of your own, the role ``evidence`` failed before it wrote the archive.
+  - >-
     Firewall - It closed the ports of a DNS cache or a keepalived that still ran, and ignored the probes of monitoring hosts and the real
     ports of sshd. ``describe_cluster.yml`` left out the ports of the edge, and ``explain_host.yml`` misjudged those of some options.
   - >-

@@ -47,5 +47,5 @@ def play(role: str, inputs: Mapping[str, Any] | None = None) -> dict[str, Any]:
     """Return a play that runs one role as documented."""
     hosts, needed = documented()[role]
     before = ["plainkube.cluster.preflight"] if "`preflight`" in needed else []
-    roles = [*before, {"role": f"plainkube.cluster.{role}", **(inputs or {})}]
-    return {"name": f"Run {role}", "hosts": hosts, "gather_facts": False, "roles": roles}
+    roles = [*before, f"plainkube.cluster.{role}"]
+    return {"name": f"Run {role}", "hosts": hosts, "gather_facts": False, "vars": dict(inputs or {}), "roles": roles}

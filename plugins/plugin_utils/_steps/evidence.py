@@ -151,7 +151,7 @@ class Evidence:
 
     def pack(self, registered: str) -> dict[str, Any]:
         results, others = {}, set()
-        for host in self.task.variables["groups"]["_plainkube_and_edge"]:
+        for host in sorted({*self.hosts, *self.task.variable("cluster_facts")["topology"]["kinds"]}):
             variables = self.task.variables["hostvars"][host]
             results[host] = variables.get(registered, {})
             # The secret of one host can be in the log of another.
