@@ -85,7 +85,7 @@ def clients_served(lab, host):
     url = web_service(lab)
     ask = f"import urllib.request; print(urllib.request.urlopen({url!r}, timeout=2).status)"
     # Until kube-proxy knows the endpoints of a new Service, its rule refuses connections.
-    wait_for("the rules", lambda: f"{NAMESPACE}/web" in lab.ssh(host, "nft list table ip kube-proxy"), 60)
+    wait_for("the rules", lambda: f"{NAMESPACE}/web" in lab.ssh(host, "nft list table ip kube-proxy", fatal=False), 60)
     wait_for("the first answer", lambda: lab.ssh(host, "python3 -", ask, fatal=False) == "200\n", 60)
     with lab.asking(host, "api", f"/api/v1/nodes/{host}") as api, lab.asking(host, "http", url, tries=1) as web:
         yield
