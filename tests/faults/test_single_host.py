@@ -140,8 +140,9 @@ def test_runs_killed_twice_in_each_play_and_then_one_that_ends(single: Lab) -> N
         ("node : Run the kubelet", 0.5),
         ("dns : Label the nodes and run CoreDNS", 0.3),
         ("dns : Label the nodes and run CoreDNS", 0.8),
+        # A module that has begun ends on its own, and the next run would find nothing left to do in this play.
+        ("etcd_backup : Create the repository before the first backup", 0),
         ("etcd_backup : Back up etcd regularly", 0.5),
-        ("etcd_backup : Back up etcd regularly", 1.0),
         ("verify : Start two pods on every node", 1.0),
         ("verify : Check connections from every host and every pod", 0.5),
     ):
