@@ -116,7 +116,7 @@ def test_a_missing_program_is_named_before_anything_changes(old: Lab) -> None:
     finally:
         old.ssh(MEMBERS[0], "mv /root/openssl /usr/bin")
     for run in runs:
-        assert "that takes the copy: openssl is not installed on this host" in " ".join(run.output.split())
+        assert "openssl is not installed on this host" in " ".join(run.output.split())
         assert_untouched(old, run)
 
 

@@ -254,13 +254,13 @@ class Migration:
             if not Path(member.data_dir, "member").is_dir():
                 faults.append(f"members: {member.name}: {member.data_dir} is not an etcd data folder")
         for program, purpose in (
-            (self.settings.etcd, "etcd, the server of the new version"),
-            ("openssl", "the certificate of the temporary etcd that takes the copy"),
+            (self.settings.etcd, "takes the copy, so it must be of the new version"),
+            ("openssl", "makes the certificate of a temporary etcd"),
         ):
             try:
                 program_path(program, search_path())
             except EtcdError as error:
-                faults.append(f"{purpose}: {error}")
+                faults.append(f"{error} (it {purpose})")
         host = self.host_of(restore_io.find_layout("/", "look"))
         if not host.tool or not host.tool.can_bump:
             faults.append(
