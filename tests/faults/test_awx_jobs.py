@@ -33,7 +33,7 @@ BACKUP_PASSWORD = "01234567012345670"
 KILLS: dict[str, tuple[float, ...]] = {
     "authorities : Create the CAs": (0.5, 0, 1),
     "cluster : Seal the state of the cluster": (0.5, 0, 0.25, 1),
-    "host : Install packages of the distribution": (0, 1, 2, 3),
+    "host : Add missing packages and users": (0, 1, 2, 3),
     "etcd : Install the etcd binaries, certificates and unit": (0.5, 0, 1, 2),
     "control_plane : Run the control plane": (0.5, 0, 1, 2, 4),
 }
