@@ -80,6 +80,8 @@ bugfixes:
     taints, did not wait for volumes, and failed at the storage provisioner's helper. If a host stopped answering during its turn, the run
     went on to drain the next one.
   - >-
+    Restore - If a backup could not be found, fetched or copied, the last message blamed a missing temporary file. It now gives the cause.
+  - >-
     Storage - ``local_storage_reclaim_policy`` could not be changed. ``Retain`` now also applies to existing volumes.
   - >-
     Twin - ``site.yml`` on an activated twin deleted the recovered applications that its inventory did not list. A twin lacked all objects

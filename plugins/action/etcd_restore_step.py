@@ -25,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_st
     FIND,
     KEPT,
     LOOK,
+    STAGE,
     TAKEN_OVER,
     Host,
     Member,
@@ -45,6 +46,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "answers": {"type": "str", "required": True},
     "results": {"type": "str", "required": True},
     "backups": {"type": "str", "default": ""},
+    "preparations": {**NAMES, "default": []},
     "memory": {"type": "dict", "default": {}},
     "cluster": {"type": "str", "required": True},
     "confirm": {"type": "str", "default": ""},
@@ -113,12 +115,22 @@ class Decision:
             return self.result_of(next_step(self.with_backup(run), self.hosts(), claims=not self.check))
         results = {name: self.registered(name, "results") for name in self.memory["hosts"]}
         failed = {name: why(result) for name, result in results.items() if is_bad(result)}
+        if failed and self.memory["command"] == STAGE.title:
+            failed = self.failed_preparation() or failed
         if self.memory["hosts"]:
             run = run.after(COMMANDS[self.memory["command"]], failed)
         if failed and not self.memory["look"]:
             # Only the hosts know in which state the failed step has left them.
             return self.result_of(Step(LOOK, run))
         return self.result_of(next_step(run, self.hosts()))
+
+    def failed_preparation(self) -> dict[str, str]:
+        """Return by host why the snapshot did not arrive. Only the first failure counts, as the others follow it."""
+        for variable in self.arguments["preparations"]:
+            results = {name: self.hostvars[name].get(variable) or {} for name in self.options.members}
+            if failed := {name: why(result) for name, result in results.items() if is_bad(result)}:
+                return failed
+        return {}
 
     def with_backup(self, run: Run) -> Run:
         """Return the run with the digest of the backup that the hosts have found."""
@@ -261,7 +273,9 @@ def is_bad(result: Mapping[str, Any]) -> bool:
 
 def why(result: Mapping[str, Any]) -> str:
     """Return why a task failed on a host."""
-    return str(result.get("msg") or "it did not answer")
+    # The message of a loop or of a command says only that it has failed.
+    cause = next(filter(is_bad, result.get("results", ())), result)
+    return str(cause.get("stderr") or cause.get("msg") or "it did not answer")
 
 
 def run_from(found: Mapping[str, Any]) -> Run:

@@ -30,6 +30,14 @@ options:
       - Without it, there is no such step, and equal values of O(snapshot) count as the same backup.
     type: str
     default: ""
+  preparations:
+    description:
+      - Names of the variables with the results of the tasks that bring the snapshot to the hosts, in their order.
+      - If the snapshot cannot be restored, the first of them that has failed gives the reason.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
   memory:
     description: RV(memory) of the previous decision in this run. Empty for the first one.
     type: dict

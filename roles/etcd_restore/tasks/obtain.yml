@@ -7,6 +7,7 @@
     owner: root
     group: root
     mode: "0700"
+  register: __etcd_restore_host_directory
 
 - name: Copy the snapshot and its manifest from the controller
   ansible.builtin.copy:
@@ -18,6 +19,7 @@
   loop: ["", .json]
   loop_control:
     loop_var: __etcd_restore_suffix
+  register: __etcd_restore_upload
   when:
     - __etcd_restore_source == 'controller' and not ansible_check_mode
     - (__etcd_restore_local ~ __etcd_restore_suffix) is file
@@ -51,6 +53,7 @@
     snapshot: "{{ __etcd_restore_copy }}"
     endpoints: ["{{ __etcd_restore_own_endpoint }}"]
     units: [etcd.service]
+  register: __etcd_restore_salvage
   when: inventory_hostname == __etcd_restore_giver
 
 - name: Copy a snapshot that only some hosts have to the others
@@ -65,6 +68,7 @@
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         ansible_become: false
+      register: __etcd_restore_controller_directory
       when: inventory_hostname == __etcd_restore_sender
 
     - name: Fetch the snapshot and its manifest to the controller
@@ -75,6 +79,7 @@
       loop: "{{ __etcd_restore_suffixes }}"
       loop_control:
         loop_var: __etcd_restore_suffix
+      register: __etcd_restore_download
       when: inventory_hostname == __etcd_restore_sender
 
     - name: Copy the snapshot and its manifest to every etcd host
@@ -87,6 +92,7 @@
       loop: "{{ __etcd_restore_suffixes }}"
       loop_control:
         loop_var: __etcd_restore_suffix
+      register: __etcd_restore_distribution
 
 # All hosts must have the same file as the first one.
 - name: Read the path of the snapshot

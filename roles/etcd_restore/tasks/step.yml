@@ -5,6 +5,15 @@
     answers: __etcd_restore_host
     results: __etcd_restore_result
     backups: __etcd_backup_match
+    preparations:
+      - __etcd_restore_host_directory
+      - __etcd_restore_upload
+      - __etcd_restore_choice
+      - __etcd_backup_fetched
+      - __etcd_restore_salvage
+      - __etcd_restore_controller_directory
+      - __etcd_restore_download
+      - __etcd_restore_distribution
     memory: "{{ __etcd_restore_next.memory | default({}) }}"
     cluster: "{{ plainkube_cluster_name }}"
     confirm: "{{ etcd_restore_confirm }}"
@@ -51,7 +60,7 @@
   ansible.builtin.include_tasks:
     file: "{{ role_path }}/tasks/obtain.yml"
     apply:
-      # If the snapshot is missing, the next task fails with that message, and the reason is above.
+      # If the snapshot is missing, the next task fails, and the next decision takes the reason from its preparations.
       ignore_errors: true
       ignore_unreachable: true
   when:

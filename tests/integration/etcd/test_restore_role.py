@@ -158,6 +158,18 @@ def copies(hosts: RestoreHosts) -> list[Path]:
     return [path for pattern in patterns for path in hosts.folder.glob(pattern)]
 
 
+def last_reason(hosts, **variables):
+    code, said = hosts.restore(**variables)
+    assert code != 0 and "Nothing was stopped or changed" in said, said[-6000:]
+    return said.rpartition("Reason: ")[2]
+
+
+def test_the_last_message_says_why_the_snapshot_did_not_arrive(hosts, tmp_path):
+    (tmp_path / "file").touch()
+    reason = last_reason(hosts, etcd_restore_from_member="m0", etcd_restore_controller_folder=f"{tmp_path}/file/below")
+    assert reason.startswith("m0: ") and "Not a directory" in reason, reason
+
+
 def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: RestoreHosts, tmp_path: Path) -> None:
     given = local_backups(hosts, tmp_path)
     code, said = hosts.restore("--check", etcd_restore_snapshot="newest", **given)
@@ -165,6 +177,7 @@ def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: Res
     assert re.search(r"This restores the backup \w{8} of 20\d\d-\d\d-\d\dT\S+ .* found on m1", said)
     code, said = hosts.restore("--check", etcd_restore_snapshot="deadbeef", **given)
     assert code != 0 and "starts with deadbeef" in said, said[-6000:]
+    assert "starts with deadbeef" in last_reason(hosts, etcd_restore_snapshot="deadbeef", **given)
     code, said = hosts.restore(etcd_restore_snapshot="newest", **given)
     assert code == 0, said[-6000:]
     assert "no manifest" not in said

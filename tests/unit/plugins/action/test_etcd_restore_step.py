@@ -37,6 +37,21 @@ def test_a_member_that_the_inventory_lacks_would_go_on_with_the_old_data() -> No
     )
 
 
+@pytest.mark.parametrize(
+    "first",
+    [
+        {"msg": "disk full"},
+        {"msg": "non-zero return code", "stderr": "disk full"},
+        {"msg": "One or more items failed", "results": [{"skipped": True}, {"failed": True, "msg": "disk full"}]},
+    ],
+)
+def test_the_first_preparation_that_fails_gives_the_reason(first):
+    results = {"good": {"msg": "done"}, "first": {"failed": True, **first}, "next": {"failed": True, "msg": "no file"}}
+    found = decision(hostvars={"alpha": results})
+    found.arguments["preparations"] = ["absent", *results]
+    assert found.failed_preparation() == {"alpha": "disk full"}
+
+
 @pytest.mark.parametrize("former", ["", " 0a1b2c3d"])
 def test_a_file_that_was_replaced_is_not_taken_for_the_former_one(tmp_path: Path, former: str) -> None:
     """The operator noticed the wrong snapshot, stopped the run, and copied the right one to the same path."""
