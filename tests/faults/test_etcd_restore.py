@@ -33,14 +33,17 @@ from faults_lab import FOLDER, KilledRun, Lab
 from kubernetes import client, watch
 from plainkube_lab.access import lab_folder
 
+# A restore keeps its files beside the data directory, or in it if that is a mount point.
+FILES = "/var/lib/etcd{.,/}restore"
+
 
 def leftovers(lab: Lab) -> dict[str, str]:
-    return lab.each(lab.members("etcd"), "ls -d /var/lib/etcd.restore-* /var/lib/etcd-restore 2>/dev/null; true")
+    return lab.each(lab.members("etcd"), f"bash -c 'ls -d {FILES}-* /var/lib/etcd-restore' 2>/dev/null; true")
 
 
 def anew(lab: Lab, snapshot: Path) -> dict[str, str]:
     """Return the variables that restore a snapshot once more, even if the latest restore had the same one."""
-    journal = json.loads(lab.ssh(lab.members("etcd")[0], "cat /var/lib/etcd.restore.json 2>/dev/null || echo {}"))
+    journal = json.loads(lab.ssh(lab.members("etcd")[0], f"bash -c 'cat {FILES}.json'", fatal=False) or "{}")
     latest = journal["token"] if journal.get("phase") == "finished" else journal.get("former", "")
     return {"etcd_restore_snapshot": str(snapshot), "etcd_restore_again": latest}
 
@@ -242,7 +245,7 @@ def test_what_is_written_to_a_half_restored_cluster_is_never_lost(lab: Lab, snap
 
     undone = restore(lab, etcd_restore_undo=True)
     assert "before-the-kill" in names(lab)
-    way_back = re.search(r"etcd_restore_from=kept -e etcd_restore_snapshot=([\w-]+)", undone.output)
+    way_back = re.search(r"etcd_restore_from=kept -e etcd_restore_snapshot=([\w-]+)", " ".join(undone.output.split()))
     assert way_back, undone.output[-4000:]
     restore(lab, etcd_restore_from="kept", etcd_restore_snapshot=way_back[1])
     assert written() == 1000
