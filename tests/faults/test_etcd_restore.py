@@ -333,7 +333,7 @@ def test_a_lost_cluster_comes_back_on_a_host_with_another_address(
     wish["confirm"] = cluster_name(lab)
     refused = play(moved, "restore_etcd.yml", **wish)
     assert refused.code != 0
-    other = re.search(r"is a snapshot of the cluster ([0-9a-f]+)", " ".join(refused.output.split()))
+    other = re.search(r"add -e etcd_restore_cluster_id=([0-9a-f]+)", " ".join(refused.output.split()))
     assert other, refused.output[-4000:]
     restore(moved, **wish, etcd_restore_cluster_id=other[1])
     assert names(moved) == {"kept"}

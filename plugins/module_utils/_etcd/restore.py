@@ -179,7 +179,8 @@ def _identity_faults(
     if wanted and cluster_id and cluster_id not in wanted:
         yield (
             f"{path} is a snapshot of the cluster {cluster_id}, not of {' or '.join(wanted)}: it is from another "
-            "cluster, or older than an earlier restore. To restore it anyway, add its cluster to cluster_ids"
+            "cluster, or older than an earlier restore. To restore it anyway, add "
+            f"-e etcd_restore_cluster_id={cluster_id} (the module's option is cluster_ids)"
         )
 
 
@@ -252,7 +253,8 @@ def _size_faults(expected: Expectation, path: str, proof: SnapshotProof, host: H
     if expected.quota_bytes and proof.size >= expected.quota_bytes:
         yield (
             f"{path} has {megabytes(proof.size)}, but the quota of this member is {megabytes(expected.quota_bytes)}, "
-            "so the restored cluster would refuse writes at once: raise the quota (--quota-backend-bytes) first"
+            "so the restored cluster would refuse writes at once: raise the quota first, which is etcd_quota_bytes "
+            "in the inventory and --quota-backend-bytes in etcd"
         )
 
 

@@ -194,8 +194,8 @@ def prove(path: str, raw: bool) -> SnapshotProof:
         with open_database(path) as database:
             return proof_of(database, Path(path).stat().st_size, digest_of(path).file)
     except DamagedDatabase as error:
-        hint = "" if raw else ". If it is not a snapshot but a copy of a stopped member's database, set raw"
-        raise DamagedDatabase(f"{error}: take another snapshot{hint}") from None
+        hint = ". If it is not a snapshot but a copy of a stopped member's database, use the module's option raw"
+        raise DamagedDatabase(f"{error}: choose another snapshot{'' if raw else hint}") from None
     except OSError as error:
         raise RestoreError(f"cannot read {path}: {error.strerror}") from error
 
