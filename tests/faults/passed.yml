@@ -2,6 +2,7 @@
 # The commit on which each file last passed with all its cases. Only make faults writes this.
 test_applications.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_edge.py: bcaa244dea323e06f791a49c5702da9375592c9c
+test_etcd_backup.py: 4980e0438b94fcbd737ef98706caea95dab17c57
 test_etcd_members.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_etcd_migration.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_habits.py: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc
