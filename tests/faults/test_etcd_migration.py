@@ -117,6 +117,7 @@ def test_a_missing_program_is_named_before_anything_changes(old: Lab) -> None:
         old.ssh(MEMBERS[0], "mv /root/openssl /usr/bin")
     for run in runs:
         assert "openssl is not installed on this host" in " ".join(run.output.split())
+        assert "install it (it makes the certificate of a temporary etcd)" in " ".join(run.output.split())
         assert_untouched(old, run)
 
 
