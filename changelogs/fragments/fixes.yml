@@ -81,6 +81,7 @@ bugfixes:
     went on to drain the next one.
   - >-
     Restore - If a backup could not be found, fetched or copied, the last message blamed a missing temporary file. It now gives the cause.
+    It also names a member that does not start.
   - >-
     Storage - ``local_storage_reclaim_policy`` could not be changed. ``Retain`` now also applies to existing volumes.
   - >-

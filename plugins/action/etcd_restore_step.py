@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import secrets
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import asdict, fields, replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -113,8 +113,7 @@ class Decision:
         run = run_from(self.memory["run"])
         if self.memory["command"] == FIND.title:
             return self.result_of(next_step(self.with_backup(run), self.hosts(), claims=not self.check))
-        results = {name: self.registered(name, "results") for name in self.memory["hosts"]}
-        failed = {name: why(result) for name, result in results.items() if is_bad(result)}
+        failed = self.failures(self.arguments["results"], self.memory["hosts"])
         if failed and self.memory["command"] == STAGE.title:
             failed = self.failed_preparation() or failed
         if self.memory["hosts"]:
@@ -124,11 +123,15 @@ class Decision:
             return self.result_of(Step(LOOK, run))
         return self.result_of(next_step(run, self.hosts()))
 
+    def failures(self, variable: str, hosts: Iterable[str]) -> dict[str, str]:
+        """Return by host why the task that has registered this variable failed."""
+        results = {name: self.hostvars[name].get(variable) or {} for name in hosts}
+        return {name: why(result) for name, result in results.items() if is_bad(result)}
+
     def failed_preparation(self) -> dict[str, str]:
         """Return by host why the snapshot did not arrive. Only the first failure counts, as the others follow it."""
         for variable in self.arguments["preparations"]:
-            results = {name: self.hostvars[name].get(variable) or {} for name in self.options.members}
-            if failed := {name: why(result) for name, result in results.items() if is_bad(result)}:
+            if failed := self.failures(variable, self.options.members):
                 return failed
         return {}
 

@@ -359,7 +359,8 @@ def cluster_faults(view: View) -> list[str]:
 def not_yet(view: View, members: int, journal: Journal) -> str:
     """Return what a restored cluster still lacks to be healthy, empty if nothing."""
     if len(view.answered) < members:
-        return f"{len(view.answered)} of {members} members answer"
+        silent = ", ".join(seen.endpoint or seen.title for seen in view.members if not seen.status)
+        return f"{len(view.answered)} of {members} members answer" + (f", but not {silent}" if silent else "")
     found = problems(view)
     found += [
         f"{seen.title} has revision {seen.status.revision}, lower than the restored one, {journal.revision}"

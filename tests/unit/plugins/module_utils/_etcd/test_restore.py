@@ -552,6 +552,7 @@ def test_a_restored_cluster_that_is_well() -> None:
     ("third", "words"),
     [
         (None, "2 of 3 members answer"),
+        (Seen("https://10.0.0.3:2379", Member(3, "m3", ())), "2 of 3 members answer, but not https://10.0.0.3:2379"),
         (member(3, healthy=False, health_reason="no leader"), "m3 (3) is not healthy: no leader"),
         (member(3, alarms=(Alarm(5, "NOSPACE"),)), "alarm NOSPACE on 5"),
         (member(3, hash=None), "could not be compared yet"),
