@@ -132,7 +132,7 @@ def cause_incidents(lab, core):
     pods = {
         "crashes": {**container, "startupProbe": crash},
         "never-ready": {**container, "readinessProbe": {"httpGet": {"path": "/", "port": 9}}},
-        "never-starts": {**container, "image": "registry.example.org/missing:1"},
+        "never-starts": {**container, "image": "127.0.0.1:9/missing:1"},
     }
     for name, own in pods.items():
         metadata = {"name": name, "labels": {"app": name}}
