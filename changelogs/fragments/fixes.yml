@@ -76,6 +76,8 @@ bugfixes:
     Networking - With your own pod network, every run failed once its installer had replaced a plugin in ``/opt/cni/bin``. The default
     network failed late if nodes had a router between them. Turning NetworkPolicies off left their rules for IPv6.
   - >-
+    Nodes - If a node was NotReady twice within half a minute, ``explain_node.yml`` could give the first cause for the second time.
+  - >-
     Procedures - A drain could evict the last pod of a workload whose new pods were refused, never ended with a pod that tolerates all
     taints, did not wait for volumes, and failed at the storage provisioner's helper. If a host stopped answering during its turn, the run
     went on to drain the next one.

@@ -44,6 +44,8 @@ PAST = {
     "runtime": "containerd did not answer the kubelet",
     "network": "the CNI configuration was missing or invalid",
 }
+# The kubelet logs these again and again while they last.
+REPEATED = ("certificate", "refused", "api", "runtime", "network")
 # In seconds: how long after its creation a new node may become Ready; how long a shutdown or a boot may take; how
 # long before and after a change of the condition its cause may show in the journal.
 JOINING, REBOOTING, BEFORE, AFTER = 600, 180, 30, 10
@@ -281,7 +283,7 @@ def _culprit(spans: Sequence[Span], start: float | None, end: float) -> tuple[Sp
         and span["first"] <= at + AFTER
         and span["last"] >= at - (AFTER if span["sign"] in UNITS and start is not None else BEFORE)
     ]
-    found.sort(key=_rank)
+    found.sort(key=lambda span: _rank(span, start))
     boot = next((span for span in spans if span["sign"] == "boot" and span["last"] >= at - REBOOTING), None)
     if boot:
         # A shutdown stops every unit. Only what was wrong well before it can be the cause, with the boot as the repair.
@@ -289,10 +291,12 @@ def _culprit(spans: Sequence[Span], start: float | None, end: float) -> tuple[Sp
     return (found[0], found[1:]) if found else (None, [])
 
 
-def _rank(span: Span) -> tuple[bool, bool, int]:
+def _rank(span: Span, start: float | None) -> tuple[bool, bool, bool, int]:
     """Return the sort key of a cause. A quick restart is more often chance, and a stop needs no other explanation."""
     quick = span["sign"] in UNITS and span["last"] - span["first"] < AFTER
-    return quick, span["words"] != STOPPED, list(PAST).index(span["sign"])
+    # It may be the end of an earlier outage.
+    over = span["sign"] in REPEATED and start is not None and span["last"] < start
+    return quick, over, span["words"] != STOPPED, list(PAST).index(span["sign"])
 
 
 def _past(span: Span) -> str:

@@ -161,6 +161,8 @@ BOOTED = [(END - 20, BOOT, "Reached target sysinit.target")]
         (SHUTDOWN + BOOTED, "because the host was rebooted"),
         (BOOTED, "because the host went down and booted again"),
         # Trouble at other times.
+        ([(START - 16, "", LEASE), *repeated("cni plugin not initialized")], "configuration was missing or invalid"),
+        ([(START - 16, "", LEASE)], "because the kubelet could not reach the API"),
         (down(first=100, last=START - 60), "and the evidence does not show why"),
         (down(first=END + 60, last=END + 200), "and the evidence does not show why"),
     ],
