@@ -143,6 +143,7 @@ def create(lab: Lab) -> None:
         for node in to_start:
             say(f"{node.name}: starting its container again")
             podman.podman("start", node.container)
+        podman.put_nodes_first()
         for node in without_disk:
             machines.make_disk(node, disks[node.suite])
         for node in machines_to_start:

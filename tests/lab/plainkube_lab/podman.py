@@ -16,6 +16,9 @@ from .system import cache_folder, run
 MIRROR_MOUNT = "/srv/plainkube-mirror"
 # containerd cannot use overlayfs on top of overlayfs. The other volumes keep data out of the container's layer.
 VOLUMES = {"containerd": "/var/lib/containerd", "kubelet": "/var/lib/kubelet", "etcd": "/var/lib/etcd"}
+CGROUPS, PARENT = Path("/sys/fs/cgroup"), "plainkube-lab"
+# When processors are short, all nodes together count as much as this many processes of the controller.
+WEIGHT = 16
 CONTAINERS_CONF = """\
 # Made by plainkube's lab for its own calls of podman; the machine's own settings are not touched.
 [containers]
@@ -55,7 +58,7 @@ def run_arguments(node: Node, network: str, image: str, identity: Path, mirror: 
         # Limit resources as on a real host. podman's default of 2048 processes is too low for a host full of pods.
         "--memory", f"{node.memory}m", "--pids-limit", "16384",
         # Only counts while the machine is overloaded. The default of two CPUs gives podman's default.
-        "--cpu-shares", str(512 * node.cpus),
+        "--cpu-shares", str(512 * node.cpus), "--cgroup-parent", f"/{PARENT}",
         # A file mounted over /etc/hosts could not be replaced.
         "--no-hosts", "--network", network, "--ip", node.address,
         *(["--ip6", node.address_ipv6] if node.address_ipv6 else []),
@@ -103,6 +106,16 @@ def start(node: Node, lab: Lab, image: str) -> None:
     mirror.mkdir(parents=True, exist_ok=True)
     ensure_volumes(node)
     podman(*run_arguments(node, lab.network, image, identity_file(node), mirror))
+
+
+def put_nodes_first(cgroups: Path = CGROUPS) -> None:
+    """Keep a busy controller from starving the running nodes, which it cannot do to real hosts.
+
+    Each worker of Ansible calls setsid(). With the kernel's autogroups, it then weighs as much as all nodes together.
+    """
+    for file, default in ((cgroups / "cpu" / PARENT / "cpu.shares", 1024), (cgroups / PARENT / "cpu.weight", 100)):
+        if file.exists():
+            file.write_text(str(WEIGHT * default))
 
 
 def journal(node: Node) -> str:

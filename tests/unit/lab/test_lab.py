@@ -175,3 +175,13 @@ def test_each_missing_package_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
         cli.check_needs(Lab("one", (CONTAINER,)))
     named = {line.rpartition(" ")[2] for line in str(error.value).splitlines() if "apt-get install" in line}
     assert named == set(cli.NEEDS["container"])
+
+
+@pytest.mark.parametrize(("file", "weight"), [("cpu{}/cpu.shares", "16384"), (".{}/cpu.weight", "1600")])
+def test_the_nodes_outweigh_the_controller_with_both_versions_of_cgroups(tmp_path, file, weight):
+    arguments = podman.run_arguments(CONTAINER, "net", "image", LAB, LAB)
+    path = tmp_path / file.format(arguments[arguments.index("--cgroup-parent") + 1])
+    path.parent.mkdir(parents=True)
+    path.touch()
+    podman.put_nodes_first(tmp_path)
+    assert path.read_text() == weight

@@ -70,5 +70,12 @@ def test_the_machine_is_prepared_by_create_and_tidied_by_destroy(monkeypatch, tm
         monkeypatch.setattr(cli, name, getattr(parts, name))
     cli.create(lab())
     cli.destroy(lab(), images=False)
-    steps = ["kernel.load_modules", "podman.start", "forwarding.allow", "wait", "forwarding.remove"]
+    steps = [
+        "kernel.load_modules",
+        "podman.start",
+        "podman.put_nodes_first",
+        "forwarding.allow",
+        "wait",
+        "forwarding.remove",
+    ]
     assert [call[0] for call in parts.mock_calls if call[0] in steps] == steps
