@@ -1,12 +1,14 @@
 ---
 # The commit on which each file last passed with all its cases. Only make faults writes this.
 test_applications.py: bcaa244dea323e06f791a49c5702da9375592c9c
+test_drills.py: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f
 test_edge.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_etcd_backup.py: 4980e0438b94fcbd737ef98706caea95dab17c57
 test_etcd_members.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_etcd_migration.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_etcd_restore.py: 32372cf75ea586104b9be72d37ab40326f878dcf
 test_evidence.py: 62df72777cc4afecbf5a93350a36cc494dce2edc
+test_explain_node.py: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f
 test_habits.py: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc
 test_hosts_come_and_go.py: 1cf02eb69c303bf7cb28251c9e67d7efdba60427
 test_installed_collection.py: 05b18d7e4b57d6f867cce7c38ba9811e1fc97052
