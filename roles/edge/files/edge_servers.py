@@ -203,8 +203,9 @@ def health_of(row: Mapping[str, str]) -> str:
     """Return the health in a row of `show stat`. A server that refuses connections may still be finishing others."""
     if not row.get("status", "").startswith("DOWN"):
         return "up"
+    # While a check runs, haproxy shows the previous result with a star, and without its reason.
     result = row["check_status"].lstrip("* ")
-    unreachable = result == "L4TOUT" or (result == "L4CON" and "refused" not in row["last_chk"])
+    unreachable = result == "L4TOUT" or (row["check_status"] == "L4CON" and "refused" not in row["last_chk"])
     is_silent = result in ("L6TOUT", "L7TOUT") or (unreachable and int(row["lastchg"]) >= UNREACHABLE_SECONDS)
     return "silent" if is_silent else "down"
 

@@ -413,3 +413,21 @@ def test_haproxy_is_asked_for_what_it_should_run(running: str, fails: bool, tmp_
 def test_a_silent_haproxy_is_said(tmp_path: Path) -> None:
     silent = edge_backends.HAProxy(str(tmp_path / "nothing.sock"))
     assert edge_backends.reload_fault(silent, "/dev/null").startswith("haproxy does not answer: ")
+
+
+@pytest.mark.parametrize(
+    ("result", "reason", "seconds", "health"),
+    [
+        ("L4CON", "Connection refused", 60, "down"),
+        # The same server while its next check runs.
+        ("* L4CON", "", 60, "down"),
+        ("L7STS", "Service Unavailable", 60, "down"),
+        ("L4CON", "No route to host", 60, "silent"),
+        ("L4TOUT", "", 2, "down"),
+        ("* L4TOUT", "", 60, "silent"),
+        ("* L7TOUT", "", 2, "silent"),
+    ],
+)
+def test_a_server_that_refuses_new_work_is_not_silent(result, reason, seconds, health):
+    row = {"status": "DOWN", "check_status": result, "last_chk": reason, "lastchg": str(seconds)}
+    assert edge_servers.health_of(row) == health
