@@ -52,9 +52,9 @@ def lab_of(name: str) -> str:
 
 
 def by_lab(names: list[str]) -> list[str]:
-    """Return the files once each, with those that share a lab in the place of the first of them."""
+    """Return the files once each. Those that share a lab take the place of the first of them, sorted by name."""
     labs = [lab_of(name) for name in names]
-    return sorted(dict.fromkeys(names), key=lambda name: labs.index(lab_of(name)))
+    return sorted(set(names), key=lambda name: (labs.index(lab_of(name)), name))
 
 
 def handover(names: list[str], results: list[str]) -> str:

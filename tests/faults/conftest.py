@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 import watched
 from failures import pytest_runtest_makereport  # noqa: F401
-from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, Lab, api_at, wait_for
+from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, Lab, api_at, hand_on, handover, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing
 
@@ -56,8 +56,7 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
             cwd=CHECKOUT,
             check=True,
         )
-    handover = os.environ.get("LAB_HANDOVER", "").split()
-    if given or "take" in handover:
+    if given or "take" in handover():
         found.lab("create")
     else:
         # A killed run leaves its lab in the middle of a fault.
@@ -67,10 +66,7 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     found.converge()
     found.each([*found.nodes], installing("curl"))
     yield found
-    # While pytest cleans up after an interruption, its exit status is already set.
-    if "leave" in handover and not (request.session.testsfailed or request.session.exitstatus):
-        del CREATED[found.description.name]
-    elif not given:
+    if not (hand_on(found, request.session) or given):
         found.lab("destroy")
 
 

@@ -416,3 +416,17 @@ def wait_for(what: str, condition: Callable[[], bool], seconds: float, pause: fl
         assert time.monotonic() - begin < seconds, f"not within {seconds:.0f} s: {what}"
         time.sleep(pause)
     return time.monotonic() - begin
+
+
+def handover() -> list[str]:
+    """Return whether make faults lets this file "take" the lab of the one before it, and "leave" it to the next."""
+    return os.environ.get("LAB_HANDOVER", "").split()
+
+
+def hand_on(lab: Lab, session: pytest.Session) -> bool:
+    """Leave the lab to the next file if that shares it and nothing has failed. Return whether it was left."""
+    # While pytest cleans up after an interruption, its exit status is already set.
+    if "leave" not in handover() or session.testsfailed or session.exitstatus:
+        return False
+    del CREATED[lab.description.name]
+    return True

@@ -179,3 +179,10 @@ def test_files_that_share_a_lab_follow_each_other_and_take_none_from_a_failed_fi
     repository.commit(**dict(zip("abcde", bodies, strict=True)))
     assert repository.run() == (1, [f"test_{name}.py" for name in "acdeb"])
     assert sorted(repository.passes) == [A, B, C, "test_e.py"]
+
+
+def test_files_that_share_a_lab_keep_the_order_of_their_names(repository):
+    """The last file of the life test resets the cluster, and the first needs empty hosts."""
+    shares = 'pass\nINVENTORY = SHARED_LAB = "one"'
+    repository.commit(a=shares, b="pass", c=shares)
+    assert repository.run(C, B, A) == (0, [A, C, B])

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""For every optional record, on and then off equals never on. tests/faults/test_life.py shows it on hosts."""
+"""For every optional record, on and then off equals never on. The life test shows it on hosts."""
 
 from __future__ import annotations
 
