@@ -43,6 +43,9 @@ last:
   - command: make inventory HOSTS="a b c"
     values: {a b c: a=192.0.2.11 b=192.0.2.12 c=192.0.2.13}
     add: NAME=documented
+  - command: make inventory
+    add: >-
+      NAME=shared HOSTS="a=192.0.2.11 b=192.0.2.12 c=192.0.2.13" ADDRESSES="192.0.2.100 192.0.2.101 192.0.2.110-192.0.2.119"
   - {shell: git clone $CHECKOUT plainkube.cluster}
   # In the clone: it packs what is committed.
   - {command: make collection, before: cd plainkube.cluster; ln -s ../.venv, add: --old-file=dev}
@@ -95,6 +98,8 @@ last:
 
   # Pods and nodes
   - {command: kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes, where: alpha}
+  - {command: kubectl apply, add: -f docs/examples/demo.yml}
+  - {command: kubectl drain, add: beta --ignore-daemonsets --delete-emptydir-data --force --dry-run=client}
   - {command: kubectl logs, add: --namespace demo deployment/demo}
   - {command: kubectl exec, add: --namespace demo deployment/demo -- /agnhost --help}
   - {command: kubectl describe pod, add: --namespace demo}
@@ -121,7 +126,8 @@ last:
 
   # Host networking
   - {command: nft -f, before: echo table inet documented > /root/own.nft, add: /root/own.nft}
-  # Neither unit exists in this lab.
+  # These units do not exist in this lab.
+  - {command: systemctl status plainkube-unit-metrics, status: 4}
   - {command: systemctl stop plainkube-drill, status: 5}
   - {command: systemctl stop plainkube-firewall, status: 5}
   - {command: "curl -v telnet://10.96.0.10:53", add: --max-time 5, status: 28}
@@ -269,6 +275,7 @@ elsewhere:
     - make molecule SCENARIO=ha
     - make molecule SCENARIO=vm
     - make faults
+    - make faults FILE=test_three_hosts.py
   tests/repo/test_release.py::test_a_release_is_committed_tagged_and_built_but_not_published:
     - make changelog
     - make release VERSION=1.1.0

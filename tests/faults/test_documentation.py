@@ -52,7 +52,7 @@ def checkout(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="module")
-def shell(lab: Lab, checkout: Path) -> Shell:
+def shell(lab: Lab, checkout: Path, with_helm: None) -> Shell:
     """A function that runs a script on the controller or a host. Commands repeated across pages run only once."""
     environment = {
         **os.environ,
