@@ -109,6 +109,8 @@ def main() -> int:
     chosen = parser.parse_args().files
     if unknown := sorted(set(chosen) - set(fault_passes.files(CHECKOUT))):
         parser.error(f"{FOLDER} has no file {', '.join(unknown)}")
+    if not (CHECKOUT / ".git").exists():
+        sys.exit("Run make faults in a Git clone: it records the commit on which each file passes.")
     passes = fault_passes.read(CHECKOUT)
     names = by_lab(chosen or due(passes))
     results: list[str] = []

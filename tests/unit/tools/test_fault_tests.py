@@ -186,3 +186,10 @@ def test_files_that_share_a_lab_keep_the_order_of_their_names(repository):
     shares = 'pass\nINVENTORY = SHARED_LAB = "one"'
     repository.commit(a=shares, b="pass", c=shares)
     assert repository.run(C, B, A) == (0, [A, C, B])
+
+
+def test_a_copy_without_its_history_is_refused(repository):
+    repository.commit(a="pass")
+    shutil.rmtree(repository.folder / ".git")
+    assert repository.run() == (1, [])
+    assert "Run make faults in a Git clone" in repository.output
