@@ -38,6 +38,13 @@ first:
 
 last:
   # In the checkout
+  - make dev
+  - make help
+  - make kubeconfig
+  - make fuzz
+  - make site
+  - make execution-environment
+  - make bench-ingress-audit
   - {command: export KUBECONFIG=$(make -s kubeconfig), add: '&& test -s "$KUBECONFIG"'}
   - {command: export KUBECONFIG=$(make -s kubeconfig INVENTORY=inventories/mine), add: '&& test -s "$KUBECONFIG"'}
   - command: make inventory HOSTS="a b c"
@@ -272,6 +279,7 @@ elsewhere:
     - make repo
     - make integration
     - PLAINKUBE_KUBERNETES_VERSION=1.36.4 make integration
+    - make molecule
     - make molecule SCENARIO=ha
     - make molecule SCENARIO=vm
     - make faults

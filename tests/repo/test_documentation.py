@@ -70,6 +70,12 @@ def test_every_placeholder_has_a_value() -> None:
     assert [value for value in PLAN.values if not any(value in text for text in texts)] == []
 
 
+def test_no_command_runs_unlisted_that_is_known_to_need_a_decision() -> None:
+    """A make target can take hours, and a sentence often names a verb of kubectl without its arguments."""
+    unlisted = DOCUMENTED.keys() - PLAN.listed()
+    assert sorted(name for name in unlisted if re.fullmatch(r"make .*|kubectl \w+", name)) == []
+
+
 def test_tests_that_run_commands_exist_and_name_what_they_run() -> None:
     faults = []
     for test, names in PLAN.elsewhere.items():
