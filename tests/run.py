@@ -72,8 +72,10 @@ def stages() -> dict[str, list[str]]:
         "faults": ["python", "tools/fault_tests.py"],
     }
     commands = {name: [str(BIN / words[0]), *words[1:]] for name, words in plain.items()}
+    # Molecule only finds this file by itself in a Git clone. Without it, a scenario skips every step and passes.
+    molecule = [str(BIN / "molecule"), "--base-config=.config/molecule/config.yml"]
     for scenario in SCENARIOS:
-        commands[f"molecule:{scenario}"] = [str(BIN / "molecule"), "test", "--scenario-name", scenario]
+        commands[f"molecule:{scenario}"] = [*molecule, "test", "--scenario-name", scenario]
     # Scenarios wait about half of the time. The next stages have no time limits, so they take what is left.
     nice = ["nice", "-n", "19"]
     # A scenario fetches its artifacts itself, but a build takes minutes. Only the first one has to wait for that.

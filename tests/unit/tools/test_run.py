@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import importlib.util
+import shutil
 import sys
 from pathlib import Path
 
@@ -71,3 +72,13 @@ def test_artifacts_are_built_ahead_for_each_later_scenario_of_ci_that_names_some
     ahead = {stage: command[-1] for stage, command in stages.plan([], []).items() if stage.startswith("artifacts:")}
     assert ahead == {"artifacts:external-etcd": "--only=busybox"}
     assert set(ahead) < set(stages.BESIDE["molecule:default"])
+
+
+def test_a_scenario_finds_its_playbooks_in_a_copy_without_git(tmp_path, monkeypatch):
+    command = stages.stages()["molecule:default"]
+    for folder in (".config", "molecule"):
+        shutil.copytree(stages.CHECKOUT / folder, tmp_path / folder)
+    monkeypatch.setattr(stages, "CHECKOUT", tmp_path)
+    # This only lists the steps.
+    command.insert(command.index("test"), "matrix")
+    assert b"molecule/shared/verify.yml" in stages.run(command, live=False).output
