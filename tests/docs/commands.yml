@@ -177,9 +177,11 @@ last:
   - ansible-playbook -i inventories/mine playbooks/site.yml --limit edge
 
   # Access for people
-  - >-
-    ansible-playbook -i <inventory> playbooks/grant_access.yml -e grant_access_person=alice -e grant_access_role=edit
-    -e grant_access_namespaces=<namespace>
+  - command: >-
+      ansible-playbook -i <inventory> playbooks/grant_access.yml -e grant_access_person=alice -e grant_access_role=edit
+      -e grant_access_namespaces=<namespace>
+    # By default, the file would stay in the home directory of whoever runs the test.
+    add: -e grant_access_file=$PWD/alice.kubeconfig
   - ansible-playbook -i <inventory> playbooks/grant_access.yml
   - ansible-playbook -i <inventory> playbooks/grant_access.yml -e grant_access_end=alice
 
