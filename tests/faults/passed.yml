@@ -1,6 +1,7 @@
 ---
 # The commit on which each file last passed with all its cases. Only make faults writes this.
 test_applications.py: bcaa244dea323e06f791a49c5702da9375592c9c
+test_documentation.py: 1e41e313a94bdeb419aee83f35764c8d4c212dfe
 test_drills.py: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f
 test_edge.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_etcd_backup.py: 4980e0438b94fcbd737ef98706caea95dab17c57
