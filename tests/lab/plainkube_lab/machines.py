@@ -12,6 +12,7 @@ from pathlib import Path
 
 from .access import identity_file, lab_folder, read_identity
 from .model import LabError, Node, mac_address
+from .podman import count_as_node
 from .system import run
 
 
@@ -88,6 +89,8 @@ def start(node: Node) -> None:
     """Starts the machine on its own disk."""
     folder = machine_folder(node)
     run(qemu_arguments(node, folder / "image", folder, read_identity(node, "etc/machine-id").strip()))
+    if pid := running_pid(folder):
+        count_as_node(pid)
 
 
 def wait_until_stopped(node: Node, deadline: float) -> None:

@@ -118,6 +118,14 @@ def put_nodes_first(cgroups: Path = CGROUPS) -> None:
             file.write_text(str(WEIGHT * default))
 
 
+def count_as_node(pid: int, cgroups: Path = CGROUPS) -> None:
+    """Move the process of a virtual machine next to the containers, which would starve it otherwise."""
+    for parent in (cgroups / "cpu" / PARENT, cgroups / PARENT):
+        if parent.exists():
+            (parent / "machines").mkdir(exist_ok=True)
+            (parent / "machines/cgroup.procs").write_text(str(pid))
+
+
 def journal(node: Node) -> str:
     """Return the last log lines of a node that failed to start."""
     lines = podman("exec", node.container, "journalctl", "--no-pager", "--lines=40", check=False, timeout=30)

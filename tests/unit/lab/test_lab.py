@@ -185,3 +185,5 @@ def test_the_nodes_outweigh_the_controller_with_both_versions_of_cgroups(tmp_pat
     path.touch()
     podman.put_nodes_first(tmp_path)
     assert path.read_text() == weight
+    podman.count_as_node(4711, tmp_path)
+    assert [procs.read_text() for procs in path.parent.glob("*/cgroup.procs")] == ["4711"]
