@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 import watched
 from failures import pytest_runtest_makereport  # noqa: F401
-from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, Lab, api_at, hand_on, handover, wait_for
+from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, RUN_AT_MOST, Lab, api_at, hand_on, handover, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing
 
@@ -64,7 +64,8 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     if "monitoring" in found.groups:
         watched.prepare(found)
     found.converge()
-    found.each([*found.nodes], installing("curl"))
+    # On an emulated machine, apt takes minutes.
+    found.each([*found.nodes], installing("curl"), timeout=RUN_AT_MOST)
     yield found
     if not (hand_on(found, request.session) or given):
         found.lab("destroy")

@@ -192,10 +192,10 @@ class Lab:
         command = ssh_command(self.nodes[host], f"cat > {shlex.quote(path)}")
         subprocess.run(command, input=data, check=True, capture_output=True, timeout=120)
 
-    def each(self, hosts: list[str], command: str) -> dict[str, str]:
+    def each(self, hosts: list[str], command: str, **options: Any) -> dict[str, str]:
         """Run a command on these hosts in parallel and return each host's output."""
         with ThreadPoolExecutor(len(hosts)) as pool:
-            return dict(zip(hosts, pool.map(lambda host: self.ssh(host, command), hosts), strict=True))
+            return dict(zip(hosts, pool.map(lambda host: self.ssh(host, command, **options), hosts), strict=True))
 
     def processes(self, hosts: list[str] | None = None) -> dict[tuple[str, str], Process]:
         """Return the process of each unit of each host."""
