@@ -9,8 +9,6 @@ FAULTS=all runs every case, as make faults does. That command sets LAB_HANDOVER 
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -18,7 +16,18 @@ from pathlib import Path
 import pytest
 import watched
 from failures import pytest_runtest_makereport  # noqa: F401
-from faults_lab import ALL, CHECKOUT, CREATED, FOLDER, RUN_AT_MOST, Lab, api_at, hand_on, handover, wait_for
+from faults_lab import (
+    ALL,
+    CREATED,
+    FOLDER,
+    RUN_AT_MOST,
+    Lab,
+    api_at,
+    fill_mirror,
+    hand_on,
+    take_over,
+    wait_for,
+)
 from kubernetes import client
 from plainkube_lab.access import installing
 
@@ -50,17 +59,8 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     given = os.environ.get("LAB_INVENTORY")
     name = getattr(request.module, "INVENTORY", "faults")
     found = Lab(Path(given).resolve() if given else FOLDER / "inventories" / name)
-    if images := getattr(request.module, "NEEDED_IMAGES", ()):
-        subprocess.run(
-            [sys.executable, "tools/artifacts", "fill", *(f"--only={name}" for name in images)],
-            cwd=CHECKOUT,
-            check=True,
-        )
-    if given or "take" in handover():
-        found.lab("create")
-    else:
-        # A killed run leaves its lab in the middle of a fault.
-        found.renew()
+    fill_mirror(*getattr(request.module, "NEEDED_IMAGES", ()))
+    take_over(found, kept=bool(given))
     if "monitoring" in found.groups:
         watched.prepare(found)
     found.converge()

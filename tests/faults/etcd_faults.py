@@ -8,13 +8,12 @@ import json
 import os
 import socket
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from faults_lab import CHECKOUT, Lab, Run, environment, program, wait_for
+from faults_lab import CHECKOUT, Lab, Run, environment, fill_mirror, program, wait_for
 from kubernetes import client, config
 from plainkube_lab.access import lab_folder, ssh_command
 from plainkube_lab.system import cache_folder
@@ -110,8 +109,7 @@ def destroy(lab: Lab, host: str) -> None:
 @contextmanager
 def backup_store(lab: Lab, folder: Path) -> Iterator[str]:
     """Run an S3 server on the lab's gateway address, backed by a folder, and yield a restic repository URL."""
-    fill = [sys.executable, str(CHECKOUT / "tools" / "artifacts"), "fill", "--only", "versitygw"]
-    subprocess.run(fill, check=True, cwd=CHECKOUT)
+    fill_mirror("versitygw")
     (server, *_others) = (cache_folder() / "mirror" / "versitygw").glob("*/linux/amd64/versitygw")
     (folder / "files" / "backups").mkdir(parents=True)
     gateway = lab.nodes[lab.worker].address.rpartition(".")[0] + ".1"

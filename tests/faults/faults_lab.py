@@ -322,10 +322,15 @@ def installed(lab: Lab) -> set[str]:
     return {link.split("/")[-2] for link in lab.each([*lab.nodes], "readlink /usr/local/bin/kubelet").values()}
 
 
+def fill_mirror(*artifacts: str) -> None:
+    """Download or build artifacts, each given as NAME or NAME=VERSION, unless the mirror has them."""
+    if only := [f"--only={artifact}" for artifact in artifacts]:
+        subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True)
+
+
 def fetch_kubernetes(version: str) -> None:
     """Download or build a release of Kubernetes, unless the mirror has it."""
-    only = [f"--only={name}={version}" for name in KUBERNETES]
-    subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True)
+    fill_mirror(*(f"{name}={version}" for name in KUBERNETES))
 
 
 def overlay(lab: Lab, folder: Path, hosts: dict[str, dict[str, str]]) -> Lab:
@@ -421,6 +426,15 @@ def wait_for(what: str, condition: Callable[[], bool], seconds: float, pause: fl
 def handover() -> list[str]:
     """Return whether make faults lets this file "take" the lab of the one before it, and "leave" it to the next."""
     return os.environ.get("LAB_HANDOVER", "").split()
+
+
+def take_over(lab: Lab, kept: bool) -> None:
+    """Start the lab. Its hosts are new, unless it was kept on purpose or the previous file has handed it on."""
+    if kept or "take" in handover():
+        lab.lab("create")
+    else:
+        # A killed run leaves its lab in the middle of a fault.
+        lab.renew()
 
 
 def hand_on(lab: Lab, session: pytest.Session) -> bool:

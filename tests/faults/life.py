@@ -9,15 +9,13 @@ With KEEP set, the lab stays, and -k or --deselect goes on from a later step.
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 import threading
 import time
 from contextlib import contextmanager
 
 from all_options import shows_demo
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from faults_lab import CHECKOUT, FOLDER, Lab, api_at, hand_on, handover, wait_for
+from faults_lab import FOLDER, Lab, api_at, fill_mirror, hand_on, take_over, wait_for
 from procedures import no_write_lost
 
 SHARED, OF_POOL = "10.89.97.100", "10.89.97.101"
@@ -29,12 +27,9 @@ IMAGES = [image["name"] for record in optional().values() for image in record.ge
 
 def hosts(request, installed=True):
     """Yield the lab, for the fixture of a file."""
-    fill = [sys.executable, "tools/artifacts", "fill", *(f"--only={name}" for name in IMAGES)]
-    subprocess.run(fill, cwd=CHECKOUT, check=True)
+    fill_mirror(*IMAGES)
     lab = Lab(FOLDER / "inventories" / request.module.INVENTORY)
-    if not (os.environ.get("KEEP") or "take" in handover()):
-        lab.lab("destroy")
-    lab.lab("create")
+    take_over(lab, kept=bool(os.environ.get("KEEP")))
     if installed and not lab.ssh("control-1", "find /etc -path /etc/kubernetes/admin.conf"):
         lab.converge()
         pages_answer()

@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import json
 import shutil
-import subprocess
-import sys
 import tarfile
 import time
 from collections.abc import Iterator
@@ -18,7 +16,19 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
-from faults_lab import ALL, CHECKOUT, FOLDER, UNITS, Lab, api_at, at_once, is_ready, overlay, restarted, wait_for
+from faults_lab import (
+    ALL,
+    FOLDER,
+    UNITS,
+    Lab,
+    api_at,
+    at_once,
+    fill_mirror,
+    is_ready,
+    overlay,
+    restarted,
+    wait_for,
+)
 from kubernetes import client
 from plainkube_lab import podman
 from plainkube_lab.model import LABEL
@@ -37,8 +47,7 @@ CONTROL_PLANE = ["alpha", "beta", "gamma"]
 def scan(lab: Lab, host: str, targets: str) -> dict[str, Any]:
     """Return kube-bench's report of a host."""
     folder = "/tmp/kube-bench"
-    fill = [sys.executable, str(CHECKOUT / "tools/artifacts"), "fill", "--only", "kube-bench"]
-    subprocess.run(fill, check=True, capture_output=True)
+    fill_mirror("kube-bench")
     archive = next((cache_folder() / "mirror/kube-bench/0.15.6").glob("*_linux_amd64.tar.gz"))
     with tarfile.open(archive) as members:
         assert {"kube-bench", "cfg/config.yaml"} <= {name.removeprefix("./") for name in members.getnames()}
@@ -104,8 +113,7 @@ def test_a_changed_setting_restarts_what_it_is_for_and_one_host_at_a_time(lab: L
 
 def test_etcd_moves_one_minor_back_and_forth_member_after_member(lab: Lab) -> None:
     older = {"etcd_version": OLDER_ETCD, "etcd_allow_downgrade": True}
-    fill = [str(CHECKOUT / "tools" / "artifacts"), "fill", "--only", f"etcd={OLDER_ETCD}"]
-    subprocess.run([sys.executable, *fill], cwd=CHECKOUT, check=True)
+    fill_mirror(f"etcd={OLDER_ETCD}")
     pids = {key: process.pid for key, process in lab.processes().items()}
     refused = lab.site(extra={"etcd_version": OLDER_ETCD})
     assert refused.code != 0

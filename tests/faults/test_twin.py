@@ -5,15 +5,13 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 import time
 from http.client import HTTPConnection
 from types import SimpleNamespace
 
 import pytest
 from etcd_faults import STORE_ACCESS, backup_store
-from faults_lab import CHECKOUT, FOLDER, Lab, api_at, overlay, wait_for
+from faults_lab import FOLDER, Lab, api_at, fill_mirror, overlay, wait_for
 from kubernetes import client, config
 from plainkube_lab.access import lab_folder
 
@@ -55,8 +53,7 @@ def versions(core):
 
 @pytest.fixture(scope="module")
 def labs(tmp_path_factory, with_helm):
-    fill = [sys.executable, "tools/artifacts", "fill", "--only=local-path-provisioner", "--only=busybox"]
-    subprocess.run(fill, cwd=CHECKOUT, check=True)
+    fill_mirror("local-path-provisioner", "busybox")
     production, twin = (Lab(FOLDER / "inventories" / name) for name in ("faults-production", "faults-twin"))
     for lab in (production, twin):
         lab.renew()

@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 from pathlib import Path
 from urllib.parse import urlencode
 
-from faults_lab import CHECKOUT
+from faults_lab import fill_mirror
 
 HOST = "watch"
 PORTS = {"receiver": 8091, "registry": 8092}
@@ -18,8 +16,7 @@ PORTS = {"receiver": 8091, "registry": 8092}
 
 def prepare(lab):
     """Download or build the images that only monitoring needs, and start the receiver and the registry."""
-    only = ["--only=metrics-server", "--only=kube-state-metrics"]
-    subprocess.run([sys.executable, "tools/artifacts", "fill", *only], cwd=CHECKOUT, check=True)
+    fill_mirror("metrics-server", "kube-state-metrics")
     for name in PORTS:
         serve(lab, name)
 
