@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import habits
 import pytest
-from faults_lab import FOLDER, Lab, wait_for
+from faults_lab import FOLDER, Lab, take_over, wait_for
 from procedures import NEW_LIBRARY, said
 
 UBUNTU, RHEL = "like-ubuntu", "like-rhel"
@@ -20,9 +20,7 @@ TRACES = "find /etc /opt /usr/local /var/lib -path '*plainkube*'"
 @pytest.fixture(scope="module")
 def lab():
     found = Lab(FOLDER / "inventories/faults-habits")
-    if not os.environ.get("KEEP"):
-        found.lab("destroy")
-    found.lab("create")
+    take_over(found, kept=bool(os.environ.get("KEEP")))
     return found
 
 

@@ -13,7 +13,7 @@ from fnmatch import fnmatchcase
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
-from faults_lab import CHECKOUT, Lab, wait_for
+from faults_lab import CHECKOUT, RUN_AT_MOST, Lab, take_over, wait_for
 from plainkube_lab.access import installing, ssh_command
 from procedures import said
 
@@ -42,9 +42,9 @@ BOOT = "cat /proc/sys/kernel/random/boot_id"
 @pytest.fixture(scope="module")
 def lab():
     found = Lab(CHECKOUT / "molecule/vm/inventory")
-    found.lab("create")
+    take_over(found, kept=bool(os.environ.get("KEEP")))
     found.converge()
-    found.ssh("machine", STOCK + installing("openscap-scanner"), timeout=900)
+    found.ssh("machine", STOCK + installing("openscap-scanner"), timeout=RUN_AT_MOST)
     found.send("machine", found.ssh("alpha", PROFILES, timeout=300).encode(), "/root/profiles.xml")
     yield found
     if not os.environ.get("KEEP"):

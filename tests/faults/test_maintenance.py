@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 
 import pytest
-from faults_lab import CHECKOUT, Lab
+from faults_lab import CHECKOUT, Lab, take_over
 from procedures import OFFER, SOURCES, cordoned, said
 
 PLAYBOOK = "playbooks/maintain_hosts.yml"
@@ -17,7 +17,7 @@ BOOT = "cat /proc/sys/kernel/random/boot_id"
 @pytest.fixture(scope="module")
 def lab():
     found = Lab(CHECKOUT / "molecule/vm/inventory")
-    found.lab("create")
+    take_over(found, kept=bool(os.environ.get("KEEP")))
     found.converge()
     yield found
     if not os.environ.get("KEEP"):

@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 
 import pytest
-from faults_lab import CHECKOUT, Lab, wait_for
+from faults_lab import CHECKOUT, Lab, take_over, wait_for
 from plainkube_lab.access import installing
 
 HOST, UNIT = "machine", "plainkube-log-shipping"
@@ -31,9 +31,7 @@ profile rsyslogd /usr/sbin/rsyslogd {
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory):
     found, playbook = Lab(CHECKOUT / "molecule/vm/inventory"), tmp_path_factory.mktemp("kernel") / "play.yml"
-    if not os.environ.get("KEEP"):
-        found.lab("destroy")
-    found.lab("create")
+    take_over(found, kept=bool(os.environ.get("KEEP")))
     found.ssh(HOST, installing("apparmor"), timeout=1200)
     found.ssh(HOST, "tee /etc/apparmor.d/usr.sbin.rsyslogd | apparmor_parser --replace", PROFILE)
     playbook.write_text(PLAYBOOK)

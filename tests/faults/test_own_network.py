@@ -8,7 +8,7 @@ import json
 import os
 
 import pytest
-from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, wait_for
+from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, take_over, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing, lab_folder
 from procedures import pod_spec
@@ -38,9 +38,7 @@ def bare() -> Lab:
     """Two hosts with nothing on them, for a cluster without a network."""
     found = Lab(FOLDER / "inventories/faults-none")
     fetch_kubernetes("1.36.7")
-    if not os.environ.get("KEEP"):
-        found.lab("destroy")
-    found.lab("create")
+    take_over(found, kept=bool(os.environ.get("KEEP")))
     return found
 
 
