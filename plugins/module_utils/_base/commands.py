@@ -38,7 +38,8 @@ class Finished:
 
 def search_path() -> str:
     """Return this process's PATH with the usual folders, which Ansible's PATH lacks on many hosts."""
-    return os.pathsep.join(filter(None, [os.environ.get("PATH"), PATH]))
+    folders = [*os.environ.get("PATH", "").split(os.pathsep), *PATH.split(os.pathsep)]
+    return os.pathsep.join(dict.fromkeys(filter(None, folders)))
 
 
 def run(

@@ -136,7 +136,7 @@ def package_of(path: str) -> str:
 
 
 def package_facts(programs: Iterable[str]) -> dict[str, Any]:
-    search_path = os.pathsep.join([os.environ.get("PATH", ""), "/usr/local/sbin", "/usr/sbin", "/sbin"])
+    search_path = commands.search_path()
     manager = next((name for name in ("apt-get", "dnf") if shutil.which(name, path=search_path)), "")
     missing = [program for program in programs if not shutil.which(program, path=search_path)]
     sources: dict[str, Any] = {"names": {}, "local": False}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import output
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import PATH, output, search_path
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 
 
@@ -34,3 +34,17 @@ def test_a_failure_is_the_caller_s_and_says_why(argv: list[str], words: str) -> 
     with pytest.raises(TestError) as failed:
         output(argv, TestError, 0.1 if argv[0] == "sleep" else 5)
     assert str(failed.value) == words
+
+
+@pytest.mark.parametrize(
+    ("given", "searched"),
+    [
+        ("", PATH),
+        (PATH, PATH),
+        # An empty entry stands for the current directory.
+        ("/opt/bin::/bin", "/opt/bin:/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin"),
+    ],
+)
+def test_each_directory_is_searched_once_beginning_with_those_of_the_process(monkeypatch, given, searched):
+    monkeypatch.setenv("PATH", given)
+    assert search_path() == searched

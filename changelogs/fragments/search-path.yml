@@ -1,0 +1,3 @@
+---
+trivial:
+  - Hosts - The message about a missing program lists each searched directory once.
