@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+
 from faults_lab import Lab
 
 INVENTORY = "faults-disk"
@@ -24,5 +26,11 @@ def test_verify_names_the_member_whose_disk_is_slow(lab: Lab) -> None:
     assert run.code == 0, run.output[-4000:]
     said = " ".join(run.output.split())
     print([line for line in run.output.splitlines() if "etcd member" in line])
-    assert f"etcd member {MEMBER}: the fsync of its write-ahead log takes" in said
+    # On a busy machine, all members exceed the limit. Only the figures tell the slow disk from the others.
+    warned = re.findall(r"etcd member (\w+): the fsync of its write-ahead log takes (\d+) ms", said)
+    milliseconds, slowest = max((int(figure), member) for member, figure in warned)
+    assert slowest == MEMBER
+    assert milliseconds >= 1000 / WRITES_PER_SECOND
+    summary = [line for line in run.output.splitlines() if line.startswith("etcd member")]
+    assert f" {milliseconds} ms" in " ".join(summary)
     assert "the limit is 10 ms: give etcd a faster disk" in said

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 
 NAMES_SHOWN = 8
 NUMBER = re.compile(r"([0-9]+)")
@@ -46,8 +46,12 @@ def by_cause(warnings: Iterable[str], hosts: Collection[str]) -> list[str]:
             causes.setdefault((found[1], MEASUREMENT.sub("", found[3])), {})[found[2]] = warning
         else:
             causes[warning, ""] = {"": warning}
-    lines = []
-    for texts in causes.values():
-        first, *others = sorted(texts)
-        lines.append(texts[first] + (f" (likewise on {', '.join(others)})" if others else ""))
-    return lines
+    return [_one_warning(texts) for texts in causes.values()]
+
+
+def _one_warning(texts: Mapping[str, str]) -> str:
+    """Return the warning of the first host. The others follow with their first measurement, which may be far worse."""
+    first, *others = sorted(texts)
+    figures = {host: found[0] if (found := MEASUREMENT.search(text)) else "" for host, text in texts.items()}
+    named = [host if figures[host] == figures[first] else f"{host} with {figures[host]}" for host in others]
+    return texts[first] + (f" (likewise on {', '.join(named)})" if named else "")

@@ -128,9 +128,19 @@ def test_our_program_files_are_one_item_after_the_settings():
 
 
 def test_one_cause_has_one_warning():
-    slow = [f"etcd member {host}: a write takes {ord(host)} ms (of {ord(host)} min)" for host in "cabdef"]
+    slow = [f"etcd member {host}: a write takes 21 ms (of {ord(host)} min)" for host in "cabdef"]
     others = ["a: port 80 is open", "b: port 22 is open", "x: not a host", "y: not a host"]
     assert attention([], [*slow, *others], set("abcdef")) == [f"{slow[1]} (likewise on b, c, d, e, f)", *others]
+
+
+def test_the_first_host_does_not_hide_the_figure_of_a_worse_one():
+    figures = {"a": 21, "b": 16, "c": 359, "d": 21}
+    slow = [f"etcd member {host}: a write takes {figure} ms; the limit is 10 ms" for host, figure in figures.items()]
+    assert attention([], slow, set(figures)) == [f"{slow[0]} (likewise on b with 16 ms, c with 359 ms, d)"]
+
+
+def test_a_warning_without_a_figure_only_names_the_other_hosts():
+    assert attention([], ["a: swap is on", "b: swap is on"], set("ab")) == ["a: swap is on (likewise on b)"]
 
 
 def test_a_play_in_batches_has_one_time():

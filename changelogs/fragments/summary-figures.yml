@@ -1,0 +1,3 @@
+---
+trivial:
+  - Runs - A warning that stands for several hosts in the summary gives the measurement of each.
