@@ -35,7 +35,10 @@ sed -i '/^Max/d; /^PermitRootLogin/d' /etc/ssh/sshd_config.d/lab.conf
 mkdir -p /etc/systemd/timesyncd.conf.d
 printf '[Time]\\nNTP=127.0.0.1\\n' >/etc/systemd/timesyncd.conf.d/lab.conf
 """
-SCAN = "oscap xccdf eval --skip-validation --progress --profile cis_level1_server /root/profiles.xml || test $? = 2"
+SCAN = "oscap xccdf eval --skip-validation --progress --profile cis_level1_server /root/profiles.xml"
+SCAN_SECONDS = 1200
+# Exit codes of oscap and of timeout.
+SOME_RULES_FAIL, TIMED_OUT = 2, 124
 BOOT = "cat /proc/sys/kernel/random/boot_id"
 
 
@@ -59,9 +62,14 @@ def with_sudo(lab, command, timeout=60):
 
 def scan(lab):
     """Return the rules that pass, and those that fail."""
-    done = with_sudo(lab, SCAN, 1800)
+    # OpenSCAP 1.3.7 occasionally deadlocks. Only a scan without a verdict is repeated.
+    for _attempt in range(2):
+        done = with_sudo(lab, f"timeout {SCAN_SECONDS} {SCAN}", SCAN_SECONDS + 60)
+        if done.returncode != TIMED_OUT:
+            break
+        print(f"The scan timed out after {done.stdout.splitlines()[-1:]}")
     results = dict(re.findall(r"content_rule_(\S+):(\w+)", done.stdout))
-    assert done.returncode == 0, done.stderr
+    assert done.returncode in (0, SOME_RULES_FAIL), done.stderr
     assert len(results) > 350
     passed, failed = ({rule for rule in results if results[rule] in words} for words in (("pass",), ("fail", "error")))
     print(f"{len(passed)} rules pass, {len(failed)} fail")
