@@ -96,19 +96,26 @@ def clients_served(lab, host):
 @contextmanager
 def no_write_lost(lab, host, name):
     """Create a ConfigMap twice a second through a host's API server, and check that all acknowledged ones stay."""
-    core, acknowledged, ended = api_at(lab, host), set(), threading.Event()
+    acknowledged, ended = set(), threading.Event()
 
     def write():
+        core = api_at(lab, host)
         while not ended.wait(0.5):
             metadata = {"generateName": "count-", "labels": {"writer": name}}
-            with suppress(HTTPError, client.ApiException):
+            try:
                 created = core.create_namespaced_config_map("default", {"metadata": metadata}, _request_timeout=5)
                 acknowledged.add(created.metadata.name)
+            except (HTTPError, client.ApiException):
+                # A rotation replaces the CA and the certificate in admin.conf.
+                core = api_at(lab, host)
 
     writer = threading.Thread(target=write, daemon=True)
     writer.start()
     try:
         yield
+        # A writer that was locked out on the way has lost nothing, but proves nothing either.
+        count = len(acknowledged)
+        wait_for("a write after the procedure", lambda: len(acknowledged) > count, 60)
     finally:
         ended.set()
         writer.join()

@@ -20,7 +20,7 @@ from etcd_faults import save_snapshot
 from faults_lab import KilledRun, wait_for
 from kubernetes import client
 from plainkube_lab.access import lab_folder
-from procedures import NAMESPACE, any_api, pod_spec, said, web_service
+from procedures import NAMESPACE, any_api, no_write_lost, pod_spec, said, web_service
 
 PLAYBOOK = "playbooks/rotate_keys.yml"
 SEALED = {"plainkube_state_passphrase": hashlib.sha256(b"drill").hexdigest()}
@@ -164,7 +164,7 @@ def test_a_check_shows_the_stages_and_changes_nothing(lab, before):
 
 
 def test_a_rotation_is_killed_in_two_stages_and_names_a_pod(lab, urls, before):
-    with undisturbed(lab, urls):
+    with undisturbed(lab, urls), no_write_lost(lab, "alpha", "issue"):
         killed(lab, "trust", "Run etcd", 6)
         waiting = said(rotate(lab))
         assert "The rotation waits before the stage issue" in waiting
@@ -173,7 +173,7 @@ def test_a_rotation_is_killed_in_two_stages_and_names_a_pod(lab, urls, before):
 
 
 def test_it_is_killed_in_the_last_stage_and_finished(lab, urls, before):
-    with undisturbed(lab, urls):
+    with undisturbed(lab, urls), no_write_lost(lab, "alpha", "drop"):
         killed(lab, "drop", "Run the kubelet", 4, rotate_keys_accept_dependents=True)
         assert "These keys are replaced" in said(rotate(lab))
     assert stage(lab) is None
