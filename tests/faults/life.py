@@ -30,6 +30,8 @@ def hosts(request, installed=True):
     fill_mirror(*IMAGES)
     lab = Lab(FOLDER / "inventories" / request.module.INVENTORY)
     take_over(lab, kept=bool(os.environ.get("KEEP")))
+    # The idle cluster needs most of two cores. As its equals, Ansible's modules would starve it until leases expire.
+    lab.each([*lab.nodes], "systemctl set-property ssh.service CPUWeight=25")
     if installed and not lab.ssh("control-1", "find /etc -path /etc/kubernetes/admin.conf"):
         lab.converge()
         pages_answer()

@@ -34,7 +34,7 @@ all:
         control-1: {ansible_host: 10.89.97.11, plainkube_zone: room-a}
         control-2: {ansible_host: 10.89.97.12, plainkube_zone: room-b}
         control-3: {ansible_host: 10.89.97.13, plainkube_zone: room-c}
-      vars: {lab_cpus: 6}
+      vars: {lab_cpus: 9}
     control_plane:
       children:
         etcd:
@@ -56,7 +56,7 @@ all:
         plainkube_edge_services: [{name: web, kind: http, port: 80}]
     monitoring:
       hosts:
-        watch-1: {ansible_host: 10.89.97.41}
+        watch-1: {ansible_host: 10.89.97.41, lab_cpus: 3}
     remaining:
       hosts:
         control-1:
