@@ -26,6 +26,14 @@ def lab(request, with_helm):
     yield from hosts(request, installed=False)
 
 
+@pytest.fixture(scope="module")
+def without_sources(lab):
+    """Hide Debian's updates from the maintenance. The next files install packages, and need the sources again."""
+    lab.each([*lab.nodes], "tar -cPf /root/sources.tar /etc/apt/sources.list* || exit; " + SOURCES.format(""))
+    yield
+    lab.each([*lab.nodes], SOURCES.format("") + "; tar -xPf /root/sources.tar && apt-get update")
+
+
 def test_the_dry_run_passes(lab):
     assert lab.converge("--check", extra={"plainkube_kubernetes_version": OLD}).changed == set(lab.nodes)
 
@@ -96,8 +104,7 @@ def test_a_rotation_names_an_application_and_does_not_restart_it(lab):
     pages_answer()
 
 
-def test_both_workers_and_edge_hosts_are_maintained(lab):
-    lab.each([*lab.nodes], SOURCES.format(""))
+def test_both_workers_and_edge_hosts_are_maintained(lab, without_sources):
     lab.ssh("worker-1", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
     lab.each([*WORKERS, *EDGES], NEW_LIBRARY)
     with slow_database(lab, "control-1"), served(lab, "maintenance"):
@@ -109,7 +116,7 @@ def test_both_workers_and_edge_hosts_are_maintained(lab):
     lab.ssh("control-1", f"{KUBECTL} delete namespace slow", timeout=180)
 
 
-def test_the_last_working_edge_host_is_not_maintained(lab):
+def test_the_last_working_edge_host_is_not_maintained(lab, without_sources):
     lab.ssh("edge-2", "systemctl stop plainkube-edge-address")
     run = lab.site("--check", "--limit=edge-1", "-e", "maintain_reboot=always", playbook="playbooks/maintain_hosts.yml")
     lab.ssh("edge-2", "systemctl start plainkube-edge-address")
