@@ -85,6 +85,8 @@ bugfixes:
     Restore - If a backup could not be found, fetched or copied, the last message blamed a missing temporary file. It now gives the cause.
     It also names a member that does not start.
   - >-
+    Runs - If systemd restarted a crashed service during a run, the run could report a change that it had not made.
+  - >-
     Storage - ``local_storage_reclaim_policy`` could not be changed. ``Retain`` now also applies to existing volumes.
   - >-
     Twin - ``site.yml`` on an activated twin deleted the recovered applications that its inventory did not list. A twin lacked all objects

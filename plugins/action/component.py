@@ -107,7 +107,8 @@ class ActionModule(ChangingAction):
         if to_defer and self._on_host(partial(all_pass, self._definitions(to_defer))) == [True]:
             return {"changed": False, "deferred": True, "changes": [], "units": []}
         facts_cache.forget(self._host)
-        return {**answer, "deferred": False, "units": self._change(change, own, places, facts)}
+        units = self._change(change, own, places, facts)
+        return {**answer, "changed": change.took_effect(units), "deferred": False, "units": units}
 
     def _definitions(self, names: list[str]) -> dict[str, Any]:
         return named_definitions(None, names, self._templar, self._renderer.variables)

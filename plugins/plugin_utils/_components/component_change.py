@@ -82,6 +82,13 @@ class ComponentChange:
         """Whether anything has to be changed on the host."""
         return bool(self.changes()) or any(plan.changed for plan in self.plans)
 
+    def took_effect(self, units: list[dict[str, Any]]) -> bool:
+        """Return whether applying it has changed the host. units: what they needed by then.
+
+        A unit that was down during the comparison may have been started by systemd since.
+        """
+        return self.changed and (bool(self.changes()) or self.unfinished or any(unit["changed"] for unit in units))
+
     @property
     def pending(self) -> bool:
         """Whether a unit is still starting, or an interrupted change would be rolled back at the next boot."""

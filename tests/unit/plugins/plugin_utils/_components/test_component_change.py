@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan, Unit, Wanted
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
     ComponentChange,
     Subject,
@@ -22,3 +23,20 @@ def test_a_change_that_was_cut_off_is_ended_though_nothing_differs(
     change = ComponentChange(record, [], {"machine": "x86_64", "unfinished": unfinished}, about)
     assert not change.changed
     assert change.pending is pending
+
+
+@pytest.mark.parametrize(
+    ("action", "replaces", "unfinished", "changed"),
+    [
+        ("none", [], [], False),
+        ("start", [], [], True),
+        ("none", [{"path": "/etc/old", "unit": "old.service"}], [], True),
+        ("none", [], ["proxy"], True),
+    ],
+)
+def test_a_start_that_systemd_has_made_meanwhile_is_no_change(tmp_path, action, replaces, unfinished, changed):
+    record = {"artifacts": [], "files": [], "units": [], "replaces": replaces}
+    facts = {"machine": "x86_64", "unfinished": unfinished, "replaces": {"/etc/old": True}}
+    change = ComponentChange(record, [], facts, Subject("proxy", "alpha", str(tmp_path), check_mode=False))
+    change.plans = [Plan(Wanted("proxy.service"), Unit(), "start")]
+    assert change.took_effect([Plan(Wanted("proxy.service"), Unit(), action).result()]) is changed
