@@ -44,6 +44,7 @@ PACKAGE = "ansible_collections.plainkube.cluster.plugins"
 FUNCTIONS = {
     "address_pool": "module_utils._contract.load_balancer.pool",
     "api_check": "plugin_utils._text.haproxy_text.api_check",
+    "api_recovery": "plugin_utils._text.haproxy_text.api_recovery",
     "awx_ids": "plugin_utils._inputs.awx_objects.with_ids",
     "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
     "containerd_drop_ins": "plugin_utils._text.containerd_text.drop_ins",

@@ -20,17 +20,15 @@ NO_PEERS = """table inet sick {
   chain in { type filter hook input priority -10; tcp dport 2380 drop; tcp sport 2380 drop; }
 }
 """
-# All members pause for 2.5 s and work for 0.4 s, in step, for 50 s.
+# All members pause for 2.5 s and work for 0.4 s, in step, for 145 s at most.
 LIMP = """import os, signal, sys, time
 member, start = int(sys.argv[1]), float(sys.argv[2])
-for round in range(17):
+for round in range(50):
     for offset, number in ((0, signal.SIGSTOP), (2.5, signal.SIGCONT)):
         time.sleep(max(0, start + 2.9 * round + offset - time.time()))
         os.kill(member, number)
 """
-PROXY_STATE = (
-    "echo show stat -1 4 -1 | socat stdio /run/plainkube-etcd-proxy/admin.sock | grep -v _anyway_ | cut -d, -f18"
-)
+PROXY_STATE = "echo show stat -1 4 -1 | socat stdio /run/plainkube-{}/admin.sock | grep -v _anyway_ | cut -d, -f18"
 
 
 @contextmanager
@@ -73,15 +71,20 @@ def without_power(lab, host):
         lab.lab("create")
 
 
-def limp(lab):
-    """Make all etcd members slower than any check allows. They recover by themselves."""
+@contextmanager
+def limping(lab):
+    """Make all etcd members so slow that they only pass a check now and then."""
     words = f"$(systemctl show -P MainPID etcd) {time.time() + 5}"
-    lab.each(lab.members("etcd"), f"systemd-run --collect python3 -c {shlex.quote(LIMP)} {words}")
+    lab.each(lab.members("etcd"), f"systemd-run --collect --unit=limp python3 -c {shlex.quote(LIMP)} {words}")
+    try:
+        yield
+    finally:
+        lab.each(lab.members("etcd"), "systemctl stop limp; systemctl kill --signal=CONT etcd")
 
 
-def members_in_use(lab, host):
-    """Return how many members the proxy of a host finds healthy."""
-    return sum(state.startswith("UP") for state in lab.ssh(host, PROXY_STATE).splitlines())
+def members_in_use(lab, host, proxy="etcd-proxy"):
+    """Return how many of its servers a proxy of a host finds healthy."""
+    return sum(state.startswith("UP") for state in lab.ssh(host, PROXY_STATE.format(proxy)).splitlines())
 
 
 def leads(lab, host):

@@ -20,6 +20,15 @@ def api_check(indent: int) -> str:
     return "\n".join(" " * indent + line for line in API_CHECK.splitlines())
 
 
+def api_recovery(servers: Sized) -> str:
+    """Return the options that say when an API server that has failed is used again: after five good seconds.
+
+    While etcd is slow, it would otherwise come and go, and each time connections are closed. But with two servers, a
+    run restarts the second as soon as the first is ready.
+    """
+    return f"fastinter 500ms rise {10 if len(servers) > 2 else 1}"
+
+
 def closing_connections(servers: Sized) -> str:
     """Return the options of checked servers that close connections to one that fails. That only helps with another.
 

@@ -30,7 +30,7 @@ argument_specs:
         type: str
         description: >-
           Interval between health checks of a healthy API server. One that has failed a check is checked every second. After two failed checks
-          it gets no connections, after one successful check it does again.
+          it gets no connections until it has been ready for five seconds. With fewer than three servers, one successful check is enough.
         default: 2s
       api_proxy_maximum_connections:
         type: int

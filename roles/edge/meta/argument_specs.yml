@@ -71,7 +71,7 @@ argument_specs:
       edge_check_rise:
         type: int
         description:
-          - Number of consecutive successful health checks after which a backend is marked up. An API server needs one.
+          - Number of consecutive successful health checks after which a backend is marked up. This does not apply to API servers.
         default: 2
       edge_slow_start:
         type: str

@@ -59,13 +59,14 @@ class ApiServer:
 
 
 class Proxy:
-    """A node's haproxy in front of two API servers. ready: whether the second one is."""
+    """A node's haproxy in front of API servers. ready: whether the second one is."""
 
-    def __init__(self, folder: Path, identities: Identities, interval: str = "500ms", ready: bool = True) -> None:
+    def __init__(
+        self, folder: Path, identities: Identities, interval: str = "500ms", ready: bool = True, count: int = 2
+    ) -> None:
         self.port, self.identities = free_port(), identities
         self.servers = [
-            ApiServer("127.0.1.1", self.port, identities, True),
-            ApiServer("127.0.1.2", self.port, identities, ready),
+            ApiServer(f"127.0.1.{index + 1}", self.port, identities, ready or index != 1) for index in range(count)
         ]
         self.servers[1].reason = "shutdown" if ready else "etcd"
         text = plain_jinja().from_string(TEMPLATE.read_text(encoding="utf-8"))
@@ -137,6 +138,25 @@ def test_servers_that_are_all_slower_than_their_checks_still_answer(proxy):
         server.slow = 3.5
     wait_until(lambda: "0 active and 2 backup" in proxy.haproxy.log.read_text(), "both have failed their checks")
     assert {proxy.ask("/")[0] for _number in range(2)} <= {server.address for server in proxy.servers}
+
+
+def test_a_server_that_is_only_ready_for_a_moment_closes_no_connection(tmp_path, identities):
+    proxy = Proxy(tmp_path, identities, count=3)
+    try:
+        for server in proxy.servers:
+            server.reason, server.ready = "etcd", False
+        wait_until(lambda: "0 active and 3 backup" in proxy.haproxy.log.read_text(), "all have failed their checks")
+        watch, first = proxy.ask("/watch")[1], proxy.servers[0]
+        for ready in (True, False):
+            first.ready = ready
+            time.sleep(2)
+        for server in proxy.servers:
+            server.event = b"new event\n"
+        assert first.event in iter(watch.readline, b"")
+        first.ready = True
+        wait_until(lambda: f"{first.address} is UP" in proxy.haproxy.log.read_text(), "the server is used again")
+    finally:
+        proxy.end()
 
 
 def test_a_server_that_recovers_is_used_again_without_waiting_for_the_interval(

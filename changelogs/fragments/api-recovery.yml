@@ -1,0 +1,3 @@
+---
+trivial:
+  - Availability - An API server that passes only some of its checks does not make the proxies close connections again and again.
