@@ -20,12 +20,12 @@ NO_PEERS = """table inet sick {
   chain in { type filter hook input priority -10; tcp dport 2380 drop; tcp sport 2380 drop; }
 }
 """
-# All members pause for 2.5 s and work for 0.4 s, in step, for 145 s at most.
+# All members pause for 4.7 s and work for 1 s, in step, for 150 s at most. Two checks of 2 s fit into a pause.
 LIMP = """import os, signal, sys, time
 member, start = int(sys.argv[1]), float(sys.argv[2])
-for round in range(50):
-    for offset, number in ((0, signal.SIGSTOP), (2.5, signal.SIGCONT)):
-        time.sleep(max(0, start + 2.9 * round + offset - time.time()))
+for round in range(26):
+    for offset, number in ((0, signal.SIGSTOP), (4.7, signal.SIGCONT)):
+        time.sleep(max(0, start + 5.7 * round + offset - time.time()))
         os.kill(member, number)
 """
 PROXY_STATE = "echo show stat -1 4 -1 | socat stdio /run/plainkube-{}/admin.sock | grep -v _anyway_ | cut -d, -f18"

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The life test goes on: hosts of the cluster of life.py drift, fall sick, are lost and are replaced."""
+"""The life test goes on: hosts of the cluster of life.py fall sick, drift, are lost and are replaced."""
 
 from __future__ import annotations
 
@@ -38,31 +38,6 @@ def lab(request, with_helm):
     yield from hosts(request)
 
 
-def test_the_drift_of_every_record_is_found_and_repaired(lab, tmp_path, monkeypatch):
-    summary = tmp_path / "summary.json"
-    monkeypatch.setenv("PLAINKUBE_SUMMARY", str(summary))
-    caused = cause_drift(lab, DRIFTING)
-    print(len(caused), "changes to", sorted({drift.record for drift in caused}))
-    for words in (["--check"], []):
-        said(lab.converge(*words))
-        changes = json.loads(summary.read_text())["changes"]
-        shown = {host: json.dumps([change for change in changes if change["host"] == host]) for host in lab.nodes}
-        assert [drift for drift in caused if f'"{drift.named}' not in shown[drift.host]] == []
-    assert lab.converge().changed == set()
-    pages_answer()
-
-
-def test_a_lookup_that_changes_for_one_host_is_found_and_applied_there(lab, tmp_path):
-    value = tmp_path / "pods"
-    variables = {"node_maximum_pods": f"{{{{ lookup('ansible.builtin.file', '{value}') | int }}}}"}
-    (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": {lab.worker: variables}}}))
-    for pods, words in (("100", ["--check"]), ("100", []), ("110", [])):
-        value.write_text(pods)
-        run = lab.converge(*words, "-i", str(tmp_path / "hosts.yml"))
-        assert run.changed_tasks(lab.worker) == ["plainkube.cluster.node : Run the kubelet"]
-        assert [host for host in lab.nodes if "Run the kubelet" in run.entered_tasks(host)] == [lab.worker]
-
-
 def healthy(lab):
     wait_for("etcd", lambda: all(sick.members_in_use(lab, host) == 3 for host in lab.members("control_plane")), 120)
     lab.converge(playbook="playbooks/verify_cluster.yml")
@@ -77,8 +52,8 @@ def survives(lab, host, fault, meanwhile=lambda: time.sleep(30)):
         with sick.steered_to(lab, "worker-1", host):
             writes = clients.enter_context(sick.writing(lab, "worker-1", f"sick-{time.time():.0f}"))
             time.sleep(5)
+        began = time.time()
         with fault:
-            began = time.time()
             meanwhile()
             ended = time.time()
             # Those that have begun must end while the fault lasts.
@@ -194,6 +169,31 @@ def test_no_other_listener_answers_for_a_sick_pool(lab):
         assert (shows_demo(SHARED), shows_demo(OF_POOL), len(holders(lab))) == (True, False, 2)
     wait_for("the first host", lambda: holders(lab) == ["edge-1"] * 2, 30)
     pages_answer()
+
+
+def test_the_drift_of_every_record_is_found_and_repaired(lab, tmp_path, monkeypatch):
+    summary = tmp_path / "summary.json"
+    monkeypatch.setenv("PLAINKUBE_SUMMARY", str(summary))
+    caused = cause_drift(lab, DRIFTING)
+    print(len(caused), "changes to", sorted({drift.record for drift in caused}))
+    for words in (["--check"], []):
+        said(lab.converge(*words))
+        changes = json.loads(summary.read_text())["changes"]
+        shown = {host: json.dumps([change for change in changes if change["host"] == host]) for host in lab.nodes}
+        assert [drift for drift in caused if f'"{drift.named}' not in shown[drift.host]] == []
+    assert lab.converge().changed == set()
+    pages_answer()
+
+
+def test_a_lookup_that_changes_for_one_host_is_found_and_applied_there(lab, tmp_path):
+    value = tmp_path / "pods"
+    variables = {"node_maximum_pods": f"{{{{ lookup('ansible.builtin.file', '{value}') | int }}}}"}
+    (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"hosts": {lab.worker: variables}}}))
+    for pods, words in (("100", ["--check"]), ("100", []), ("110", [])):
+        value.write_text(pods)
+        run = lab.converge(*words, "-i", str(tmp_path / "hosts.yml"))
+        assert run.changed_tasks(lab.worker) == ["plainkube.cluster.node : Run the kubelet"]
+        assert [host for host in lab.nodes if "Run the kubelet" in run.entered_tasks(host)] == [lab.worker]
 
 
 def test_a_lost_control_plane_host_is_removed_and_the_next_run_passes(lab):
