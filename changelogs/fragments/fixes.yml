@@ -38,7 +38,8 @@ bugfixes:
   - >-
     Edge - A Traefik that had just started got requests before it knew its routes, and answered them with 404.
     With the pool's HAProxy stopped, a host kept the addresses of Services, and other listeners answered for them. A Service without
-    node ports got an address that nothing served. The removal of the second last host interrupted the shared address.
+    node ports got an address that nothing served. The removal of the second last host interrupted the shared address. On a very
+    busy host, the check of HAProxy timed out although HAProxy worked.
   - >-
     etcd - ``migrate_etcd.yml`` reported that nothing prevents the migration although the first member had no ``openssl``.
   - >-

@@ -33,6 +33,8 @@ edge:
     edge-proxy:
       type: command
       argv: [/usr/local/lib/plainkube/edge-backends, --ask]
+      # On a busy host, Python alone takes seconds to start.
+      timeout: 15
       unit: plainkube-edge.service
       hint: see "Clients get errors from the edge load balancer" in docs/troubleshooting.md
 
