@@ -39,6 +39,8 @@ true
 """
 # Images and CRDs stay, and so do the downloads that they came from.
 DOWNLOADS = {f"/opt/plainkube/{name}" for name in (*IMAGES, "gateway-api")}
+# The hardening stays on, and its daily check creates this at a random time of the night.
+NIGHTLY = {"/var/lib/plainkube-aide"}
 
 
 @pytest.fixture(scope="module")
@@ -48,7 +50,7 @@ def lab(request, with_helm):
 
 def state_of(lab):
     texts = {**lab.each([*lab.nodes], HOST), "API": lab.ssh("control-1", OBJECTS)}
-    return {(place, line) for place, text in texts.items() for line in text.splitlines() if line not in DOWNLOADS}
+    return {(place, line) for place, text in texts.items() for line in set(text.splitlines()) - DOWNLOADS - NIGHTLY}
 
 
 def test_cas_that_expire_under_the_running_cluster_are_renewed_and_the_pages_stay(lab):
