@@ -32,6 +32,8 @@ def hosts(request, installed=True):
     take_over(lab, kept=bool(os.environ.get("KEEP")))
     # The idle cluster needs most of two cores. As its equals, Ansible's modules would starve it until leases expire.
     lab.each([*lab.nodes], "systemctl set-property ssh.service CPUWeight=25")
+    # So would one pod that starts beside an API server, since the kubelet weighs pods as if the host had all cores.
+    lab.each(lab.members("control_plane"), "systemctl set-property system.slice CPUWeight=400")
     if installed and not lab.ssh("control-1", "find /etc -path /etc/kubernetes/admin.conf"):
         lab.converge()
         pages_answer()
