@@ -62,6 +62,7 @@ argument_specs:
         type: str
         description:
           - Interval between health checks of a backend.
+          - An API server whose state is changing is checked twice a second instead.
         default: 1s
       edge_check_fall:
         type: int
