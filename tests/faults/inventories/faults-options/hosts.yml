@@ -7,6 +7,8 @@ all:
     # On two cores, the pods of the smoke test can starve the controller manager until it loses its lease.
     verify_deadline: 240
     verify_ways_deadline: 150
+    # And while every client retries with an expired certificate, sudo can take more than Ansible's 10 s to start.
+    ansible_ssh_timeout: 60
     plainkube_hardening: true
     plainkube_firewall: true
     plainkube_monitoring: true
