@@ -31,5 +31,6 @@ test_stored_samples.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_three_hosts.py: 02d13e027bb5783230f782cfcfe2d4c536bec8f7
 test_twin.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_update.py: 2ab577e01ce0f63386f5c3611bb6a1b5bc3e0bab
+test_upgrade.py: 84cab8251df1a4c49287e1cd51363f47fed760de
 test_upgrade_single_host.py: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc
 test_worst_days.py: 8fe49fe4f685388c8b1120425f9d4ee2784c6efa
