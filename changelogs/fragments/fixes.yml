@@ -6,6 +6,8 @@ security_fixes:
     AWX - Scheduled jobs and other workflows used a commit whose approval was pending or denied. The setup could write a secret into a
     credential of the same name that belonged to a user.
   - >-
+    Backups - The private key of an SFTP repository stayed on the etcd hosts after a change to another kind of repository.
+  - >-
     Evidence - Archives could contain the Secrets of finished Jobs and of init containers and, with ``evidence_application_logs=false``, the
     URLs of requests.
   - >-

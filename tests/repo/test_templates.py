@@ -177,6 +177,20 @@ def test_a_host_gets_the_packages_of_its_own_components() -> None:
         packages("worker-1", "Suse")
 
 
+@pytest.mark.parametrize(
+    ("repository", "removed"),
+    [
+        ("sftp:backup@192.0.2.9:/etcd", set()),
+        ("/srv/backups", {"ssh-key", "known-hosts"}),
+        ("", {"ssh-key", "known-hosts", "password", "environment"}),
+    ],
+)
+def test_the_credentials_of_an_earlier_repository_are_removed(repository, removed):
+    variables = {**variables_of("etcd_backup", "ha-external-etcd")["etcd-1"], "plainkube_backup_repository": repository}
+    files = Templar(loader=DataLoader(), variables=variables).template(variables["__etcd_backup_settings_files"])
+    assert {Path(file["path"]).name for file in files if file.get("state") == "absent"} == removed
+
+
 def test_a_host_imports_the_images_of_its_own_components() -> None:
     def archives(host: str, **variables: Any) -> set[str]:
         return {image["name"] for image in from_records("'archives'", host, **variables)}

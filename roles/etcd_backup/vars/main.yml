@@ -27,7 +27,7 @@ __etcd_backup_files: "{{ __etcd_backup_program_files + __etcd_backup_settings_fi
 __etcd_backup_settings_files: >-
   {{ __etcd_backup_configuration_files
      + (__etcd_backup_secret_files if __etcd_backup_has_repository else __etcd_backup_no_secret_files)
-     + (__etcd_backup_sftp_files if __etcd_backup_sftp else []) }}
+     + (__etcd_backup_sftp_files if __etcd_backup_sftp else __etcd_backup_no_sftp_files) }}
 
 __etcd_backup_metrics_files: "{{ [{'path': etcd_backup_metrics_folder, 'state': 'directory'}] if etcd_backup_metrics_folder else [] }}"
 
@@ -37,6 +37,9 @@ __etcd_backup_sftp: "{{ etcd_backup_repository is match('sftp:') }}"
 __etcd_backup_sftp_files:
   - {path: "{{ __etcd_backup_configuration_folder }}/ssh-key", content: "{{ etcd_backup_sftp_key | trim }}\n", mode: "0600", secret: true}
   - {path: "{{ __etcd_backup_configuration_folder }}/known-hosts", content: "{{ etcd_backup_sftp_known_hosts | trim }}\n", mode: "0600"}
+__etcd_backup_no_sftp_files:
+  - {path: "{{ __etcd_backup_configuration_folder }}/ssh-key", state: absent}
+  - {path: "{{ __etcd_backup_configuration_folder }}/known-hosts", state: absent}
 
 __etcd_backup_restic: "{{ ['restic'] if __etcd_backup_has_repository else [] }}"
 __etcd_backup_packages:
