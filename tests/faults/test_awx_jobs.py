@@ -34,7 +34,8 @@ KILLS: dict[str, tuple[float, ...]] = {
     "authorities : Create the CAs": (0.5, 0, 1),
     "cluster : Seal the state of the cluster": (0.5, 0, 0.25, 1),
     "host : Add missing packages and users": (0, 1, 2, 3),
-    "etcd : Install the etcd binaries, certificates and unit": (0.5, 0, 1, 2),
+    # Only a member without data has this task, so only the last kill may come after etcd has started.
+    "etcd : Install the etcd binaries, certificates and unit": (0.5, 0, 0.25, 2),
     "control_plane : Run the control plane": (0.5, 0, 1, 2, 4),
 }
 
@@ -160,6 +161,8 @@ def test_the_job_after_a_killed_one_goes_on_with_the_same_authority(
     jobs, authority = Jobs(single, tmp_path_factory.mktemp("killed")), ""
     for task, moments in KILLS.items():
         for seconds in sorted(moments) if ALL else moments[:1]:
+            # The killed job may have finished its play. A host with a difference in the first play enters all of them.
+            single.ssh(host, "rm -f /etc/security/limits.d/95-plainkube.conf")
             begin, job = time.monotonic(), KilledJob(jobs, "site.yml")
             rest = job.near_task(task, seconds)
             kill = (
