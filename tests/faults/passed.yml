@@ -3,7 +3,7 @@
 test_applications.py: bcaa244dea323e06f791a49c5702da9375592c9c
 test_documentation.py: 1e41e313a94bdeb419aee83f35764c8d4c212dfe
 test_drills.py: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f
-test_edge.py: da510cc7c86fd2f311219a1eb4d4963112f19a6f
+test_edge.py: d2f776740ce041a88e1d17266c063a1b4839f95e
 test_etcd_backup.py: 4980e0438b94fcbd737ef98706caea95dab17c57
 test_etcd_members.py: b133fb1cb19b79f67fc20360e431bbcf2ad13f04
 test_etcd_migration.py: ca243196878b514ef60bed4a86e35dd48fbc54e2
