@@ -13,13 +13,14 @@ import shutil
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 import pytest
 import yaml
@@ -357,18 +358,29 @@ class KilledRun:
             start_new_session=True,
         )
 
-    def near_task(self, name: str, seconds: float = 0) -> str:
-        """Kill the run `seconds` after a task starts, and return the output since that start."""
+    def _from_task(self, name: str) -> IO[str]:
+        """Wait until a task starts, and return the output that follows."""
         assert self.process.stdout is not None
         for line in self.process.stdout:
             self.output += line
             if line.startswith("TASK [") and name in line:
-                break
-        else:
-            pytest.fail(f"the run ended before its task {name!r}:\n{self.output[-3000:]}")
+                return self.process.stdout
+        pytest.fail(f"the run ended before its task {name!r}:\n{self.output[-3000:]}")
+
+    def near_task(self, name: str, seconds: float = 0) -> str:
+        """Kill the run `seconds` after a task starts, and return the output since that start."""
+        rest = self._from_task(name)
         time.sleep(seconds)
         self._kill()
-        return self.process.stdout.read()
+        return rest.read()
+
+    def before_next_task(self, name: str, seconds: float) -> None:
+        """Kill the run `seconds` into a task, or at its end if that is sooner. The work of later tasks stays undone."""
+        ends = (line.startswith(("TASK [", "PLAY ")) for line in self._from_task(name))
+        reader = threading.Thread(target=any, args=(ends,), daemon=True)
+        reader.start()
+        reader.join(seconds)
+        self._kill()
 
     def after_line(self, words: str, seconds: float) -> None:
         """Kill the run `seconds` after it has printed these words, in any line but those of its plan."""

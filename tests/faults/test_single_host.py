@@ -146,7 +146,7 @@ def test_runs_killed_twice_in_each_play_and_then_one_that_ends(single: Lab) -> N
         ("verify : Start two pods on every node", 1.0),
         ("verify : Check connections from every host and every pod", 0.5),
     ):
-        KilledRun(single.site_command()).near_task(task, seconds)
+        KilledRun(single.site_command()).before_next_task(task, seconds)
     assert_whole(single)
 
 
