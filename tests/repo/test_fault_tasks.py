@@ -10,6 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import res
 
 ROOT = Path(__file__).resolve().parents[2]
 WITH_ROLE = re.compile(r"(?:plainkube\.cluster\.)?(\w+ : .+)")
+KILLERS = ("at_task", "near_task", "before_next_task")
 
 
 def task_names():
@@ -24,7 +25,7 @@ def awaited(path):
     for node in ast.walk(ast.parse(path.read_text())):
         if isinstance(node, ast.Constant) and (match := WITH_ROLE.fullmatch(str(node.value))):
             yield match[1]
-        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") in ("at_task", "near_task"):
+        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") in KILLERS:
             yield from (word.value for word in node.args[:1] if isinstance(word, ast.Constant))
 
 
