@@ -376,8 +376,15 @@ class KilledRun:
 
     def before_next_task(self, name: str, seconds: float) -> None:
         """Kill the run `seconds` into a task, or at its end if that is sooner. The work of later tasks stays undone."""
-        ends = (line.startswith(("TASK [", "PLAY ")) for line in self._from_task(name))
-        reader = threading.Thread(target=any, args=(ends,), daemon=True)
+        rest = self._from_task(name)
+
+        def read_task() -> None:
+            for line in rest:
+                self.output += line
+                if line.startswith(("TASK [", "PLAY ")):
+                    return
+
+        reader = threading.Thread(target=read_task, daemon=True)
         reader.start()
         reader.join(seconds)
         self._kill()

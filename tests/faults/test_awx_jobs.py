@@ -34,7 +34,6 @@ KILLS: dict[str, tuple[float, ...]] = {
     "authorities : Create the CAs": (0.5, 0, 1),
     "cluster : Seal the state of the cluster": (0.5, 0, 0.25, 1),
     "host : Add missing packages and users": (0, 1, 2, 3),
-    # Only a member without data has this task, so only the last kill may come after etcd has started.
     "etcd : Install the etcd binaries, certificates and unit": (0.5, 0, 0.25, 2),
     "control_plane : Run the control plane": (0.5, 0, 1, 2, 4),
 }
@@ -164,12 +163,10 @@ def test_the_job_after_a_killed_one_goes_on_with_the_same_authority(
             # The killed job may have finished its play. A host with a difference in the first play enters all of them.
             single.ssh(host, "rm -f /etc/security/limits.d/95-plainkube.conf")
             begin, job = time.monotonic(), KilledJob(jobs, "site.yml")
-            rest = job.near_task(task, seconds)
-            kill = (
-                f"killed {seconds} s after the beginning of {task!r}, {time.monotonic() - begin:.0f} s after its start"
-            )
+            job.before_next_task(task, seconds)
+            kill = f"killed at most {seconds} s into {task!r}, {time.monotonic() - begin:.0f} s after its start"
             print(kill)
-            found, said = jobs.authority(host), f"{kill}:\n{(job.output + rest)[-6000:]}"
+            found, said = jobs.authority(host), f"{kill}:\n{job.output[-6000:]}"
             assert found == authority or not authority, said
             # The host must not use a CA whose key was lost with the job.
             assert found or single.ssh(host, "ls -d /etc/etcd /etc/kubernetes || true") == "", said
