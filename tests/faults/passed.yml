@@ -1,6 +1,7 @@
 ---
 # The commit on which each file last passed with all its cases. Only make faults writes this.
 test_applications.py: bcaa244dea323e06f791a49c5702da9375592c9c
+test_awx_jobs.py: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a
 test_changes.py: d154c597acb6fd06e448e29796b3770fd09c235f
 test_documentation.py: 1e41e313a94bdeb419aee83f35764c8d4c212dfe
 test_drills.py: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f
