@@ -62,7 +62,7 @@ options:
     description:
       - What the API does with a tenant's pod that has a system priority, or could run on a control-plane host.
       - V(auto) keeps what the cluster has. The first time, it means V(deny), or V(warn) if tenants already have pods.
-      - Without this option, the admission policy for that is neither read nor written.
+      - Without this option, the admission policy for that is not written, and namespaces that are confined stay so.
     type: str
     choices: [auto, deny, warn]
     version_added: 1.1.0
@@ -221,7 +221,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import 
     quotas_io,
     tenants,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine, still_confined
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA, message
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 
@@ -250,9 +250,8 @@ def planned(
     labels = {live.name: live.labels for live in state.values() if live.kind == "Namespace"}
     found, double = tenants.members(document.tenants.values(), document.profiles, labels)
     look = quotas_io.Look(api)
-    plan = quotas.build(
-        document, found, state, options["delete_namespaces"], look.applications(found), bool(options["confinement"])
-    )
+    selected = {member.namespace for member in found} if options["confinement"] else still_confined(api, labels)
+    plan = quotas.build(document, found, state, options["delete_namespaces"], look.applications(found), selected)
     against = [*double, *plan.faults, *tenants.budget_faults(document.tenants, found)]
     # If nothing is written, nodes only matter for the document's own settings, and PriorityClasses not at all.
     matters = bool(plan.items or against)

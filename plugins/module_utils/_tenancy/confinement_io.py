@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
@@ -88,6 +88,18 @@ def confine(api: Api, mode: str, namespaces: Collection[str], check: bool) -> tu
         return False, [f"{UNCONFINED}, unless an administrator has applied the document: {error}"]
     notice = f"{UNCONFINED}, because their pods may depend on that. Set quota_confinement to deny: see docs/tenants.md."
     return words != {"unchanged"}, [notice] if mode == "auto" and "Deny" not in actions else []
+
+
+def still_confined(api: Api, labels: Mapping[str, Mapping[str, str]]) -> set[str]:
+    """Return the namespaces that the policy of an earlier run may select, given their labels. Raises ApiError."""
+    selected = {name for name, own in labels.items() if TENANT_LABEL in own}
+    try:
+        return selected if selected and api.get(path_of(POLICY)) else set()
+    except ApiError as error:
+        # The policy may be there although this user cannot read it.
+        if error.status != 403:
+            raise
+        return selected
 
 
 def _have_pods(api: Api, namespaces: Collection[str]) -> bool:

@@ -9,7 +9,7 @@ first gets the smaller of both values. A quota whose scopes change has a stand-i
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any, NamedTuple
@@ -341,9 +341,12 @@ def build(
     state: State,
     delete_namespaces: bool = False,
     applications: Mapping[str, Sequence[Application]] | None = None,
-    confined: bool = False,
+    confined: Collection[str] = (),
 ) -> Plan:
-    """Return the plan for the members of all tenants. applications, by namespace, get disruption budgets."""
+    """Return the plan for the members of all tenants. applications, by namespace, get disruption budgets.
+
+    confined: the namespaces that need the label by which the admission policy selects them.
+    """
     plan = Plan()
     budgets_of_others: dict[str, list[Mapping[str, Any] | None]] = {}
     for live in state.values():
@@ -363,7 +366,7 @@ def build(
             continue
         made = live_namespace is None or MADE_ANNOTATION in live_namespace.annotations
         kinds = [*extra_kinds(member.profile), *(deployers.KINDS if member.deployers else ())]
-        own = namespace_object(member, made, kinds, confined or member.tenant in connected)
+        own = namespace_object(member, made, kinds, member.namespace in confined or member.tenant in connected)
         to_protect = (applications or {}).get(member.namespace, ()) if member.profile.disruption_budget else ()
         made_budgets = budgets(
             member.profile.disruption_budget, to_protect, budgets_of_others.get(member.namespace, ())

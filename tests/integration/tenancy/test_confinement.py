@@ -3,9 +3,9 @@
 """Tenants get neither system priorities nor control-plane hosts."""
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine
-from permissions import becomes, creating
+from permissions import becomes, creating, listing
 from quota_runs import apply, document, make_pod
 
 CONTAINERS = {"containers": [{"name": "a", "image": "a"}]}
@@ -63,3 +63,16 @@ def test_tenants_with_pods_are_only_confined_on_request(clean_server, api, names
     becomes(lambda: creating(api, "Pod", namespace, spec={**CONTAINERS, **REFUSED[2]}), 403)
     path = RESOURCES["Pod"].path(namespace, "old")
     assert api.ask("update", path, api.get(path))[0] == 200
+
+
+def test_a_task_without_the_option_leaves_tenants_confined(clean_server, api, namespace):
+    tenants = document(namespace, profile={"limit_range": {"container": {"min": {"cpu": "1m"}}}})
+    apply(clean_server, tenants, confinement="deny")
+    assert apply(clean_server, tenants).result["writes"] == 0
+    no_policies = clean_server.kubeconfig_for("no-policies", [{"apiGroups": [""], "resources": ["*"], "verbs": ["*"]}])
+    becomes(lambda: listing(Api({"kubeconfig": str(no_policies)}), "Namespace"), 200)
+    assert apply(clean_server, tenants, kubeconfig=no_policies).result["writes"] == 0
+    becomes(lambda: creating(api, "Pod", namespace, spec={**CONTAINERS, **REFUSED[0]}), 403)
+
+    api.ask("delete", RESOURCES["ValidatingAdmissionPolicy"].path("", "plainkube-tenants"))
+    assert [entry["kind"] for entry in apply(clean_server, tenants).result["outcomes"]["pruned"]] == ["Namespace"]

@@ -190,4 +190,4 @@ def test_a_tenant_s_group_deploys_in_its_own_namespaces_only(site):
     del tenants["tenants"]["shop"]["deployers"]
     assert counts(apply(server, tenants))["pruned"] == 2
     becomes(lambda: listing(bob, "Deployment", "shop"), 403)
-    assert apply(server, tenants).result["requests"] == 5
+    assert apply(server, tenants).result["requests"] == 6

@@ -44,9 +44,9 @@ def test_everything_is_made_once_and_check_mode_says_so_before(server: ApiServer
     assert second.result["changed"] is False
     assert counts(second) == {"unchanged": 2 * OBJECTS_OF_FULL_PROFILE}
     assert second.result["writes"] == 0
-    # One request per managed kind, plus one each for Deployments and StatefulSets per namespace. Nodes and
-    # PriorityClasses are read only when there is something to write.
-    assert second.result["requests"] == 6 + 2 * 2
+    # One request per managed kind, one for the admission policy, and one each for Deployments and StatefulSets per
+    # namespace. Nodes and PriorityClasses are read only when there is something to write.
+    assert second.result["requests"] == 6 + 1 + 2 * 2
     assert counts(apply(server, wanted, check=True)) == counts(second)
     assert snapshot(server) == after
 

@@ -1,0 +1,3 @@
+---
+trivial:
+  - Tenants - A task without the option ``confinement`` keeps the labels that the admission policy selects.
