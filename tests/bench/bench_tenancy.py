@@ -113,6 +113,8 @@ def module_run(server: ApiServer, file: Path) -> tuple[dict[str, Any], float]:
         "main()\n"
     )
     arguments = {**SHIPPED["quota"], "kubeconfig": str(server.kubeconfig), "tenants_file": str(file), "deadline": 0}
+    # As in the playbook.
+    arguments["confinement"] = "auto"
     done = subprocess.run(
         [sys.executable, "-c", program],
         env={**os.environ, "PYTHONPATH": str(CHECKOUT / "collections")},
