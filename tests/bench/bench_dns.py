@@ -31,7 +31,7 @@ from plainkube_lab.cli import read_inventory  # noqa: E402
 NAMESPACE = "bench-dns"
 NAMES = 50
 LOOKUPS = 10_000
-# Each lookup sends eight queries. Two are forwarded to the upstream DNS servers, which may be rate-limited.
+# Each lookup sends eight queries. With --inventory, two go to that lab's upstream servers, which may limit them.
 LOOKUPS_OUTSIDE = 250
 THREADS = 4
 CACHE, CLUSTER_DNS = "169.254.20.10", "10.96.0.10"
@@ -220,7 +220,8 @@ def table(figures: dict[str, Any]) -> str:
 
 def main() -> None:
     """Run the benchmark on a temporary lab, or on the one given by --inventory."""
-    measured_in_a_lab(__doc__, 1, lambda hosts: measure(Cluster(hosts)), table)
+    # Without upstream servers, the load stays in the temporary lab.
+    measured_in_a_lab(__doc__, 1, lambda hosts: measure(Cluster(hosts)), table, dns_upstreams=[], node_dns_upstreams=[])
 
 
 if __name__ == "__main__":
