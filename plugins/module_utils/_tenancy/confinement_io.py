@@ -73,21 +73,26 @@ def confine(api: Api, mode: str, namespaces: Collection[str], check: bool) -> tu
     """
     binding = {**POLICY, "kind": "ValidatingAdmissionPolicyBinding"}
     try:
+        live = api.get(path_of(binding))
         if mode != "auto":
             actions = ACTIONS[mode]
-        elif live := api.get(path_of(binding)):
+        elif live:
             actions = live["spec"]["validationActions"]
         else:
             actions = ACTIONS["warn" if _have_pods(api, namespaces) else "deny"]
         binding["spec"] = {"policyName": NAME, "validationActions": actions}
-        words = {api.apply(thing, FIELD_MANAGER, force=True, dry_run=check)[1] for thing in (POLICY, binding)}
+        words = {
+            api.apply(thing, FIELD_MANAGER, force=True, dry_run=check, live=found)[1]
+            for thing, found in ((POLICY, api.get(path_of(POLICY))), (binding, live))
+            if not found or found["spec"] != thing["spec"]
+        }
     except ApiError as error:
         # Quotas also work for a user who may not write policies, and in a cluster that is too old for them.
         if mode != "auto" or error.status not in (403, 404):
             raise
         return False, [f"{UNCONFINED}, unless an administrator has applied the document: {error}"]
     notice = f"{UNCONFINED}, because their pods may depend on that. Set quota_confinement to deny: see docs/tenants.md."
-    return words != {"unchanged"}, [notice] if mode == "auto" and "Deny" not in actions else []
+    return bool(words - {"unchanged"}), [notice] if mode == "auto" and "Deny" not in actions else []
 
 
 def still_confined(api: Api, labels: Mapping[str, Mapping[str, str]]) -> set[str]:

@@ -36,6 +36,7 @@ def test_only_tenants_are_confined(clean_server, api, make_namespaces):
         apply(clean_server, tenants, confinement="auto", check=check).result["changed"]
         for check in (True, False, False)
     ] == [True, True, False]
+    assert apply(clean_server, tenants, confinement="auto").result["writes"] == 0
     becomes(lambda: creating(api, "Pod", own, spec={**CONTAINERS, **REFUSED[0]}), 403)
     for spec in REFUSED:
         assert [creating(api, "Pod", name, spec={**CONTAINERS, **spec}) for name in (own, agents, other)] == [
