@@ -38,6 +38,9 @@ bugfixes:
     Distributions - A run failed while a cloud image updated its package lists. Log shipping could not start under Ubuntu's AppArmor
     profile. HAProxy 3.3 and newer refused the configurations of the API proxy and the edge.
   - >-
+    DNS - On a host without name servers, the node-local cache becomes ready and answers the names in
+    ``plainkube_dns_hosts``.
+  - >-
     Edge - A Traefik that had just started got requests before it knew its routes, and answered them with 404.
     With the pool's HAProxy stopped, a host kept the addresses of Services, and other listeners answered for them. A Service without
     node ports got an address that nothing served. The removal of the second last host interrupted the shared address. On a very

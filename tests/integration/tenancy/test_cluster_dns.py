@@ -1,9 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The real CoreDNS starts with the role's Corefile on hosts that have no name server."""
+"""The real CoreDNS starts with the Corefiles of cluster DNS and the cache on hosts that have no name server."""
 
 from __future__ import annotations
 
+import re
 import socket
 import struct
 import subprocess
@@ -64,5 +65,28 @@ def test_cluster_names_are_answered_and_others_do_not_exist(api_server, namespac
             while (outside := ask(dns, "www.example.org")[0]) != NXDOMAIN and time.monotonic() < deadline:
                 time.sleep(0.1)
             assert outside == NXDOMAIN
+        finally:
+            coredns.kill()
+
+
+def test_the_cache_answers_its_own_names_and_others_do_not_exist(tmp_path):
+    own = {"name_servers": [], "plainkube_dns_hosts": {"db.example.org": ["192.0.2.7"]}}
+    text = rendered("node_dns", "etc/plainkube/Corefile.j2", tmp_path, {"a": {**own, "node_dns_upstreams": []}})
+    [dns] = free_ports(1)
+    [version] = set(re.findall(r"\w+\.plainkube\.invalid", text))
+    text = re.sub(r"(?m)^ *(health|prometheus) .*", "", text.replace("bind 169.254.20.10", "bind 127.0.0.1"))
+    (tmp_path / "Corefile").write_text(text)
+    archive = artifacts({"coredns-binary": component_versions("")["coredns"]})["coredns-binary"]
+    command = [extract(archive, "coredns", tmp_path), "-conf", tmp_path / "Corefile", f"-dns.port={dns}"]
+    with subprocess.Popen(command) as coredns:
+        try:
+            deadline = time.monotonic() + 60
+            while ask(dns, version) is None:
+                assert coredns.poll() is None
+                assert time.monotonic() < deadline
+                time.sleep(0.1)
+            assert ask(dns, version) == (NOERROR, "169.254.20.10")
+            assert ask(dns, "db.example.org") == (NOERROR, "192.0.2.7")
+            assert ask(dns, "www.example.org")[0] == NXDOMAIN
         finally:
             coredns.kill()
