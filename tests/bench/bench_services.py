@@ -34,6 +34,8 @@ IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.66.1"
 PORT = 8080
 SIZES = (10, 1000)
 NEW_SERVICES = 10
+# Kubernetes assigns the first 256 addresses of a large range last, so the other Services do not get these.
+FIRST_ADDRESS = 100
 WAIT_SECONDS = 180
 # Limit per Service port with two endpoints. kube-proxy 1.37 needs one rule; 1.35 needs seven.
 RULES_FOR_EACH_AT_MOST = 7
@@ -138,7 +140,7 @@ def wait_for_rules(cluster: Cluster, services: int) -> dict[str, proxy_rules.Cou
 
 def first_answers(cluster: Cluster, number: int) -> dict[str, float]:
     """Create a Service and return the milliseconds until it first responded on each node."""
-    address = f"{cluster.network}.250.{number + 1}"
+    address = f"{cluster.network}.0.{FIRST_ADDRESS + number}"
     asking = f"echo asking; until curl -sf -m 0.5 -o /dev/null http://{address}/hostname; do sleep 0.02; done; echo"
     answered: dict[str, float] = {}
 
