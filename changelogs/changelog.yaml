@@ -1,6 +1,241 @@
 ---
 ancestor: null
 releases:
+  1.1.0:
+    changes:
+      bugfixes:
+        - 'Applications - Data could be lost: the objects of a manifest were deleted
+          if its file was empty or had moved, and so were volume claims that a removed
+          object owned indirectly. An operator was deleted before it had finalized
+          its custom resources.'
+        - Applications - Manifests with empty keys, repeated variables or ports, or
+          a ``uid`` were refused, and a wrong field was reported as an outage of the
+          API. Fields that others had added stayed in force, and two applications
+          erased each other's labels on a namespace.
+        - Applications - One could not be corrected while its own webhook was down,
+          its StatefulSet was stuck, or its old Service had the node port. A run waited
+          in vain for the strategy ``OnDelete``, a partition, and pods that Pod Security
+          refuses.
+        - Audits - The audit of workloads failed because of the smoke test and the
+          storage provisioner, and ``capabilities-added`` reported default capabilities.
+          The audit of Ingresses was slow with many paths on one host.
+        - Certificates - A cluster whose CA had expired could not be repaired. ``site.yml``
+          now `renews that CA <docs/certificates.md#a-ca-has-expired>`__. ``list_certificates.yml``
+          failed with a log server that has no certificates of its own.
+        - DNS - On a host without name servers, the node-local cache becomes ready
+          and answers the names in ``plainkube_dns_hosts``.
+        - Distributions - A run failed while a cloud image updated its package lists.
+          Log shipping could not start under Ubuntu's AppArmor profile. HAProxy 3.3
+          and newer refused the configurations of the API proxy and the edge.
+        - Edge - A Traefik that had just started got requests before it knew its routes,
+          and answered them with 404. With the pool's HAProxy stopped, a host kept
+          the addresses of Services, and other listeners answered for them. A Service
+          without node ports got an address that nothing served. The removal of the
+          second last host interrupted the shared address. On a very busy host, the
+          check of HAProxy timed out although HAProxy worked.
+        - Evidence - In a play of your own, the role ``evidence`` failed before it
+          wrote the archive.
+        - Firewall - It closed the ports of a DNS cache or a keepalived that still
+          ran, and ignored the probes of monitoring hosts and the real ports of sshd.
+          ``describe_cluster.yml`` left out the ports of the edge, and ``explain_host.yml``
+          misjudged those of some options.
+        - Hardening - Accounts with only a key that were created afterwards were locked
+          out a year later, and users in ``cron.allow`` were refused. The hardening
+          failed on hosts without ``openssl``, and on those whose sshd is started
+          by ``ssh.socket``.
+        - Hosts - For a quarter of an hour after the removal of a host without power,
+          ``site.yml`` and the restore refused to run. A restore brought back the
+          Nodes of removed hosts. Preflight took a restarting service for an unknown
+          process, and the controller could choose an API server that was not ready.
+        - 'Inputs - These now stop the run before any change: a value that cannot
+          be rendered or that YAML has turned into another number or a time, a doubled
+          OpenID prefix, a network such as ``198.51.100.7/2``, a ``local_storage_directory``
+          that overlaps with a directory of the cluster, and an ansible-core before
+          2.19.1. Old role names take role parameters again.'
+        - Installation - ``make cluster`` and ``make test`` uninstalled Docker if
+          it came from Docker's own repository. ``make cluster`` needed Go even with
+          Internet access, and ``tools/artifacts fill --all`` ended in a traceback.
+        - Keys - A rotation failed with a separate monitoring host, restarted the
+          workloads of ``plainkube_applications``, and never ended if a namespace
+          with a Secret had been deleted by force. During a rotation, the removal
+          and the reset took control-plane hosts for those of another cluster, and
+          a restore did not restart CoreDNS.
+        - Logs - The logs of containers stalled, and were then lost, on nodes where
+          pods end every few seconds. The queue can now exceed ``log_shipping_queue_mib``
+          by 128 MiB.
+        - Monitoring - Values of Ansible Vault were deployed as their ciphertext.
+          Exported rules fired for other clusters and for components that are off,
+          and exported inhibitions held back the alerts of others.
+        - Networking - With your own pod network, every run failed once its installer
+          had replaced a plugin in ``/opt/cni/bin``. The default network failed late
+          if nodes had a router between them. Turning NetworkPolicies off left their
+          rules for IPv6.
+        - Nodes - If a node was NotReady twice within half a minute, ``explain_node.yml``
+          could give the first cause for the second time.
+        - Procedures - A drain could evict the last pod of a workload whose new pods
+          were refused, never ended with a pod that tolerates all taints, did not
+          wait for volumes, and failed at the storage provisioner's helper. If a host
+          stopped answering during its turn, the run went on to drain the next one.
+        - Restore - If a backup could not be found, fetched or copied, the last message
+          blamed a missing temporary file. It now gives the cause. It also names a
+          member that does not start.
+        - Runs - If systemd restarted a crashed service during a run, the run could
+          report a change that it had not made.
+        - Storage - ``local_storage_reclaim_policy`` could not be changed. ``Retain``
+          now also applies to existing volumes.
+        - Twin - ``site.yml`` on an activated twin deleted the recovered applications
+          that its inventory did not list. A twin lacked all objects of a kind if
+          one was stored in an old version, could repeat finished restores, gave operators
+          empty claims that were marked as filled, and started the pods behind webhooks
+          too late.
+        - Upgrades - A paused upgrade was not held with ``--limit``, or if it was
+          to a patch release, and other procedures could change the version of etcd.
+          The plan passed settings that the new API server refuses. ``upgrade_roll_back``
+          reported success after a finished upgrade, and the last smoke test could
+          fail with a single control-plane host.
+        - etcd - An ``etcd_quota_bytes`` below the size of the database was applied
+          to all members, and made every write fail.
+        - etcd - ``migrate_etcd.yml`` reported that nothing prevents the migration
+          although the first member had no ``openssl``.
+      major_changes:
+        - 'Applications - Charts are installed as Helm releases, with hooks, ``lookup``
+          and generated passwords. A chart that the cluster already has stays rendered
+          until you set ``helm_release``. The keys ``rollback``, ``username``, ``password``,
+          ``pod_security`` and ``early`` are new: `applications <docs/applications.md>`__.'
+        - 'Availability - A frozen or half-connected host costs seconds. API servers
+          reach etcd through an HAProxy on their own host (``plainkube-etcd-proxy``,
+          port 2378 on loopback), and all proxies close their connections to a peer
+          that no longer answers. Traefik tries another pod after 1 s instead of 5
+          s, and NGINX after 2 s instead of 60 s: `sick hosts <docs/troubleshooting.md#a-host-is-sick>`__.'
+        - 'Networking - Three hosts are enough for addresses that survive the loss
+          of one. ``plainkube_api_address`` and ``plainkube_ingress_address`` move
+          between nodes. Without edge hosts, nodes also serve ``plainkube_load_balancer_addresses``,
+          with TCP and UDP: `shared addresses <docs/shared-addresses.md>`__.'
+        - 'Options - If you turn an option off, the next run removes its services,
+          files, certificates and API objects, closes its ports, and keeps your data.
+          The DNS cache, the storage provisioner and a keepalived of an earlier release
+          run on, with a warning, until you name them in ``plainkube_remove_kept``:
+          `options <docs/options.md>`__.'
+        - 'Procedures - Upgrades, maintenance and removals refuse to interrupt the
+          last working worker, ingress host or edge host. After each host, they wait
+          until a new pod starts and every workload has its ready pods again. ``plainkube_accept_risks``
+          overrules them: `hosts <docs/hosts.md#before-and-after-each-host>`__.'
+      minor_changes:
+        - AWX - Templates offer a limit and a dry run, and surveys show defaults.
+          Jobs have Helm and kubectl, warn about files that they lose, and leave the
+          archive of evidence on a control-plane host. The setup has ``awx_setup_update_secrets``
+          and ``awx_setup_update_project``, stays within its organization, and fails
+          if the inventory cannot be imported.
+        - Access - Profiles of tenants have ``allow_from`` and ``allow_to``. OpenID
+          providers have nested claims for groups and ``user_cluster_roles``. ``grant_access_end``
+          takes several names.
+        - Command line - ``true`` and ``false`` work as INI files and ``-e`` give
+          them. Playbooks refuse words of ``-e`` that Ansible would drop, and a near
+          miss of one of their inputs. ``-e upgrade_rollback=true`` used to go forward.
+        - 'Distributions - The hardening accepts Ubuntu and the RHEL family, without
+          a claim about their benchmarks. needrestart and NetworkManager are told
+          to leave the cluster alone. Preflight names packages that are too old, and
+          accepts one that provides a required name: `distributions <docs/distributions.md>`__.'
+        - Drills - ``etcd-leader-frozen`` and ``api-server-frozen`` are new, and experiments
+          can ``freeze`` units. ``etcd-member-cut-off`` and ``zone-lost`` have stricter
+          limits. A drill waits until the workloads that it has hit have their ready
+          pods again.
+        - Installation - ``site.yml`` tries the connections to a new host before it
+          changes anything, and names firewalld or ufw with their commands. ``make
+          cluster`` checks the machine before it creates a lab, and copes with swap,
+          kernel modules and Docker's firewall.
+        - Monitoring - New alerts cover the units of all components and lost logs.
+          ``kube_monitoring_heartbeat_url`` tells an outside service that monitoring
+          works, and procedures silence the alerts of their host.
+        - 'Networking - With your own pod network, ``plainkube_kube_proxy: false``
+          leaves kube-proxy out. flannel needs no compiler. The condition of a LoadBalancer
+          Service says if it has no ready endpoint, and names each field that cannot
+          be honoured.'
+        - Nodes - containerd reads ``/etc/containerd/conf.d``, and ``container_runtime_drop_ins``
+          writes files there, for example for `further runtimes <docs/runtimes.md>`__.
+          ``plainkube_iscsi_clients`` prepares nodes for storage such as Longhorn.
+          Cluster DNS tolerates the taint of an external cloud provider.
+        - 'Output - The summary lists hosts with the same change together, and ``--diff``
+          has one line for what no variable changes. The dry run of a procedure ends
+          with its plan. With ``plainkube_fail_on_drift``, a dry run fails if it would
+          change something: `drift <docs/configuration.md#detect-drift>`__.'
+        - Procedures - Maintenance restarts the collection's services that still use
+          a replaced library. An edge host hands over its shared addresses before
+          it is interrupted. ``remove_node.yml`` removes several lost hosts together,
+          and their attached volumes move at once.
+        - Speed - ``site.yml`` leaves a host out of the plays that have nothing to
+          do there, so a play may print ``no hosts matched``. With ``-v``, it shows
+          why a host enters a play. A new host downloads its artifacts while it installs
+          packages.
+        - Tests - ``make check`` runs the quick tests without root or Go. ``make faults``
+          goes on where it stopped, always includes the long cases and old releases
+          of etcd, and `records its passes <docs/support.md#fault-tests>`__.
+        - Twin - A refresh names the claims, workloads and webhooks that would not
+          come up.
+      release_summary: "The features now work together, and with other people's software\
+        \ on top. Charts are real Helm releases, three hosts are enough for\naddresses\
+        \ that survive a failure, a sick host costs seconds, and procedures keep your\
+        \ applications up.\n\n**To upgrade** a cluster of version 1.0.0, go through\
+        \ this list. It has all required actions; skip those for features that you\
+        \ do\nnot use.\n\n1. Prepare the controller and the hosts.\n\n   - If you\
+        \ install charts, install Helm 3.17 or newer. For AWX, build the execution\
+        \ environment again.\n   - Build the tarball with ``make collection``. ``ansible-galaxy\
+        \ collection build`` can now pack files that you have added to the checkout.\n\
+        \   - On the nodes, remove files in ``/etc/containerd/conf.d`` that must not\
+        \ apply.\n\n2. Correct your inventory and files.\n\n   - If clients route\
+        \ to the addresses of Services on purpose, add them to ``host_firewall_pod_clients``.\n\
+        \   - If ``AllowGroups`` in ``sshd_config.d`` admits groups that ``host_hardening_ssh_groups``\
+        \ lacks, add them to that variable.\n   - If a later step of yours opens the\
+        \ ports of a new host, set ``preflight_try_network: false``.\n   - Remove\
+        \ files without objects from the ``manifests`` of applications, and duplicate\
+        \ keys from their values files.\n\n3. Run ``site.yml --check --diff``, and\
+        \ correct what it refuses. It shows the fields that kubectl or Helm have added\
+        \ to the objects of\n   your applications. Add those that should stay to your\
+        \ manifests, because the next run removes them, which can restart pods.\n\
+        4. Run ``site.yml``. One host at a time, it restarts the API servers, containerd\
+        \ and possibly the pod network's unit, and replaces\n   Traefik's pods. Other\
+        \ containers keep running, and Kubernetes is not upgraded.\n\n   - On edge\
+        \ hosts, the shared address can move for a few seconds, and the connections\
+        \ to LoadBalancer Services end once.\n   - If you turned monitoring off under\
+        \ 1.0.0 and did not reset its host, run once with ``plainkube_remove_kept:\
+        \ [prometheus]``.\n\n5. Finish the upgrade.\n\n   - If you have tenants, run\
+        \ ``apply_quotas.yml``, and set ``quota_confinement`` to ``deny`` if it warns.\n\
+        \   - If you have hardened hosts without setting ``plainkube_hardening``,\
+        \ run ``harden_hosts.yml`` again.\n   - If you use AWX, run ``configure_awx.yml``\
+        \ again, and let approvers read the new template \"plan a change\". In launches\
+        \ through the\n     API, give ``rotate_keys_only`` as a list.\n   - If you\
+        \ have exported alerting rules, export them again for each cluster, and give\
+        \ your blackbox jobs the label ``cluster``.\n   - If you have passed on archives\
+        \ of evidence, change the Secrets of Jobs and init containers that they may\
+        \ contain.\n"
+      security_fixes:
+        - AWX - Scheduled jobs and other workflows used a commit whose approval was
+          pending or denied. The setup could write a secret into a credential of the
+          same name that belonged to a user.
+        - Applications - A number without quotes in a Secret's manifest was printed
+          in the error message.
+        - Backups - The private key of an SFTP repository stayed on the etcd hosts
+          after a change to another kind of repository.
+        - Evidence - Archives could contain the Secrets of finished Jobs and of init
+          containers and, with ``evidence_application_logs=false``, the URLs of requests.
+        - Firewall - The host firewall let clients reach internal Services on the
+          ports of the ingress, and did not notice changes to its rules.
+        - Hardening - It did not reach existing network interfaces, and ``AllowGroups``
+          in ``sshd_config.d`` added to ``host_hardening_ssh_groups``. Such lines
+          are now commented out, and ``verify_cluster.yml`` fails if a control does
+          not hold.
+        - Tenants - A tenant's deployer could evict CoreDNS and run pods on control-plane
+          hosts. Each namespace of a tenant now gets the label ``plainkube.io/tenant``.
+    fragments:
+      - api-recovery.yml
+      - confinement.yml
+      - edge-checks.yml
+      - features.yml
+      - fixes.yml
+      - search-path.yml
+      - summary-figures.yml
+      - summary.yml
+    release_date: '2027-01-02'
   1.0.0:
     changes:
       breaking_changes:
@@ -255,21 +490,21 @@ releases:
         \ set ``ingress_traefik_reserved_hosts``.\n   - If a NetworkPolicy allows\
         \ the ingress controller by the address of its host, allow the namespace ``plainkube-ingress``\
         \ instead.\n   - If you wrote a firewall from the earlier documentation, compare\
-        \ it with the `list of ports <docs/ports.md>`__.\n   - Replace pods that\
-        \ could not read subfolders of their ConfigMap, Secret, projected or downward\
-        \ API volumes.\n\n7. Update your monitoring and pipelines.\n\n   - HAProxy\
-        \ and keepalived now run as ``plainkube-api-proxy``, ``plainkube-edge`` and\
-        \ ``plainkube-edge-address``. Change the names of the units and of the sockets\
-        \ (``/run/<unit>/admin.sock``).\n   - Update whatever searches logs for the\
-        \ texts of messages. The advice of alerts has moved from ``summary`` to ``action``.\n\
-        \   - Check where your jobs collect reports with relative paths.\n   - In\
-        \ the settings of audits, correct or remove namespaces that do not exist,\
-        \ and exemptions with empty lists. Write a new baseline to enforce the new\
-        \ rules, or if a job fails because of them. If you created the ClusterRole\
-        \ for audits, `apply the new one <docs/audit.md#permissions>`__.\n   - In\
-        \ your own project, `enable the callback <docs/awx.md#survey-answers>`__ ``plainkube.cluster.answers``\
-        \ to give numbers and booleans as text.\n\n8. Replace secrets that may have\
-        \ leaked.\n\n   - Change registry passwords that were in ``container_runtime_extra_config``\
+        \ it with the `list of ports <docs/ports.md>`__.\n   - Replace pods that could\
+        \ not read subfolders of their ConfigMap, Secret, projected or downward API\
+        \ volumes.\n\n7. Update your monitoring and pipelines.\n\n   - HAProxy and\
+        \ keepalived now run as ``plainkube-api-proxy``, ``plainkube-edge`` and ``plainkube-edge-address``.\
+        \ Change the names of the units and of the sockets (``/run/<unit>/admin.sock``).\n\
+        \   - Update whatever searches logs for the texts of messages. The advice\
+        \ of alerts has moved from ``summary`` to ``action``.\n   - Check where your\
+        \ jobs collect reports with relative paths.\n   - In the settings of audits,\
+        \ correct or remove namespaces that do not exist, and exemptions with empty\
+        \ lists. Write a new baseline to enforce the new rules, or if a job fails\
+        \ because of them. If you created the ClusterRole for audits, `apply the new\
+        \ one <docs/audit.md#permissions>`__.\n   - In your own project, `enable the\
+        \ callback <docs/awx.md#survey-answers>`__ ``plainkube.cluster.answers`` to\
+        \ give numbers and booleans as text.\n\n8. Replace secrets that may have leaked.\n\
+        \n   - Change registry passwords that were in ``container_runtime_extra_config``\
         \ or in the URLs of mirrors.\n   - Replace API tokens that appeared in an\
         \ error message.\n   - Delete the ``-vvv`` output of runs that recovered a\
         \ lost state directory, and rotate the keys if others could read it.\n   -\

@@ -1,3 +1,0 @@
----
-trivial:
-  - Hosts - The message about a missing program lists each searched directory once.

@@ -1,3 +1,0 @@
----
-trivial:
-  - Runs - A warning that stands for several hosts in the summary gives the measurement of each.
