@@ -33,7 +33,7 @@ from faults_lab import (
 from plainkube_lab.system import cache_folder
 
 # The released commits, and the Kubernetes that each installs.
-RELEASES = {"503e27b5": "1.37.1", "c5ab7aa2": "1.37.3", "7a97ed52": "1.37.3"}
+RELEASES = {"503e27b5": "1.37.1", "c5ab7aa2": "1.37.3", "7a97ed52": "1.37.3", "4161572c": "1.37.3"}
 # The labs of these releases had the packages in their image, with both services disabled.
 PREPARED = ("503e27b5", "c5ab7aa2")
 PREPARE = """
@@ -54,9 +54,11 @@ NAMESPACE = "lost-host"
 def add_to_inventory(inventory: Path, **variables: Any) -> None:
     """Add a file with these variables, and with a name and addresses that leave the lab of make cluster alone."""
     hosts = {f"node{number}": {"ansible_host": f"10.89.87.1{number}"} for number in (1, 2, 3)}
+    # Shared addresses must be in the network of their hosts.
+    moved = yaml.safe_load((inventory / "hosts.yml").read_text().replace("10.89.77.", "10.89.87."))["all"]["vars"]
     # Its checksums pin what the hosts take from their mirror.
     pins = {"plainkube_artifact_folder": str(cache_folder() / "mirror")}
-    addition = {"all": {"hosts": hosts, "vars": {"lab_name": "faults-update", **pins, **variables}}}
+    addition = {"all": {"hosts": hosts, "vars": {**moved, "lab_name": "faults-update", **pins, **variables}}}
     # Ansible reads it after hosts.yml.
     (inventory / "overlay.yml").write_text(yaml.safe_dump(addition))
 
