@@ -9,6 +9,7 @@ import socket
 import struct
 import subprocess
 import time
+from contextlib import contextmanager
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
@@ -33,6 +34,18 @@ def ask(port, name):
     return answer[3] & 15, socket.inet_ntoa(answer[-4:])
 
 
+@contextmanager
+def running(corefile, folder, kubernetes, *options):
+    """Run the CoreDNS of a Kubernetes release with this configuration, and yield its process."""
+    (folder / "Corefile").write_text(corefile)
+    archive = artifacts({"coredns-binary": component_versions(kubernetes)["coredns"]})["coredns-binary"]
+    with subprocess.Popen([extract(archive, "coredns", folder), "-conf", folder / "Corefile", *options]) as coredns:
+        try:
+            yield coredns
+        finally:
+            coredns.kill()
+
+
 def test_cluster_names_are_answered_and_others_do_not_exist(api_server, namespace, tmp_path):
     own = {"name_servers": [], "plainkube_dns_hosts": {"db.example.org": ["192.0.2.7"]}}
     objects = yaml.safe_load_all(rendered("dns", "objects/coredns.yml.j2", tmp_path, {"a": own}))
@@ -52,21 +65,16 @@ def test_cluster_names_are_answered_and_others_do_not_exist(api_server, namespac
         "pods insecure": f"pods insecure\nkubeconfig {api_server.kubeconfig}",
     }.items():
         text = text.replace(in_pod, here)
-    (tmp_path / "Corefile").write_text(text)
-    archive = artifacts({"coredns-binary": component_versions(api_server.version)["coredns"]})["coredns-binary"]
-    with subprocess.Popen([extract(archive, "coredns", tmp_path), "-conf", tmp_path / "Corefile"]) as coredns:
-        try:
-            deadline = time.monotonic() + 60
-            while ask(dns, f"web.{namespace}.svc.cluster.local") != (NOERROR, address):
-                assert coredns.poll() is None
-                assert time.monotonic() < deadline
-                time.sleep(0.1)
-            assert ask(dns, "db.example.org") == (NOERROR, "192.0.2.7")
-            while (outside := ask(dns, "www.example.org")[0]) != NXDOMAIN and time.monotonic() < deadline:
-                time.sleep(0.1)
-            assert outside == NXDOMAIN
-        finally:
-            coredns.kill()
+    with running(text, tmp_path, api_server.version) as coredns:
+        deadline = time.monotonic() + 60
+        while ask(dns, f"web.{namespace}.svc.cluster.local") != (NOERROR, address):
+            assert coredns.poll() is None
+            assert time.monotonic() < deadline
+            time.sleep(0.1)
+        assert ask(dns, "db.example.org") == (NOERROR, "192.0.2.7")
+        while (outside := ask(dns, "www.example.org")[0]) != NXDOMAIN and time.monotonic() < deadline:
+            time.sleep(0.1)
+        assert outside == NXDOMAIN
 
 
 def test_the_cache_answers_its_own_names_and_others_do_not_exist(tmp_path):
@@ -75,18 +83,12 @@ def test_the_cache_answers_its_own_names_and_others_do_not_exist(tmp_path):
     [dns] = free_ports(1)
     [version] = set(re.findall(r"\w+\.plainkube\.invalid", text))
     text = re.sub(r"(?m)^ *(health|prometheus) .*", "", text.replace("bind 169.254.20.10", "bind 127.0.0.1"))
-    (tmp_path / "Corefile").write_text(text)
-    archive = artifacts({"coredns-binary": component_versions("")["coredns"]})["coredns-binary"]
-    command = [extract(archive, "coredns", tmp_path), "-conf", tmp_path / "Corefile", f"-dns.port={dns}"]
-    with subprocess.Popen(command) as coredns:
-        try:
-            deadline = time.monotonic() + 60
-            while ask(dns, version) is None:
-                assert coredns.poll() is None
-                assert time.monotonic() < deadline
-                time.sleep(0.1)
-            assert ask(dns, version) == (NOERROR, "169.254.20.10")
-            assert ask(dns, "db.example.org") == (NOERROR, "192.0.2.7")
-            assert ask(dns, "www.example.org")[0] == NXDOMAIN
-        finally:
-            coredns.kill()
+    with running(text, tmp_path, "", f"-dns.port={dns}") as coredns:
+        deadline = time.monotonic() + 60
+        while ask(dns, version) is None:
+            assert coredns.poll() is None
+            assert time.monotonic() < deadline
+            time.sleep(0.1)
+        assert ask(dns, version) == (NOERROR, "169.254.20.10")
+        assert ask(dns, "db.example.org") == (NOERROR, "192.0.2.7")
+        assert ask(dns, "www.example.org")[0] == NXDOMAIN
