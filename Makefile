@@ -85,6 +85,10 @@ integration: dev ## Run the integration tests: plugins and playbooks on this mac
 molecule: dev ## Run a molecule scenario on its own hosts: SCENARIO=default, ha, external-etcd, debian13 or vm
 	@$(VENV)/python tests/run.py --only molecule:$(or $(SCENARIO),default)
 
+.PHONY: proof
+proof: dev ## Prove the code for a release: the life of one cluster, the update and killed runs. It goes on where it stopped
+	@$(VENV)/python tests/run.py --only proof
+
 .PHONY: faults
 faults: dev ## Run the fault tests file by file, going on where the last run stopped. FILE=test_update.py for one file
 	@$(VENV)/python tests/run.py --only faults $(addprefix --file ,$(notdir $(FILE)))

@@ -4,6 +4,7 @@
 
     make check                     the stages in CHECK, which need neither root nor Go
     make test                      all stages except for those in ON_DEMAND, without the tests that are marked long
+    make proof                     the life of one cluster, the update and killed runs
     make faults                    fault tests: killed runs, lost hosts
     make molecule SCENARIO=ha      a single scenario (tests/run.py --only molecule:ha)
 
@@ -34,6 +35,7 @@ SCENARIOS = ["default", "ha", "external-etcd", "debian13", "vm"]
 ON_DEMAND = {
     "molecule:debian13": "all hosts run Debian 13; in molecule:ha, one of them does",
     "molecule:vm": "the virtual machine is emulated, and takes about 10 minutes",
+    "proof": "takes hours",
     "faults": "takes hours",
 }
 
@@ -49,6 +51,8 @@ QUICK = [
     "tests/repo/test_tree.py",
     "tests/repo/test_website.py",
 ]
+# These start servers outside a lab too, and need their packages.
+ON_THIS_MACHINE = ("integration", "proof", "faults")
 NEEDED_BY_LABS = ("packages", "prepare")
 # Stages that start along with another one, and compute while it waits. They run one after the other, and may go on
 # during later stages. Their output is still shown in order.
@@ -69,6 +73,7 @@ def stages() -> dict[str, list[str]]:
         "unit": ["pytest", *all_cores, *limited, "tests/unit"],
         # These tests mostly wait for servers, which the tests in one file share.
         "integration": ["pytest", "--numprocesses=4", "--dist=loadfile", "-m", "not old_etcd", "tests/integration"],
+        "proof": ["python", "tools/fault_tests.py", "--proof"],
         "faults": ["python", "tools/fault_tests.py"],
     }
     commands = {name: [str(BIN / words[0]), *words[1:]] for name, words in plain.items()}
@@ -96,7 +101,7 @@ def artifacts_of(scenario: str) -> list[str]:
 
 def needs_lab(stage: str) -> bool:
     """Return whether a stage needs system packages and a populated mirror."""
-    return stage.startswith(("molecule:", "artifacts:")) or stage in ("faults", "integration")
+    return stage.startswith(("molecule:", "artifacts:")) or stage in ON_THIS_MACHINE
 
 
 def plan(only: list[str], fault_tests: list[str]) -> dict[str, list[str]]:
@@ -113,7 +118,7 @@ def plan(only: list[str], fault_tests: list[str]) -> dict[str, list[str]]:
     if "faults" in chosen:
         chosen["faults"] += fault_tests
     first = {stage: chosen[stage] for stage in CHECK if stage in chosen}
-    if "integration" in chosen or "faults" in chosen:
+    if any(stage in chosen for stage in ON_THIS_MACHINE):
         first["packages"] = PACKAGES
     if any(needs_lab(stage) for stage in chosen):
         first["prepare"] = PREPARE

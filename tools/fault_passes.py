@@ -44,10 +44,22 @@ def files(checkout: Path) -> list[str]:
     return sorted(path.name for path in (checkout / FOLDER).glob("test_*.py"))
 
 
+def stages(checkout: Path) -> list[str]:
+    """Return the files of the life test in their order. Each goes on with the cluster of the one before it."""
+    return fnmatch.filter(files(checkout), "test_life_*")
+
+
+def proof(checkout: Path) -> list[str]:
+    """Return the files of make proof."""
+    return [*stages(checkout), *yaml.safe_load((checkout / PATHS).read_bytes())["proof"]]
+
+
 def named_paths(checkout: Path) -> dict[str, list[str]]:
-    """Return the patterns of the paths that each file tests, beginning with its own."""
-    table = yaml.safe_load((checkout / PATHS).read_bytes())
+    """Return the patterns of the paths that each file tests. A stage also depends on the stages before it."""
+    table, life = yaml.safe_load((checkout / PATHS).read_bytes()), stages(checkout)
     entries = {name: [f"{FOLDER}/{name}", *table["files"].get(name, ["product"])] for name in files(checkout)}
+    for number, name in enumerate(life, 1):
+        entries[name] = [*(f"{FOLDER}/{stage}" for stage in life[:number]), "product", "life"]
     return {name: [path for one in own for path in table["groups"].get(one, [one])] for name, own in entries.items()}
 
 

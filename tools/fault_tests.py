@@ -1,9 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make faults: run the fault tests file by file with all their cases, and record their results.
+"""make faults and make proof: run the fault tests file by file with all their cases, and record their results.
 
 A file is left out while the paths that it names in tests/faults/paths.yml are as they were when it passed. The others
 run in the order of their last pass, oldest first. So the command goes on where it stopped, even after a fix.
+The stages of the life test come first. Their lab is saved after each one, so they go on there too.
 """
 
 from __future__ import annotations
@@ -16,10 +17,12 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from xml.etree import ElementTree
 
 import fault_passes
+import saved_stage
 from fault_passes import FOLDER, RECORD, Run, git
 
 CHECKOUT = Path(__file__).resolve().parent.parent
@@ -28,7 +31,7 @@ OVERRIDES = ("KEEP", "LAB_INVENTORY", "PYTEST_ADDOPTS")
 SHARED_LAB = re.compile(r'^INVENTORY = SHARED_LAB = "(.+)"$', re.MULTILINE)
 # Tests print their figures, which docs/performance.md quotes.
 OUTPUT = ("--verbose", "--tb=short", "-rA", "--durations=0", "--durations-min=30")
-PASSED, FAILED = "passed", "FAILED"
+PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run: it needs the stage before it"
 
 
 def changes_since(commit: str) -> list[str]:
@@ -86,8 +89,13 @@ def run_pytest(name: str, report: Path, sharing: str) -> int:
             sys.exit(f"\nInterrupted in {name}. To go on, run the same command again.")
 
 
-def run_file(name: str, sharing: str) -> str:
-    """Run a file, record its failure or its whole pass, and return its result."""
+def content_of(name: str) -> str:
+    """Return what identifies the committed paths of a file."""
+    return fault_passes.digest(fault_passes.named_paths(CHECKOUT)[name], fault_passes.tree_of(CHECKOUT, "HEAD"))
+
+
+def run_file(name: str, sharing: str, saves: bool = False) -> str:
+    """Run a file, record its failure or its whole pass, and return its result. saves: the lab, after a pass."""
     (commit,) = git(CHECKOUT, "rev-parse", "HEAD")
     if reason := doubt(commit):
         print(f"A pass will not be recorded: {reason}.", flush=True)
@@ -100,31 +108,76 @@ def run_file(name: str, sharing: str) -> str:
     if reason := reason or doubt(commit):
         return f"no failure, but not recorded: {reason}" if passed else FAILED
     fault_passes.record(CHECKOUT, name, commit, math.ceil((time.monotonic() - begin) / 60), passed)
+    if passed and saves:
+        saved_stage.save(content_of(name))
     return PASSED if passed else FAILED
+
+
+def stages_for(wanted: list[str]) -> list[str]:
+    """Return the stages that lead to the wanted ones: from the saved lab if that comes before them, or else all."""
+    stages = fault_passes.stages(CHECKOUT)
+    if not (numbers := [number for number, name in enumerate(stages) if name in wanted]):
+        return []
+    label = saved_stage.label()
+    first = next((number + 1 for number in range(numbers[0]) if content_of(stages[number]) == label), 0)
+    return stages[first : numbers[-1] + 1]
+
+
+def run_stages(names: list[str]) -> Iterator[str]:
+    """Run stages on one cluster, and yield the result of each. None runs after a failure."""
+    stages, result = fault_passes.stages(CHECKOUT), ""
+    try:
+        if names[0] != stages[0]:
+            saved_stage.restore()
+        for name in names:
+            if result in (FAILED, NOT_RUN):
+                result = NOT_RUN
+            else:
+                print(f"\n--- {name} (stage {stages.index(name) + 1} of {len(stages)})", flush=True)
+                result = run_file(name, "leave" if name == stages[0] else "take leave", saves=name != stages[-1])
+            yield result
+        if (names[-1], result) == (stages[-1], PASSED):
+            saved_stage.discard()
+    finally:
+        if not os.environ.get("KEEP"):
+            saved_stage.destroy()
+
+
+def run_all(stages: list[str], others: list[str]) -> Iterator[str]:
+    """Run the stages and then the other files, and yield the result of each."""
+    if stages:
+        yield from run_stages(stages)
+    results: list[str] = []
+    for number, name in enumerate(others, 1):
+        print(f"\n--- {name} ({number} of {len(others)})", flush=True)
+        results.append(run_file(name, handover(others, results)))
+        yield results[-1]
 
 
 def main() -> int:
     """Run the files, and return the exit status."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="*", metavar="FILE", help="run these files, even if they have passed")
-    chosen = parser.parse_args().files
+    parser.add_argument("--proof", action="store_true", help="only the files that each release needs on its own code")
+    options = parser.parse_args()
+    chosen = options.files
     if unknown := sorted(set(chosen) - set(fault_passes.files(CHECKOUT))):
         parser.error(f"{FOLDER} has no file {', '.join(unknown)}")
     if not (CHECKOUT / ".git").exists():
         sys.exit("Run make faults in a Git clone: it records the commit on which each file passes.")
     runs = fault_passes.read(CHECKOUT)
-    names = by_lab(chosen or due(runs))
-    results: list[str] = []
-    lines = []
-    for number, name in enumerate(names, 1):
-        print(f"\n--- {name} ({number} of {len(names)})", flush=True)
+    scope = fault_passes.proof(CHECKOUT) if options.proof else fault_passes.files(CHECKOUT)
+    names = chosen or [name for name in due(runs) if name in scope]
+    stages, others = stages_for(names), by_lab([name for name in names if name not in fault_passes.stages(CHECKOUT)])
+    results, lines, begin = [], [], time.monotonic()
+    for result, name in zip(run_all(stages, others), [*stages, *others], strict=True):
+        results.append(result)
+        lines.append(f"{name:<36}{(time.monotonic() - begin) / 60:4.0f} min  {result}")
         begin = time.monotonic()
-        results.append(run_file(name, handover(names, results)))
-        lines.append(f"{name:<32}{(time.monotonic() - begin) / 60:4.0f} min  {results[-1]}")
     print("", *lines, sep="\n")
     if fault_passes.read(CHECKOUT) != runs:
         print(f"Commit {RECORD} to keep these results.")
-    print(f"Files without a pass on this code: {len(due(fault_passes.read(CHECKOUT)))}")
+    print(f"Files without a pass on this code: {len(set(scope) & set(due(fault_passes.read(CHECKOUT))))}")
     return 1 if FAILED in results else 0
 
 

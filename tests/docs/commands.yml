@@ -85,7 +85,7 @@ last:
   - {command: helm template, add: tests/faults/charts/shop --set password=any}
   - command: kubectl kustomize
     before: "mkdir blog; cd blog; echo 'configMapGenerator: [{name: page}]' > kustomization.yaml"
-  - {command: pytest tests/faults/test_hardening.py, add: --collect-only --quiet}
+  - {command: pytest tests/faults/test_machine_3_hardening.py, add: --collect-only --quiet}
   - {command: pytest tests/faults/test_running_cluster.py, add: --collect-only --quiet}
   - {shell: tests/lab/lab.py create --inventory tests/faults/inventories/faults-single}
   - {command: make destroy, add: INVENTORY=tests/faults/inventories/faults-single}
@@ -295,6 +295,7 @@ elsewhere:
     - make molecule
     - make molecule SCENARIO=ha
     - make molecule SCENARIO=vm
+    - make proof
     - make faults
     - make faults FILE=test_three_hosts.py
   tests/repo/test_release.py::test_a_release_is_committed_tagged_and_built_but_not_published:
@@ -349,9 +350,9 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/rotate_keys.yml -e confirm=<cluster name>
   tests/faults/test_rotation.py::test_a_cluster_that_has_lost_its_keys_gets_new_ones_from_the_company:
     - ansible-playbook -i <inventory> playbooks/rotate_keys.yml -e confirm=<cluster name> -e rotate_keys_lost=true
-  tests/faults/test_hardening.py::test_only_listed_exceptions_fail_and_the_cluster_survives_a_reboot:
+  tests/faults/test_machine_3_hardening.py::test_only_listed_exceptions_fail_and_the_cluster_survives_a_reboot:
     - ansible-playbook -i <inventory> playbooks/harden_hosts.yml
-  tests/faults/test_maintenance.py::test_a_machine_is_updated_and_rebooted_in_one_drain:
+  tests/faults/test_machine_2_maintenance.py::test_a_machine_is_updated_and_rebooted_in_one_drain:
     - ansible-playbook -i <inventory> playbooks/maintain_hosts.yml
   tests/faults/test_drills.py::test_a_dry_run_and_a_missing_confirmation_change_nothing:
     - ansible-playbook -i <inventory> playbooks/run_drill.yml -e drill_name=etcd-leader-killed --check

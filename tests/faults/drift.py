@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 from datetime import timedelta
 from typing import NamedTuple
 
@@ -11,6 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import path_of_template
 from certificates_past import Past
 from plainkube_lab.access import lab_folder
+from procedures import said
 
 # Records whose files come from a variable.
 FILES = {"containerd": ["/etc/crictl.yaml"]}
@@ -31,11 +33,12 @@ def first_that(lab, host, test, candidates):
 
 
 def cause_drift(lab, host_of_kind):
-    """Change what there is of each record on one of its hosts, and return all changes."""
+    """Change what there is of each record on one of its hosts, and return all changes. A kind may have None."""
     due = Past(lab_folder(lab.description.name) / "state", left=timedelta(days=1))
     caused, running = [], []
     for name, record in records().items():
-        host = host_of_kind[record["hosts"]]
+        if not (host := host_of_kind[record["hosts"]]):
+            continue
         files = [item.get("path") or path_of_template(item["template"]) for item in listed(record, "files")]
         for path in first_that(lab, host, "test -f", FILES.get(name, files)):
             lab.ssh(host, f"echo >>{path}")
@@ -49,3 +52,17 @@ def cause_drift(lab, host_of_kind):
     for drift in running:
         lab.ssh(drift.host, f"systemctl stop {drift.named}")
     return caused + running
+
+
+def is_repaired(lab, host_of_kind, tmp_path, monkeypatch):
+    """The dry run and the run both name all drift, and the next run changes nothing."""
+    summary = tmp_path / "summary.json"
+    monkeypatch.setenv("PLAINKUBE_SUMMARY", str(summary))
+    caused = cause_drift(lab, host_of_kind)
+    print(len(caused), "changes to", sorted({drift.record for drift in caused}))
+    for words in (["--check"], []):
+        said(lab.converge(*words))
+        changes = json.loads(summary.read_text())["changes"]
+        shown = {host: json.dumps([change for change in changes if change["host"] == host]) for host in lab.nodes}
+        assert [drift for drift in caused if f'"{drift.named}' not in shown[drift.host]] == []
+    assert lab.converge().changed == set()

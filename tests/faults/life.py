@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the files of the life test share: one cluster with every option and every kind of host, and its clients.
+"""What the stages of the life test share: one cluster with every option, and its clients.
 
-The tests run in order, and make faults hands the cluster from one file to the next. A file that runs alone installs it.
-With KEEP set, the lab stays, and -k or --deselect goes on from a later step.
+make proof hands the cluster from one stage to the next. A stage that pytest runs alone installs it. With KEEP set, the
+lab stays, and -k or --deselect goes on from a later step. test_edge_pair.py uses the same clients at its edge hosts.
 """
 
 from __future__ import annotations
@@ -11,69 +11,118 @@ from __future__ import annotations
 import os
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from pathlib import Path
+from typing import NamedTuple
 
 from all_options import shows_demo
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
 from faults_lab import FOLDER, Lab, api_at, fill_mirror, hand_on, take_over, wait_for
+from plainkube_lab.access import lab_folder
 from procedures import no_write_lost
 
-SHARED, OF_POOL = "10.89.97.100", "10.89.97.101"
-OF_INGRESS = "10.89.97.111"
-EDGES, WORKERS = ["edge-1", "edge-2"], ["worker-1", "worker-2"]
+INVENTORY = "faults-life"
+STATE = lab_folder(INVENTORY) / "state"
+# It is saved with the lab, for a later stage.
+SNAPSHOT = lab_folder(INVENTORY) / "etcd.db"
+# The addresses of the demo's page: that of its Ingress, and that of its Service.
+PAGES = {
+    INVENTORY: ("10.89.92.111", "10.89.92.101"),
+    "faults-options": ("10.89.97.100", "10.89.97.101"),
+    "faults-update": ("10.89.87.101",),
+}
+BETWEEN_REQUESTS = 0.5
 KUBECTL = "kubectl --kubeconfig=/etc/kubernetes/admin.conf"
 IMAGES = [image["name"] for record in optional().values() for image in record.get("images", ())]
 
 
-def hosts(request, installed=True):
+def hosts(request, inventory=INVENTORY, installed=True):
     """Yield the lab, for the fixture of a file."""
     fill_mirror(*IMAGES)
-    lab = Lab(FOLDER / "inventories" / request.module.INVENTORY)
+    lab = Lab(FOLDER / "inventories" / inventory)
     take_over(lab, kept=bool(os.environ.get("KEEP")))
-    # The idle cluster needs most of two cores. As its equals, Ansible's modules would starve it until leases expire.
-    lab.each([*lab.nodes], "systemctl set-property ssh.service CPUWeight=25")
-    # So would one pod that starts beside an API server, since the kubelet weighs pods as if the host had all cores.
-    lab.each(lab.members("control_plane"), "systemctl set-property system.slice CPUWeight=400")
-    if installed and not lab.ssh("control-1", "find /etc -path /etc/kubernetes/admin.conf"):
-        lab.converge()
-        pages_answer()
+    share_processors(lab)
+    if installed:
+        if not lab.ssh("control-1", "find /etc -path /etc/kubernetes/admin.conf"):
+            lab.converge()
+        has_booted(lab)
     yield lab
     hand_on(lab, request.session)
 
 
-def pages_answer():
-    wait_for("the pages", lambda: all(map(shows_demo, (SHARED, OF_POOL, OF_INGRESS))), 60)
+def share_processors(lab):
+    # The idle cluster needs most of two cores. As its equals, Ansible's modules would starve it until leases expire.
+    lab.each([*lab.nodes], "systemctl set-property ssh.service CPUWeight=25")
+    # So would one pod that starts beside an API server, since the kubelet weighs pods as if the host had all cores.
+    lab.each(lab.members("control_plane"), "systemctl set-property system.slice CPUWeight=400")
+
+
+def has_booted(lab):
+    """Wait for a cluster that may have lost power, as a restored lab has. Return how long its pages took."""
+    took = wait_for("the pages", lambda: all(map(shows_demo, PAGES[lab.description.name])), 300)
+    ready = f"{KUBECTL} wait --all-namespaces --all --for=condition=Available deployments --timeout=180s"
+    lab.ssh("control-1", ready, timeout=200)
+    return took
+
+
+def pages_answer(lab):
+    wait_for("the pages", lambda: all(map(shows_demo, PAGES[lab.description.name])), 60)
+
+
+class Failure(NamedTuple):
+    """A request without the page. moved: its address went to another host while it was under way."""
+
+    began: str
+    address: str
+    moved: bool
+
+
+def _holder(address):
+    return [line.split()[3] for line in Path("/proc/net/arp").read_text().splitlines() if line.split()[0] == address]
 
 
 @contextmanager
-def served(lab, name):
-    """Ask for the pages and write to the API. Nothing may be lost."""
-    with pages_served(name), no_write_lost(lab, "control-1", name):
-        yield
-
-
-@contextmanager
-def pages_served(name):
-    """Ask for the page at both addresses of the edge, without retries. No request may fail."""
-    answers, ended = [], threading.Event()
+def asking_for_pages(lab, name):
+    """Ask for the page at each of its addresses, without retries. Yield a list that has the failures afterwards."""
+    failures, asked, ended = [], [], threading.Event()
 
     def ask(address):
-        while not ended.wait(0.5):
-            answers.append((time.strftime("%H:%M:%S"), address, shows_demo(address)))
+        began, holder = time.strftime("%H:%M:%S"), _holder(address)
+        if not shows_demo(address):
+            failures.append(Failure(began, address, holder != _holder(address)))
 
-    pages_answer()
-    clients = [threading.Thread(target=ask, args=[address], daemon=True) for address in (SHARED, OF_POOL)]
-    for client in clients:
-        client.start()
-    try:
+    def begin():
+        while not ended.wait(BETWEEN_REQUESTS):
+            asked.extend(pool.submit(ask, address) for address in PAGES[lab.description.name])
+
+    pages_answer(lab)
+    with ThreadPoolExecutor(64) as pool:
+        client = pool.submit(begin)
+        try:
+            yield failures
+        finally:
+            ended.set()
+            client.result()
+            for request in asked:
+                request.result()
+            print(f"{name}: {len(asked)} web requests, of which these failed: {failures}")
+    assert len(asked) > 10
+
+
+@contextmanager
+def pages_served(lab, name, moves=0):
+    """No request fails, except one that is under way at a planned move of its address: its connection cannot follow."""
+    with asking_for_pages(lab, name) as failures:
         yield
-    finally:
-        ended.set()
-        for client in clients:
-            client.join()
-        failed = [(when, address) for when, address, answered in answers if not answered]
-        print(f"{name}: {len(answers)} web requests, of which these failed: {failed}")
-    assert failed == []
+    assert ([failure for failure in failures if not failure.moved], failures[moves:]) == ([], [])
+
+
+@contextmanager
+def served(lab, name, moves=0):
+    """Ask for the pages and write to the API. Nothing may be lost."""
+    with pages_served(lab, name, moves), no_write_lost(lab, "control-1", name):
+        yield
 
 
 def keeper(lab):

@@ -12,7 +12,7 @@ groups:
   hardening: [roles/host_hardening, roles/host_firewall, playbooks/harden_hosts.yml, plugins/*harden*, plugins/*firewall*]
   hosts: [roles/host, roles/preflight, plugins/*preflight*, plugins/module_utils/_host]
   keys: [roles/authorities, plugins/*/_pki, plugins/*/authorities.py, plugins/*/certificates*, plugins/lookup/_keys.py]
-  life: [tests/faults/life.py, tests/faults/all_options.py, tests/faults/inventories/faults-options]
+  life: [tests/faults/life*.py, tests/faults/limits.py, tests/faults/all_options.py, tests/faults/sick.py, tests/faults/drift.py, tests/faults/inventories/faults-life]
   network: [roles/network*, roles/kube_proxy, roles/kube_router, roles/*dns*]
   nodes: [roles/node, roles/node_base, roles/container_runtime]
   procedures: [plugins/*/_lifecycle, plugins/*/_steps/drain.py, plugins/*/_steps/interruption.py, tests/faults/procedures.py]
@@ -21,13 +21,12 @@ groups:
   upgrade: [roles/upgrade, playbooks/upgrade_cluster.yml, plugins/*/upgrade*, plugins/*versions*]
   versions: [plugins/data/catalogue.yml]
 
+# make proof runs the stages of the life test, which name the groups product and life, and these files.
+proof: [test_killed_runs.py, test_update.py]
+
 files:
-  # Each release needs these on exactly its own code.
-  test_life.py: [product, life]
-  test_life_in_trouble.py: [product, life, tests/faults/sick.py, tests/faults/drift.py]
-  test_life_to_the_end.py: [product, life]
-  test_single_host.py: [product]
-  test_update.py: [product]
+  test_killed_runs.py: [product]
+  test_update.py: [product, tests/faults/updates.py]
 
   test_applications.py: [addresses, edge, roles/kube_applications, roles/local_storage, plugins/*applications*, tests/faults/charts]
   test_awx_jobs.py:
@@ -36,6 +35,7 @@ files:
   test_documentation.py: [playbooks, inventories, tests/docs, tools/cluster, tools/inventory, tools/kubeconfig]
   test_drills.py: [roles/drill, playbooks/*drill*, plugins/*drill*]
   test_edge.py: [edge, control-plane]
+  test_edge_pair.py: [edge, addresses, keys, life, roles/maintain, roles/remove_node, roles/reset, tests/faults/inventories/faults-options]
   test_etcd_backup.py: [etcd, backups]
   test_etcd_members.py: [etcd, playbooks/replace*, plugins/*/_record]
   test_etcd_migration.py: [etcd, playbooks/*migrat*, tests/faults/v2_writer.py]
@@ -43,31 +43,32 @@ files:
   test_evidence.py: [roles/evidence, playbooks/collect_evidence.yml, plugins/*evidence*]
   test_explain_node.py: [nodes, versions, roles/explain, playbooks/explain_node.yml, plugins/*/_explain, plugins/*/_steps/node_*]
   test_habits.py: [hosts, hardening, network, tests/faults/habits.py]
-  test_hardening.py: [hardening, roles/host]
   test_hosts_come_and_go.py:
     [procedures, etcd, roles/remove_node, roles/reset, playbooks/remove_node.yml, plugins/*removal*, plugins/*reset*, plugins/*/_record]
   test_installed_collection.py: [meta, playbooks/site.yml, roles/cluster, roles/*/meta, roles/*/tasks, tools/collection, docs/roles.md]
-  test_keys.py: [keys, rotation]
   test_leaving_ingress_nginx.py: [edge, versions, roles/ingress_*, playbooks/*ingress.yml, plugins/*ingress*]
   test_log_shipping.py: [roles/log_shipping]
   # Its subjects reach from wrong inputs to restores.
   test_long_integration.py: [product, tests/integration]
-  test_maintenance.py: [procedures, roles/maintain, playbooks/maintain_hosts.yml, plugins/*maintenance*, plugins/*/updates.py, plugins/*/packages*]
+  test_machine_1_kernel.py: [roles/log_shipping, roles/host, roles/node_base]
+  test_machine_2_maintenance.py: [procedures, roles/maintain, playbooks/maintain_hosts.yml, plugins/*maintenance*, plugins/*/updates.py, plugins/*/packages*]
+  test_machine_3_hardening.py: [hardening, roles/host]
   test_monitoring.py: [versions, roles/*monitoring, roles/kube_metrics, roles/*rules.yml.j2, plugins/*monitoring*, plugins/*metrics*, plugins/data/alerts]
   test_new_component.py: [transaction, playbooks/site.yml, roles/cluster, plugins/data/component.schema.json]
   # Any task, template or plugin can use something that an older Ansible lacks.
   test_old_ansible.py: [product]
   test_old_etcd.py: [plugins/*etcd*, tests/integration/etcd]
-  test_own_kernel.py: [roles/log_shipping, roles/host, roles/node_base]
   test_own_network.py: [network, nodes, checks]
   test_production_days.py: [control-plane, nodes, network, keys, checks, roles/etcd]
   test_rotation.py: [keys, rotation, procedures, control-plane, backups, roles/etcd, roles/node]
   test_running_cluster.py: [transaction, control-plane, nodes, etcd, keys, versions, tests/faults/kube-bench-config.yaml]
+  test_single_host.py: [hosts, keys, backups, plugins/*artifacts*]
   test_slow_disk.py: [etcd, checks]
   test_stored_samples.py: [etcd, keys, transaction, plugins/*/_record, plugins/*/formats.py, tools/stored-samples]
   test_surroundings.py: [transaction, nodes, network, checks, plugins/*/_explain, plugins/*/_api, tests/faults/surroundings.py]
-  test_three_hosts.py: [addresses, procedures, roles/api_proxy, roles/ingress_traefik, tests/faults/sick.py]
+  test_three_hosts.py: [addresses, procedures, roles/api_proxy, roles/ingress_traefik, tests/faults/sick.py, tests/faults/limits.py]
   test_twin.py: [backups, roles/twin, roles/compare_clusters, playbooks/*twin.yml, playbooks/compare_clusters.yml, plugins/*twin*]
+  test_update_from_older.py: [transaction, etcd, keys, plugins/*/_old_names, plugins/*/_record, tests/faults/updates.py]
   test_upgrade.py: [upgrade, procedures, control-plane, nodes, versions]
   test_upgrade_single_host.py: [upgrade, procedures, control-plane, nodes, versions]
   test_worst_days.py: [transaction, etcd, keys]

@@ -152,6 +152,15 @@ def slow_database(lab, host):
     assert (min(counts), ready()) == (1, 2)
 
 
+@contextmanager
+def only_offered(lab, host):
+    """Let one host have the update of OFFER, and hide Debian's own updates from all."""
+    lab.each([*lab.nodes], "tar -cPf /root/sources.tar /etc/apt/sources.list* || exit; " + SOURCES.format(""))
+    lab.ssh(host, OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"), timeout=600)
+    yield
+    lab.each([*lab.nodes], SOURCES.format("") + "; tar -xPf /root/sources.tar && apt-get update", timeout=600)
+
+
 def members(lab, host):
     listed = lab.ssh(host, "set -a; . /etc/etcd/etcdctl.env; etcdctl member list -w json")
     return {member["name"]: not member.get("isLearner") for member in json.loads(listed)["members"]}

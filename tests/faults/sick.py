@@ -11,9 +11,8 @@ import time
 from contextlib import contextmanager
 from statistics import median
 
-import yaml
 from etcd_faults import ETCDCTL
-from faults_lab import CHECKOUT, FOLDER, api_at
+from faults_lab import FOLDER, api_at
 from plainkube_lab import podman
 from plainkube_lab.access import ssh_command
 
@@ -30,12 +29,6 @@ for round in range(22):
         os.kill(member, number)
 """
 PROXY_STATE = "echo show stat -1 4 -1 | socat stdio /run/plainkube-etcd-proxy/admin.sock | grep -v _any | cut -d, -f18"
-
-
-def limit_of(drill):
-    """Return for how many seconds writes may fail. The shipped drills have these limits, for users and for us."""
-    experiment = yaml.safe_load((CHECKOUT / f"plugins/data/drills/{drill}.yml").read_text())
-    return experiment["hypothesis"]["longest_outage"]["api-writes"]
 
 
 @contextmanager

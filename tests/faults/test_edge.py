@@ -53,7 +53,7 @@ def connections(lab: Lab) -> int:
     return sum(int(row["stot"]) for row in servers(lab).values())
 
 
-@pytest.mark.parametrize("lost", ["alpha", "beta", "gamma"] if ALL else ["beta"])
+@pytest.mark.parametrize("lost", ["alpha", "beta"] if ALL else ["beta"])
 def test_a_lost_control_plane_host_costs_a_client_of_the_edge_one_retry_at_most(edge_lab: Lab, lost: str) -> None:
     lab = edge_lab
     everyone = lab.members("control_plane")

@@ -1,7 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Typical production incidents: a firewall reload, a powered-off worker, a stalled or full disk, expired certificates,
-and API server restarts."""
+"""Typical production incidents: a firewall reload, a powered-off worker, a full disk and API server restarts."""
 
 from __future__ import annotations
 
@@ -18,14 +17,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from bench_scale import connections, hollow
-from bench_services import Cluster
-from certificates_past import expire_leaf_certificates
-from faults_lab import CHECKOUT, FOLDER, UNITS, Lab, api_at, is_ready, overlay, restarted, wait_for
-from kubernetes import client
-from plainkube_lab.access import lab_folder
+from faults_lab import CHECKOUT, FOLDER, Lab, api_at, is_ready, overlay, restarted, wait_for
 from unused_images import image_archive
-from urllib3.exceptions import HTTPError
 
 PING_PORT = 8082
 
@@ -119,68 +112,6 @@ def test_a_worker_that_is_off_is_skipped_and_reported(lab: Lab) -> None:
     lab.converge()
 
 
-# A stalled etcd disk
-
-FROZEN_SECONDS = 40
-
-
-def leases_written(api: client.CoreV1Api, until: threading.Event) -> int:
-    """Update a Lease as fast as the API allows, and return the number of successful writes."""
-    leases = client.CoordinationV1Api(api.api_client)
-    name = f"load-{threading.get_ident()}"
-    leases.create_namespaced_lease("default", {"metadata": {"name": name}, "spec": {}})
-    written = 0
-    while not until.is_set():
-        try:
-            leases.patch_namespaced_lease(
-                name, "default", {"spec": {"holderIdentity": str(written)}}, _request_timeout=5
-            )
-            written += 1
-        except (client.ApiException, HTTPError):
-            time.sleep(0.2)
-    leases.delete_namespaced_lease(name, "default")
-    return written
-
-
-@pytest.mark.parametrize("role", ["leader", "follower"])
-def test_an_etcd_member_that_hangs_for_40_seconds_costs_no_node(lab: Lab, role: str) -> None:
-    members = lab.members("etcd")
-    status = "set -a; . /etc/etcd/etcdctl.env; etcdctl endpoint status -w json"
-    entries = [entry["Status"] for entry in json.loads(lab.ssh(members[0], status))]
-    leader = next(entry["leader"] for entry in entries)
-    listed = json.loads(lab.ssh(members[0], "set -a; . /etc/etcd/etcdctl.env; etcdctl member list -w json"))["members"]
-    names = {entry["name"]: entry["ID"] == leader for entry in listed}
-    frozen = next(name for name, leads in names.items() if leads == (role == "leader"))
-    left = next(name for name in members if name != frozen)
-    api = api_at(lab, left)
-    lost: Counter[str] = Counter()
-    over = threading.Event()
-    with ThreadPoolExecutor(8) as pool:
-        load = [pool.submit(leases_written, api_at(lab, left), over) for _writer in range(8)]
-        try:
-            time.sleep(5)
-            lab.ssh(frozen, "systemctl kill --signal=STOP etcd")
-            try:
-                end = time.monotonic() + FROZEN_SECONDS
-                while time.monotonic() < end:
-                    lost.update(name for name in lab.nodes if not is_ready(api, name))
-                    time.sleep(1)
-            finally:
-                lab.ssh(frozen, "systemctl kill --signal=CONT etcd")
-            # Keep watching, in case a controller reacts late.
-            end = time.monotonic() + 30
-            while time.monotonic() < end:
-                lost.update(name for name in lab.nodes if not is_ready(api, name))
-                time.sleep(1)
-        finally:
-            over.set()
-        written = sum(result.result() for result in load)
-    print(f"{frozen} ({role}) was frozen for {FROZEN_SECONDS} s; {written} leases were written meanwhile")
-    assert written > FROZEN_SECONDS
-    assert not lost, lost
-    wait_for("all members answer", lambda: lab.ssh(frozen, status, fatal=False).count('"Status"') == len(members), 60)
-
-
 # A disk filled with images
 
 
@@ -229,30 +160,9 @@ def test_unused_images_are_deleted_before_a_full_disk_taints_the_node(lab: Lab, 
     assert not any(seen), "the node was tainted first"
 
 
-# Expired certificates
-
-
-def test_site_renews_certificates_that_have_expired_on_all_hosts(lab: Lab) -> None:
-    hosts = [*lab.nodes]
-    expired = expire_leaf_certificates(lab, lab_folder(lab.description.name) / "state")
-    print({host: len(paths) for host, paths in expired.items()})
-    assert all(len(paths) > 3 for paths in expired.values()), expired
-    lab.each(hosts, f"systemctl restart --no-block {' '.join(UNITS)} 2>/dev/null || true")
-    time.sleep(20)
-    ready = "curl --silent --insecure --max-time 5 https://127.0.0.1:6443/readyz || true"
-    assert "ok" not in lab.each(lab.members("control_plane"), ready).values(), "the cluster still works"
-    run = lab.converge()
-    print(f"site.yml took {run.seconds:.0f} s")
-    api = api_at(lab, lab.members("control_plane")[0])
-    assert all(is_ready(api, name) for name in hosts)
-    assert lab.converge().changed == set()
-
-
 # API servers that restart under many watches
 
 WATCHES = 100
-# Each keeps at least ten long-running watches open.
-KUBELETS = 30
 
 
 def test_watches_end_with_their_api_server_alone(lab: Lab) -> None:
@@ -280,19 +190,3 @@ def test_watches_end_with_their_api_server_alone(lab: Lab) -> None:
     outside = [end for end in ends if not any(stopped <= end[0] <= ready for stopped, ready in restarts)]
     assert outside == [], (outside, restarts)
     assert sum(servers.values()) == WATCHES
-
-
-@pytest.mark.long
-def test_ten_minutes_after_a_restart_no_api_server_has_more_than_half_of_the_connections(lab: Lab) -> None:
-    """Uses real API clients. Those in the previous test never reconnect while their connection works."""
-    cluster = Cluster(lab.inventory)
-    cluster.nodes = [lab.nodes[name] for name in lab.members("control_plane")]
-    with hollow(cluster, KUBELETS):
-        lab.converge(extra={"control_plane_apiserver_extra_arguments": {"event-ttl": "4h"}})
-        at_first = connections(cluster)
-        time.sleep(600)
-        found = connections(cluster)
-        print(f"connections to each API server: {at_first}, ten minutes later {found}")
-        assert sum(found.values()) >= KUBELETS
-        assert max(found.values()) <= sum(found.values()) / 2, (at_first, found)
-    lab.converge()

@@ -17,7 +17,7 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_snapshot
 from etcd_faults import save_snapshot
-from faults_lab import KilledRun, wait_for
+from faults_lab import KilledRun, printed_keys, wait_for
 from kubernetes import client
 from plainkube_lab.access import lab_folder
 from procedures import NAMESPACE, any_api, no_write_lost, pod_spec, said, web_service
@@ -237,3 +237,21 @@ def test_a_rotation_is_paused_and_taken_back(lab, urls):
         assert "is paused after" in said(rotate(lab, rotate_keys_only=only, rotate_keys_stop_after="issue"))
         assert "is taken back" in said(rotate(lab, rotate_keys_roll_back=True))
     assert ({path: path.read_text() for path in keys}, the_secret(lab), stage(lab)) == (keys, b"4711", None)
+
+
+def test_keys_are_replaced_once_and_never_printed(lab):
+    """No pod has to wait for these keys."""
+    keys = {**SEALED, "rotate_keys_only": ["etcd", "front-proxy", "signer", "encryption"], "verify_workload": False}
+    files = ("pki/etcd.key", "pki/front-proxy.key", "pki/signer.key", "secrets/encryption-key")
+    old = [(state(lab) / name).read_text() for name in files]
+    refused = lab.site(extra={**keys, "rotate_keys_minimum_age_hours": 0}, playbook=PLAYBOOK)
+    assert (refused.code, refused.changed) == (2, set())
+
+    run = lab.converge("--diff", "-vvv", extra=variables(lab, **keys), playbook=PLAYBOOK)
+    new = [(state(lab) / name).read_text() for name in files]
+    assert set(new).isdisjoint(old)
+    assert printed_keys(run) + [key for key in (old[-1], new[-1]) if key in run.output] == []
+    configuration = lab.ssh("alpha", "cat /etc/kubernetes/encryption.yml")
+    assert (old[-1] in configuration, new[-1] in configuration) == (False, True)
+    assert lab.converge(extra={**keys, "confirm": lab.description.name}, playbook=PLAYBOOK).changed == set()
+    assert lab.converge(extra=keys).changed == set()

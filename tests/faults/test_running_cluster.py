@@ -16,6 +16,8 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
+from bench_scale import connections, hollow
+from bench_services import Cluster
 from faults_lab import (
     ALL,
     FOLDER,
@@ -37,8 +39,8 @@ from plainkube_lab.system import cache_folder
 CLUSTER_DNS, CACHE = "10.96.0.10", "169.254.20.10"
 CACHE_SECONDS = 30
 ETCD, OLDER_ETCD = "etcd.service", "3.6.14"
-# Hosts to take down: each in turn with FAULTS=all, otherwise only the first.
-CONTROL_PLANE = ["alpha", "beta", "gamma"]
+# Hosts to take down: the first, and with FAULTS=all one other.
+CONTROL_PLANE = ["alpha", "beta"]
 
 
 # CIS benchmark
@@ -338,15 +340,32 @@ def test_a_clock_two_minutes_off_is_named(lab: Lab, tmp_path: Path) -> None:
     assert "Run a time service there" in said
 
 
-# Short-lived certificates
+# Short-lived certificates, and connections that spread
+
+MINUTES = 10
+# Each keeps at least ten long-running watches open.
+KUBELETS = 30
 
 
 @pytest.mark.long
-def test_kubelets_renew_their_client_certificates_by_themselves(lab: Lab) -> None:
-    host = lab.worker
+def test_ten_minutes_renew_a_kubelet_s_certificate_and_spread_the_connections_after_a_restart(lab: Lab) -> None:
+    """The connections are those of real API clients, which reconnect when a server asks them to."""
+    cluster = Cluster(lab.inventory)
+    cluster.nodes = [lab.nodes[name] for name in lab.members("control_plane")]
+    restarting = {"control_plane_apiserver_extra_arguments": {"event-ttl": "4h"}}
+    with hollow(cluster, KUBELETS):
+        lab.converge(extra={**restarting, "plainkube_kubelet_certificate_minutes": MINUTES})
+        at_first = connections(cluster)
+        outlives_its_certificate(lab, lab.worker)
+        found = connections(cluster)
+        print(f"connections to each API server: {at_first}, ten minutes later {found}")
+        assert sum(found.values()) >= KUBELETS
+        assert max(found.values()) <= sum(found.values()) / 2, (at_first, found)
+    lab.converge()
+
+
+def outlives_its_certificate(lab: Lab, host: str) -> None:
     path = "/var/lib/kubelet/pki/kubelet-client-current.pem"
-    minutes = 10
-    lab.converge(extra={"plainkube_kubelet_certificate_minutes": minutes})
     # The first certificate is valid for months. Delete it so that the kubelet requests one, as after a long outage.
     lab.ssh(host, f"systemctl stop kubelet && rm {path} /etc/kubernetes/kubelet.conf && systemctl start kubelet")
     serial = f"openssl x509 -noout -serial -in {path} 2>/dev/null || true"
@@ -362,14 +381,13 @@ def test_kubelets_renew_their_client_certificates_by_themselves(lab: Lab) -> Non
             unready.append(time.monotonic())
         return lab.ssh(host, serial) != first
 
-    took = wait_for("a certificate of another serial number", renewed, minutes * 60, pause=5)
-    print(f"renewed after {took:.0f} s of {minutes} minutes")
+    took = wait_for("a certificate of another serial number", renewed, MINUTES * 60, pause=5)
+    print(f"renewed after {took:.0f} s of {MINUTES} minutes")
     # The second certificate must keep the node working after the first one expires.
     with lab.asking(host, "api", f"/api/v1/nodes/{host}") as findings:
-        time.sleep(max(0.0, minutes * 60 - took) + 30)
+        time.sleep(max(0.0, MINUTES * 60 - took) + 30)
         found = findings()
     assert not unready
     assert is_ready(api, host)
     assert lab.processes([host])[host, "kubelet.service"].pid == process.pid
-    assert found["asked"]
-    lab.converge()
+    assert (found["asked"] > 0, found["failed"]) == (True, [])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Three hosts share the addresses of the API, the ingress and Services. The client is outside, and never retries.
 
-The tests run in order. test_life.py has edge hosts, so nodes cannot hold its pool.
+The tests run in order.
 """
 
 from __future__ import annotations
@@ -14,7 +14,9 @@ import threading
 import time
 from contextlib import closing, contextmanager
 from http.client import HTTPConnection, HTTPException, HTTPSConnection
+from itertools import pairwise
 
+import limits
 import pytest
 import sick
 from all_options import EMPTY
@@ -65,8 +67,11 @@ def answers(name, seconds=5):
 
 
 @contextmanager
-def asking():
-    """Begin a request of each kind four times a second. Yield when each has ended, by kind and success."""
+def asking(limit):
+    """Begin a request of each kind four times a second. Yield when each has ended, by kind and success.
+
+    No kind may go without an answer for more than limit seconds.
+    """
     results, ended = {(name, good): [] for name in QUESTIONS for good in (True, False)}, threading.Event()
 
     def ask(name):
@@ -82,17 +87,20 @@ def asking():
             request.join()
 
     client = threading.Thread(target=begin, daemon=True)
+    began = time.monotonic()
     client.start()
     try:
         time.sleep(2)
         yield results
     finally:
+        end, gaps = time.monotonic(), {}
         ended.set()
         client.join()
         for name in QUESTIONS:
             good = results[name, True]
-            gap = max((later - earlier for earlier, later in zip(good, good[1:])), default=0)
-            print(f"{name}: {len(good)} answered, {len(results[name, False])} failed, longest gap {gap:.1f} s")
+            gaps[name] = max(later - earlier for earlier, later in pairwise([began, *good, end]))
+            print(f"{name}: {len(good)} answered, {len(results[name, False])} failed, longest gap {gaps[name]:.1f} s")
+    assert max(gaps.values()) <= limit, gaps
 
 
 def holders(lab, hosts=("alpha", "beta", "gamma")):
@@ -139,9 +147,12 @@ def test_an_address_in_use_or_outside_the_network_is_refused(lab):
     assert "192.0.2.7 of plainkube_ingress_address is outside the network of eth0 (10.89.98.0/24)" in said(run)
 
 
-@pytest.mark.parametrize(("unit", "holder"), [("kube-apiserver", "alpha"), ("plainkube-api-proxy", "beta")])
-def test_the_api_answers_while_a_process_of_its_holder_is_frozen(lab, unit, holder):
-    with asking(), sick.frozen(lab, "alpha", unit):
+@pytest.mark.parametrize(
+    ("unit", "holder", "limit"),
+    [("kube-apiserver", "alpha", limits.FROZEN_API_SERVER), ("plainkube-api-proxy", "beta", limits.FROZEN_API_PROXY)],
+)
+def test_the_api_answers_while_a_process_of_its_holder_is_frozen(lab, unit, holder, limit):
+    with asking(limit), sick.frozen(lab, "alpha", unit):
         time.sleep(15)
         assert (holders(lab)[API], [answers("API") for _ in range(10)]) == ([holder], [True] * 10)
     settled(lab)
@@ -150,14 +161,14 @@ def test_the_api_answers_while_a_process_of_its_holder_is_frozen(lab, unit, hold
 @pytest.mark.parametrize("fault", [sick.stopped, sick.frozen], ids=["stopped", "frozen"])
 def test_all_addresses_leave_a_host_whose_checker_does_not_answer(lab, fault):
     moved = {**{address: ["beta"] for address in USUAL}, NEAR: ["gamma"]}
-    with fault(lab, "alpha", "plainkube-address-check"):
+    with asking(limits.SICK_CHECKER), fault(lab, "alpha", "plainkube-address-check"):
         wait_for("the move", lambda: holders(lab) == moved, 20)
         assert [name for name in QUESTIONS if not answers(name)] == []
     settled(lab)
 
 
 def test_only_its_own_address_leaves_a_dead_ingress(lab):
-    with asking():
+    with asking(limits.FROZEN_INGRESS):
         lab.ssh("alpha", "kill -STOP $(pidof traefik)")
         wait_for("the move", lambda: holders(lab) == {**USUAL, INGRESS: ["beta"]}, 15)
         assert answers("Ingress")
@@ -166,7 +177,7 @@ def test_only_its_own_address_leaves_a_dead_ingress(lab):
 
 
 def test_all_addresses_leave_a_host_without_power(lab):
-    with asking(), sick.without_power(lab, "alpha"):
+    with asking(limits.HOLDER_WITHOUT_POWER), sick.without_power(lab, "alpha"):
         time.sleep(15)
         assert holders(lab, ["beta", "gamma"]) == {**{address: ["beta"] for address in USUAL}, NEAR: ["gamma"]}
         assert [name for name in QUESTIONS if not answers(name)] == []
@@ -175,7 +186,7 @@ def test_all_addresses_leave_a_host_without_power(lab):
 
 def moves_first(lab, playbook, *words):
     """Run a procedure that takes alpha. A request that is under way when its address moves cannot survive."""
-    with asking() as results:
+    with asking(limits.PLANNED_MOVE) as results:
         run = lab.converge(*words, playbook=playbook)
     said(run)
     tasks = [task.rpartition(" : ")[2] for task in run.changed_tasks("alpha")]
@@ -191,7 +202,7 @@ def test_maintenance_moves_the_addresses_first(lab):
 
 
 def test_an_upgrade_moves_the_addresses_first(lab):
-    """It finishes a node that a killed run has left, which needs no second release. test_life.py has a whole one."""
+    """It finishes a node that a killed run has left, which needs no second release. The life test has a whole one."""
     node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "alpha", "annotations": {ANNOTATION: "upgrade"}}}
     apply = f"kubectl --kubeconfig=/etc/kubernetes/admin.conf apply --server-side --field-manager={FIELD_MANAGER} -f -"
     lab.ssh("alpha", apply, json.dumps({**node, "spec": {"unschedulable": True}}))

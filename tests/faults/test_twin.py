@@ -13,7 +13,9 @@ import pytest
 from etcd_faults import STORE_ACCESS, backup_store
 from faults_lab import FOLDER, Lab, api_at, fill_mirror, overlay, wait_for
 from kubernetes import client, config
+from life import till
 from plainkube_lab.access import lab_folder
+from procedures import said
 
 PASSWORD = "only-production-knows-this"
 NODE_PORT = 30080
@@ -85,6 +87,7 @@ def test_the_twin_runs_no_cronjob_and_no_workload(labs):
     stored = {path: path.stat().st_mtime_ns for path in labs.store.rglob("*")}
     first, began = refresh(labs), time.monotonic()
     assert first.code == 0, first.output[-5000:]
+    assert "would not come up" not in said(first)
     second = refresh(labs)
     print(f"First refresh: {first.seconds:.0f} s. Second: {second.seconds:.0f} s")
     assert (second.code, second.changed) == (0, set()), second.output[-3000:]
@@ -129,6 +132,7 @@ def test_the_wrong_direction_is_refused(labs):
 
 def test_without_production_a_grown_twin_answers_with_its_secret(labs):
     assert answer("10.89.95.11") == PASSWORD
+    generated = till(labs.production)[0]
     labs.grown.lab("create")
     labs.production.cut_power("alpha")
     began = time.monotonic()
@@ -143,6 +147,8 @@ def test_without_production_a_grown_twin_answers_with_its_secret(labs):
     assert labs.grown.converge(extra=confirmed, playbook="playbooks/activate_twin.yml").changed == set()
     core = api_at(labs.twin, "spare")
     assert core.read_namespaced_persistent_volume_claim("data", "shop").status.phase == "Bound"
+    # Its webhook works, and no hook has run again.
+    assert till(labs.twin) == (generated, True, [])
 
 
 def test_production_s_kubeconfig_is_refused(labs):
@@ -159,4 +165,6 @@ def test_an_active_twin_is_not_refreshed_and_does_not_install_its_release_again(
     assert (run.code, run.changed) == (2, set())
     assert "faults-twin was activated" in run.output
     assert versions(core) == before
-    assert labs.grown.converge(extra=labs.theirs).changed == set()
+    chart, run = till(labs.twin), labs.grown.converge(extra=labs.theirs)
+    assert (run.changed, "Application demo: this former twin keeps" in said(run)) == (set(), True)
+    assert till(labs.twin) == chart

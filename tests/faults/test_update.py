@@ -1,177 +1,20 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cluster that a release has built is updated as docs/releases.md describes it, with the inventory of that release.
-
-Select one release with -k and its commit. It comes from the repository's history, so this needs a full clone.
-"""
-
-from __future__ import annotations
-
-import base64
-import json
-import subprocess
-from collections.abc import Iterator
-from pathlib import Path
-from typing import Any
+"""A cluster of the previous release is updated."""
 
 import pytest
-import yaml
-from etcd_faults import STORE_ACCESS, backup_store, hashes, names, put, restore
-from faults_lab import (
-    CHECKOUT,
-    RUN_AT_MOST,
-    Lab,
-    api_at,
-    at_once,
-    environment,
-    fetch_kubernetes,
-    installed,
-    program,
-    restarted,
-    run_command,
-)
-from plainkube_lab.system import cache_folder
-
-# The released commits, and the Kubernetes that each installs.
-RELEASES = {"503e27b5": "1.37.1", "c5ab7aa2": "1.37.3", "7a97ed52": "1.37.3", "4161572c": "1.37.3"}
-# The labs of these releases had the packages in their image, with both services disabled.
-PREPARED = ("503e27b5", "c5ab7aa2")
-PREPARE = """
-set -e
-export DEBIAN_FRONTEND=noninteractive
-apt-get update
-apt-get install --yes --no-install-recommends ca-certificates conntrack curl dbus ebtables ethtool haproxy iproute2 \\
-    ipset iptables kmod nftables openssl procps restic socat udev
-systemctl disable --now haproxy.service nftables.service
-systemctl start dbus.service
-"""
-BACKUP = "/usr/local/lib/plainkube/etcd-backup"
-PASSWORD = "written before the update"
-# Of the fixture web_service.
-NAMESPACE = "lost-host"
+from updates import PREVIOUS, built_by, keeps_secrets_containers_and_backups
 
 
-def add_to_inventory(inventory: Path, **variables: Any) -> None:
-    """Add a file with these variables, and with a name and addresses that leave the lab of make cluster alone."""
-    hosts = {f"node{number}": {"ansible_host": f"10.89.87.1{number}"} for number in (1, 2, 3)}
-    # Shared addresses must be in the network of their hosts.
-    moved = yaml.safe_load((inventory / "hosts.yml").read_text().replace("10.89.77.", "10.89.87."))["all"]["vars"]
-    # Its checksums pin what the hosts take from their mirror.
-    pins = {"plainkube_artifact_folder": str(cache_folder() / "mirror")}
-    addition = {"all": {"hosts": hosts, "vars": {**moved, "lab_name": "faults-update", **pins, **variables}}}
-    # Ansible reads it after hosts.yml.
-    (inventory / "overlay.yml").write_text(yaml.safe_dump(addition))
-
-
-@pytest.fixture(scope="module", params=RELEASES)
-def release(request: pytest.FixtureRequest) -> str:
-    return str(request.param)
+@pytest.fixture(scope="module", params=[PREVIOUS])
+def release(request):
+    return request.param
 
 
 @pytest.fixture(scope="module")
-def lab(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
-    """A cluster of three hosts with a backup repository, built by the release from its own lab inventory."""
-    old = tmp_path_factory.mktemp("release")
-    archive = subprocess.run(["git", "archive", release], cwd=CHECKOUT, stdout=subprocess.PIPE, check=True)
-    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=old, check=True)
-    fetch_kubernetes(RELEASES[release])
-    add_to_inventory(old / "inventories/lab")
-    found = Lab(old / "inventories/lab")
-    assert found.description.name == "faults-update"
-    found.renew()
-    try:
-        for host in found.nodes if release in PREPARED else ():
-            found.ssh(host, PREPARE, timeout=RUN_AT_MOST)
-        with backup_store(found, tmp_path_factory.mktemp("store")) as repository:
-            add_to_inventory(
-                found.inventory,
-                plainkube_backup_repository=repository,
-                plainkube_backup_password="only-for-this-lab",
-                plainkube_backup_environment=STORE_ACCESS,
-                # Otherwise the timer's next backup could replace the one of the test.
-                etcd_backup_keep={},
-            )
-            variables = {**environment(), "ANSIBLE_CONFIG": str(old / "ansible.cfg")}
-            built = run_command([program("ansible-playbook"), "-i", str(found.inventory), "site.yml"], old, variables)
-            assert built.code == 0, built.output[-6000:]
-            yield found
-    finally:
-        found.lab("destroy")
+def lab(release, tmp_path_factory):
+    yield from built_by(release, tmp_path_factory)
 
 
-def restarts(summary: Path) -> set[tuple[str, str]]:
-    """Return the host and unit of every restart for which a summary gives a reason."""
-    return {
-        (change["host"], process["name"])
-        for change in json.loads(summary.read_text())["changes"]
-        for process in change["processes"]
-        if process["action"] == "restart" and process["reasons"]
-    }
-
-
-def containers_by_pod(lab: Lab) -> dict[tuple[str, str], set[str]]:
-    """Return the IDs of the running containers, by the namespace and UID of their pod."""
-    found: dict[tuple[str, str], set[str]] = {}
-    for output in lab.each([*lab.nodes], "crictl ps --output json").values():
-        for container in json.loads(output)["containers"]:
-            labels = container["labels"]
-            pod = labels["io.kubernetes.pod.namespace"], labels["io.kubernetes.pod.uid"]
-            found.setdefault(pod, set()).add(container["id"])
-    return found
-
-
-def update(lab: Lab, web_service: str, summary: Path) -> None:
-    """Run today's site.yml: it restarts only what it has announced, no request fails, and the next run is idle."""
-    before = lab.processes()
-    lab.converge("--check", "--diff")
-    announced = restarts(summary)
-    assert lab.processes() == before
-
-    with (
-        lab.asking(lab.worker, "api", f"/api/v1/nodes/{lab.worker}") as api,
-        lab.asking(lab.worker, "http", web_service, tries=1) as web,
-    ):
-        print(lab.converge().output.partition("WHAT CHANGED")[2])
-        found = [api(), web()]
-    assert [answers["failed"] for answers in found] == [[], []], found
-    after = lab.processes()
-    assert restarts(summary) == announced
-    # A unit may be new.
-    again = restarted(before, {key: after[key] for key in before})
-    assert again - lab.former_leaders(before) <= announced & before.keys() <= again
-    for unit in ("etcd.service", "kube-apiserver.service"):
-        assert at_once(after[host, name] for host, name in again if name == unit) == [], unit
-
-    idle = lab.converge()
-    assert idle.changed == set(), idle.output[-6000:]
-    assert lab.processes() == after
-
-
-def test_an_update_keeps_secrets_containers_and_backups(
-    release: str, lab: Lab, web_service: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("PLAINKUBE_SUMMARY", str(tmp_path / "summary.json"))
-    body = {"metadata": {"name": "kept"}, "stringData": {"password": PASSWORD}}
-    secret = api_at(lab, lab.worker).create_namespaced_secret("default", body)
-    lab.ssh(lab.worker, f"{BACKUP} backup --now", timeout=600)
-    backup = json.loads(lab.ssh(lab.worker, f"{BACKUP} list").splitlines()[-1])
-    started = containers_by_pod(lab)
-
-    update(lab, web_service, tmp_path / "summary.json")
-
-    assert api_at(lab, lab.worker).read_namespaced_secret("kept", "default") == secret
-    assert installed(lab) == {RELEASES[release]}
-    # The collection's own pods, such as CoreDNS, are replaced if their template has changed.
-    running = containers_by_pod(lab)
-    kept = [pod for pod in started if pod[0] == NAMESPACE or pod in running]
-    assert [pod[0] for pod in kept].count(NAMESPACE) == len(lab.nodes)
-    assert {pod: running.get(pod) for pod in kept} == {pod: started[pod] for pod in kept}
-
-    api_at(lab, lab.worker).delete_namespaced_secret("kept", "default")
-    put(lab, "after-the-backup")
-    restore(lab, etcd_restore_from="repository", etcd_restore_snapshot=backup["id"][:8])
-
-    restored = api_at(lab, lab.worker).read_namespaced_secret("kept", "default")
-    assert base64.b64decode(restored.data["password"]).decode() == PASSWORD
-    assert "after-the-backup" not in names(lab)
-    assert len(hashes(lab)) == 1
+def test_an_update_keeps_secrets_containers_and_backups(release, lab, web_service, tmp_path, monkeypatch):
+    keeps_secrets_containers_and_backups(release, lab, web_service, tmp_path, monkeypatch)

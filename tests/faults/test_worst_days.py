@@ -102,7 +102,8 @@ def test_a_full_database_is_cured_by_a_larger_quota_while_a_client_writes(cluste
 
 
 def test_expired_certificates_together_with_a_pending_restart_are_healed(cluster):
-    expire_leaf_certificates(cluster, state_of(cluster))
+    expired = expire_leaf_certificates(cluster, state_of(cluster))
+    assert all(len(paths) > 3 for paths in expired.values()), expired
     # Kubelets still have their valid certificates in memory. etcd reads its own for each connection.
     cluster.each([*cluster.nodes], "systemctl restart --no-block kubelet")
     before = cluster.processes()
@@ -112,6 +113,7 @@ def test_expired_certificates_together_with_a_pending_restart_are_healed(cluster
     members = [(host, "etcd.service") for host in cluster.members("etcd")]
     assert all(before[member].pid != after[member].pid for member in members)
     assert at_once(after[member] for member in members) == []
+    assert all(is_ready(api(cluster), name) for name in cluster.nodes)
     assert cluster.converge(extra=extra).changed == set()
     cluster.converge()
 

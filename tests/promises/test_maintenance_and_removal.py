@@ -12,7 +12,7 @@ def test_a_host_is_drained_and_gets_its_update_and_uses_it(lab):
     lab.each(["alpha", "gamma"], SOURCES.format(""))
     lab.ssh("beta", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
     lab.ssh("beta", NEW_LIBRARY)
-    # A container cannot reboot. tests/faults/test_maintenance.py does that with a virtual machine.
+    # A container cannot reboot. tests/faults/test_machine_2_maintenance.py does that with a virtual machine.
     run = lab.converge("-e", "maintain_reboot=never", playbook="playbooks/maintain_hosts.yml")
     assert "beta: drain, install updates, restart " in said(run)
     assert lab.ssh("beta", LIBRARY_IN_USE) == "libssl.so.3\n"

@@ -14,8 +14,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.stat
 from faults_lab import CHECKOUT, environment, program
 
 SCENARIO, FAULTS = "molecule/external-etcd/inventory", "tests/faults/inventories/faults-options"
-# A cluster has one ingress controller, and nodes only hold the pool without edge hosts: see test_three_hosts.py.
-# iSCSI needs a kernel of its own: see test_own_kernel.py.
+LIFE = "tests/faults/inventories/faults-life"
+# A cluster has one ingress controller, and nodes only hold the pool without edge hosts, as in the life test.
+# iSCSI needs a kernel of its own: see test_machine_1_kernel.py.
 ALTERNATIVES = {"nginx", "node-pool", "iscsi-clients"}
 LOOKUP = """
 from ansible.plugins.lookup import LookupBase
@@ -54,9 +55,15 @@ def test_every_optional_component_is_on(inventory, tmp_path):
     assert wanted(inventory, tmp_path, {}) == set(optional()) - ALTERNATIVES
 
 
-def test_the_tests_turn_every_optional_component_off(tmp_path):
+def test_the_life_test_has_all_that_needs_no_edge_host(tmp_path):
+    of_nodes = {name for name, record in optional().items() if record["hosts"] != "edge"}
+    assert wanted(LIFE, tmp_path, {}) == of_nodes - ALTERNATIVES | {"node-pool"}
+
+
+@pytest.mark.parametrize("inventory", [FAULTS, LIFE])
+def test_the_tests_turn_every_optional_component_off(inventory, tmp_path):
     # It needs a successor: see test_own_network.py.
-    assert wanted(FAULTS, tmp_path, OFF) == {"kube-proxy"}
+    assert wanted(inventory, tmp_path, OFF) == {"kube-proxy"}
 
 
 def test_every_playbook_runs_in_the_scenario():

@@ -92,7 +92,7 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
         fault_passes.record(checkout, name, tested)
     git(checkout, "commit", "--quiet", "--all", "--message=Record passes")
     untested = make(checkout, "release", f"VERSION={version}")
-    assert f"Run make faults, and commit what it records:\n  {first}\nmake" in untested.stderr
+    assert f"Run make proof and make faults, and commit what they record:\n  {first}\nmake" in untested.stderr
     fault_passes.record(checkout, first, tested)
     git(checkout, "commit", "--quiet", "--all", "--message=Record the last pass")
     before = git(checkout, "rev-parse", "HEAD")

@@ -77,8 +77,9 @@ def test_every_path_of_the_product_belongs_to_fault_tests() -> None:
     samples = {path for path in product if path.startswith("inventories/")}
     named = fault_passes.named_paths(ROOT)
     assert samples and set(fault_passes.matching(named["test_documentation.py"], samples)) == samples
-    for name in ("life", "life_in_trouble", "life_to_the_end", "update", "single_host"):
-        assert product - set(fault_passes.matching(named[f"test_{name}.py"], product)) == samples, name
+    assert len(fault_passes.proof(ROOT)) > 2
+    for name in fault_passes.proof(ROOT):
+        assert product - set(fault_passes.matching(named[name], product)) == samples, name
 
 
 def test_etcdctl_is_shown_without_the_flags_that_its_environment_sets() -> None:

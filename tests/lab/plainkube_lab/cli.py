@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The command line: check, create, status, restart, destroy."""
+"""The command line: check, create, status, restart, save, restore, destroy."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from . import fence, forwarding, kernel, machines, podman
+from . import fence, forwarding, kernel, machines, podman, saved
 from .access import answers_ssh, lab_folder, prepare_identities, ssh_command, system_state, wait_until_ready
 from .images import ensure_container_image, ensure_machine_image, remove_images
 from .model import Lab, LabError, Node, parse_inventory
-from .system import find_program, locked, run, say, warn
+from .system import find_program, locked, run, say, step, warn
 
 # Boot timeouts in seconds. Software emulation is slow on a busy machine.
 DEADLINES = {"container": 120, "vm": 600}
@@ -52,6 +52,8 @@ def main(arguments: list[str] | None = None) -> int:
         ("create", "create and start missing nodes, and wait until all nodes are up"),
         ("status", "show the nodes; exits with 1 if a node is not up"),
         ("restart", "restart nodes"),
+        ("save", "keep a copy of the running lab, in place of the last one"),
+        ("restore", "replace the lab with its saved copy"),
         ("destroy", "remove the lab's containers, machines, volumes, network and firewall rules"),
     ):
         command = commands.add_parser(name, help=text, description=text)
@@ -61,7 +63,7 @@ def main(arguments: list[str] | None = None) -> int:
         if name == "restart":
             command.add_argument("nodes", nargs="*", metavar="NODE", help="only these (default: all)")
         if name == "destroy":
-            command.add_argument("--all", action="store_true", help="also remove the images, which all labs share")
+            command.add_argument("--all", action="store_true", help="also remove its copy, and the images of all labs")
     options = parser.parse_args(arguments)
     try:
         lab = read_inventory(options.inventory)
@@ -74,6 +76,10 @@ def main(arguments: list[str] | None = None) -> int:
             return status(lab)
         elif options.command == "restart":
             restart(lab, options.nodes)
+        elif options.command == "save":
+            save(lab, "by hand")
+        elif options.command == "restore":
+            restore(lab)
         else:
             destroy(lab, options.all)
     except LabError as error:
@@ -225,6 +231,25 @@ def restart(lab: Lab, names: list[str]) -> None:
     say(f"{', '.join(node.name for node in chosen)}: up again after {time.monotonic() - begin:.1f} s")
 
 
+def save(lab: Lab, label: str) -> None:
+    if not find_program("rsync"):
+        raise LabError("rsync is missing: apt-get install rsync")
+    with locked(lab_folder(lab.name) / "lock"), step(f"{lab.name}: saving"):
+        saved.save(lab, label)
+
+
+def restore(lab: Lab) -> None:
+    if saved.label(lab) is None:
+        raise LabError(f"{lab.name} has no saved copy; nothing was changed")
+    destroy(lab, images=False)
+    saved.restore_identities(lab)
+    # At a container's first start, podman resets the owners of its volumes.
+    create(lab)
+    with locked(lab_folder(lab.name) / "lock"), step(f"{lab.name}: restoring"):
+        saved.restore_disks(lab)
+    create(lab)
+
+
 def destroy(lab: Lab, images: bool) -> None:
     begin = time.monotonic()
     with locked(lab_folder(lab.name) / "lock"):
@@ -235,5 +260,6 @@ def destroy(lab: Lab, images: bool) -> None:
         fence.remove(lab)
         shutil.rmtree(lab_folder(lab.name))
     if images:
+        saved.discard(lab)
         remove_images()
     say(f"{lab.name}: removed {', '.join(removed) or 'nothing'}, {time.monotonic() - begin:.1f} s")

@@ -164,8 +164,8 @@ def test_an_image_is_named_by_its_kind_suite_and_files(tmp_path: Path) -> None:
 
 def test_the_package_list_is_what_the_lab_asks_for() -> None:
     needed = {package for needs in cli.NEEDS.values() for package in needs}
-    # It only asks for this on machines that need it.
-    needed |= {"kmod"}
+    # It only asks for these on machines that need kmod, and when it is saved.
+    needed |= {"kmod", "rsync"}
     assert (LAB / "packages.txt").read_text().split() == sorted(needed)
 
 

@@ -38,6 +38,17 @@ def lab():
 
 def test_it(lab): ...
 """
+# Its lab is a file with the stages that have run on it.
+SAVED_STAGE = """
+import pathlib, shutil
+LAB, COPY, LABEL = (pathlib.Path(__file__).parents[1] / ".cache" / name for name in ("lab", "copy", "label"))
+def label(): return LABEL.read_text() if LABEL.exists() else None
+def save(text): shutil.copy(LAB, COPY), LABEL.write_text(text)
+def restore(): shutil.copy(COPY, LAB)
+def discard(): LABEL.unlink()
+def destroy(): LAB.unlink(missing_ok=True)
+"""
+ONE, TWO, THREE = (f"test_life_{number}.py" for number in (1, 2, 3))
 
 
 class Repository:
@@ -46,7 +57,9 @@ class Repository:
         for name in ("tools/fault_tests.py", "tools/fault_passes.py", ".gitignore"):
             self.write(name, (ROOT / name).read_text())
         self.write(RECORD, "{}")
-        self.write(PATHS, f"groups: {{product: [roles]}}\nfiles: {{{A}: [roles/etcd], {B}: [roles/*dns]}}")
+        self.write("tools/saved_stage.py", SAVED_STAGE)
+        named = f"files: {{{A}: [roles/etcd], {B}: [roles/*dns]}}"
+        self.write(PATHS, f"groups: {{product: [roles], life: []}}\nproof: [{C}]\n{named}")
         for name in ("etcd/tasks.yml", "node_dns/tasks.yml"):
             self.write(f"roles/{name}", name)
         self.write("galaxy.yml", "version: 1.0.0\n")
@@ -208,7 +221,6 @@ def test_files_that_share_a_lab_follow_each_other_and_take_none_from_a_failed_fi
 
 
 def test_files_that_share_a_lab_keep_the_order_of_their_names(repository):
-    """The last file of the life test resets the cluster, and the first needs empty hosts."""
     shares = 'pass\nINVENTORY = SHARED_LAB = "one"'
     repository.commit(a=shares, b="pass", c=shares)
     assert repository.run(C, B, A) == (0, [A, C, B])
@@ -219,3 +231,50 @@ def test_a_copy_without_its_history_is_refused(repository):
     shutil.rmtree(repository.folder / ".git")
     assert repository.run() == (1, [])
     assert "Run make faults in a Git clone" in repository.output
+
+
+@pytest.fixture
+def life(repository):
+    """Each stage expects the lab as the stages before it have left it. The second one obeys the variable SECOND."""
+
+    def stage(before, own, more="pass"):
+        found = "os.path.exists('.cache/lab') and open('.cache/lab').read() or ''"
+        return f"assert ({found}) == {before!r}; print({own}, end='', file=open('.cache/lab', 'a'), flush=True); {more}"
+
+    repository.write(".cache/other", "")
+    second = stage("1", 2, "exec(os.environ.get('SECOND', ''))")
+    repository.commit(life_1=stage("", 1), life_2=second, life_3=stage("12", 3), a="pass", c="pass")
+    return repository
+
+
+@pytest.mark.parametrize(
+    ("second", "ran", "left"),
+    [("assert False", [ONE, TWO, C], [TWO, THREE]), ("os.killpg(0, 2), time.sleep(60)", [ONE, TWO], [TWO, THREE, C])],
+    ids=["failed", "interrupted"],
+)
+def test_the_proof_goes_on_with_the_lab_of_the_last_stage_that_passed(life, second, ran, left):
+    assert life.run("--proof", SECOND=second) == (1, ran)
+    assert not (life.folder / ".cache/lab").exists()
+    assert life.run("--proof") == (0, left)
+    assert (life.run("--proof"), life.run()) == ((0, []), (0, [A]))
+    assert not (life.folder / ".cache/label").exists()
+
+
+@pytest.mark.parametrize(
+    ("changed", "ran"),
+    [
+        ("roles/etcd/tasks.yml", [ONE, TWO, THREE, C]),
+        (f"tests/faults/{ONE}", [ONE, TWO, THREE]),
+        (f"tests/faults/{TWO}", [TWO, THREE]),
+    ],
+)
+def test_a_saved_lab_only_counts_for_the_code_that_made_it(life, changed, ran):
+    life.run("--proof", SECOND="assert False")
+    life.write(changed, (life.folder / changed).read_text() + "\n")
+    life.commit()
+    assert life.run("--proof") == (0, ran)
+
+
+def test_a_stage_never_runs_without_those_before_it(life):
+    assert life.run(TWO) == (0, [ONE, TWO])
+    assert life.run(THREE) == (0, [THREE])

@@ -1,5 +1,5 @@
 ---
-# The hosts and settings of inventories/ha, with an ingress, two edge hosts and every other option.
+# Two edge hosts in front of a small cluster with every other option.
 all:
   vars:
     lab_name: faults-options
@@ -19,29 +19,20 @@ all:
     plainkube_storage: true
     plainkube_nfs_clients: true
     plainkube_load_balancer_addresses: [10.89.97.101-10.89.97.102]
-    plainkube_log_server: syslog+tcp://10.89.97.41:6514
+    plainkube_log_server: syslog+tcp://10.89.97.11:6514
     plainkube_applications:
       - {name: demo, manifests: [../../../../docs/examples/demo.yml, ../../manifests/keeper.yml]}
-      - name: till
-        namespace: till
-        chart: tests/faults/charts/till
-        values:
-          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
-          edition: "{{ till_edition | default(2) }}"
   children:
     etcd:
       hosts:
-        control-1: {ansible_host: 10.89.97.11, plainkube_zone: room-a}
-        control-2: {ansible_host: 10.89.97.12, plainkube_zone: room-b}
-        control-3: {ansible_host: 10.89.97.13, plainkube_zone: room-c}
+        control-1: {ansible_host: 10.89.97.11}
       vars: {lab_cpus: 9}
     control_plane:
       children:
         etcd:
     workers:
       hosts:
-        worker-1: {ansible_host: 10.89.97.21, plainkube_zone: room-a}
-        worker-2: {ansible_host: 10.89.97.22, plainkube_zone: room-b}
+        worker-1: {ansible_host: 10.89.97.21}
       vars: {lab_cpus: 5}
     ingress:
       children:
@@ -56,8 +47,4 @@ all:
         plainkube_edge_services: [{name: web, kind: http, port: 80}]
     monitoring:
       hosts:
-        watch-1: {ansible_host: 10.89.97.41, lab_cpus: 3}
-    remaining:
-      hosts:
         control-1:
-        control-2:

@@ -1,5 +1,5 @@
 ---
-# One host with an application. faults-twin is its twin.
+# One host with applications. faults-twin is its twin.
 all:
   vars:
     lab_name: faults-production
@@ -12,6 +12,13 @@ all:
         values:
           image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
           password: correct-horse-battery-staple
+      - name: till
+        namespace: till
+        chart: tests/faults/charts/till
+        values:
+          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          edition: 2
+      - {name: demo, manifests: [../../../../docs/examples/demo.yml]}
   children:
     etcd:
       hosts:

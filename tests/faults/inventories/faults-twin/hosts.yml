@@ -1,5 +1,5 @@
 ---
-# The twin of faults-production, with the same application in its inventory.
+# The twin of faults-production, with two of its three applications in its inventory.
 all:
   vars:
     lab_name: faults-twin
@@ -13,6 +13,12 @@ all:
         values:
           image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
           password: correct-horse-battery-staple
+      - name: till
+        namespace: till
+        chart: tests/faults/charts/till
+        values:
+          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          edition: 2
   children:
     etcd:
       hosts:

@@ -7,9 +7,10 @@ from __future__ import annotations
 import os
 
 import pytest
-from faults_lab import CHECKOUT, Lab, take_over, wait_for
+from faults_lab import CHECKOUT, Lab, hand_on, take_over, wait_for
 from plainkube_lab.access import installing
 
+INVENTORY = SHARED_LAB = "molecule/vm/inventory"
 HOST, UNIT = "machine", "plainkube-log-shipping"
 PLAYBOOK = """
 - hosts: machine
@@ -29,8 +30,8 @@ profile rsyslogd /usr/sbin/rsyslogd {
 
 
 @pytest.fixture(scope="module")
-def lab(tmp_path_factory):
-    found, playbook = Lab(CHECKOUT / "molecule/vm/inventory"), tmp_path_factory.mktemp("kernel") / "play.yml"
+def lab(request, tmp_path_factory):
+    found, playbook = Lab(CHECKOUT / INVENTORY), tmp_path_factory.mktemp("kernel") / "play.yml"
     take_over(found, kept=bool(os.environ.get("KEEP")))
     found.ssh(HOST, installing("apparmor"), timeout=1200)
     found.ssh(HOST, "tee /etc/apparmor.d/usr.sbin.rsyslogd | apparmor_parser --replace", PROFILE)
@@ -39,7 +40,8 @@ def lab(tmp_path_factory):
     # Emulation makes each package slow.
     few = {"host_packages": {"Debian": ["socat"]}, "plainkube_network_policy": False}
     found.converge(extra={**options, **few}, playbook=str(playbook))
-    return found
+    yield found
+    hand_on(found, request.session)
 
 
 def test_logs_are_shipped_under_an_enforced_profile(lab):

@@ -17,6 +17,7 @@ from faults_lab import CHECKOUT, RUN_AT_MOST, Lab, take_over, wait_for
 from plainkube_lab.access import installing, ssh_command
 from procedures import said
 
+INVENTORY = SHARED_LAB = "molecule/vm/inventory"
 ON = {"plainkube_hardening": True, "plainkube_firewall": True}
 # Only the package of Debian's development release has the CIS profiles. Its index is valid for only a week, which a
 # cache may exceed. apt still checks the signature.
@@ -44,7 +45,7 @@ BOOT = "cat /proc/sys/kernel/random/boot_id"
 
 @pytest.fixture(scope="module")
 def lab():
-    found = Lab(CHECKOUT / "molecule/vm/inventory")
+    found = Lab(CHECKOUT / INVENTORY)
     take_over(found, kept=bool(os.environ.get("KEEP")))
     found.converge()
     found.ssh("machine", STOCK + installing("openscap-scanner"), timeout=RUN_AT_MOST)

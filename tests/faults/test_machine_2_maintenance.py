@@ -7,27 +7,26 @@ from __future__ import annotations
 import os
 
 import pytest
-from faults_lab import CHECKOUT, Lab, take_over
-from procedures import OFFER, SOURCES, cordoned, said
+from faults_lab import CHECKOUT, Lab, hand_on, take_over
+from procedures import cordoned, only_offered, said
 
+INVENTORY = SHARED_LAB = "molecule/vm/inventory"
 PLAYBOOK = "playbooks/maintain_hosts.yml"
 BOOT = "cat /proc/sys/kernel/random/boot_id"
 
 
 @pytest.fixture(scope="module")
-def lab():
-    found = Lab(CHECKOUT / "molecule/vm/inventory")
+def lab(request):
+    found = Lab(CHECKOUT / INVENTORY)
     take_over(found, kept=bool(os.environ.get("KEEP")))
     found.converge()
-    yield found
-    if not os.environ.get("KEEP"):
-        found.lab("destroy")
+    with only_offered(found, "machine"):
+        yield found
+    hand_on(found, request.session)
 
 
 def test_a_machine_is_updated_and_rebooted_in_one_drain(lab):
     assert "kubelet" in lab.ssh("machine", "systemd-inhibit --list"), "the first reboot would not wait for pods"
-    lab.ssh("alpha", SOURCES.format(""))
-    lab.ssh("machine", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"), timeout=600)
     booted, others = lab.ssh("machine", BOOT), lab.processes(["alpha"])
     run = lab.converge(playbook=PLAYBOOK)
     assert "machine: drain, install updates" in said(run)

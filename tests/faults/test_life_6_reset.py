@@ -1,0 +1,54 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The cluster of life.py is rebuilt on new machines, loses its options and is reset."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+from etcd_faults import ETCDCTL, names, put, restore, save_snapshot
+from faults_lab import restarted
+from life import (
+    STATE,
+    has_booted,
+    hosts,
+    share_processors,
+    till,
+)
+from life_steps import off_equals_never_on
+from procedures import said
+
+
+@pytest.fixture(scope="module")
+def lab(request, with_helm):
+    yield from hosts(request)
+
+
+def test_a_run_with_a_limit_changes_only_its_host(lab):
+    before = lab.processes()
+    run = lab.converge("--limit=worker-1", extra={"node_maximum_pods": 99})
+    assert (run.changed, restarted(before, lab.processes())) == ({"worker-1"}, {("worker-1", "kubelet.service")})
+
+
+def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
+    """Follows "All hosts are lost" in docs/etcd.md."""
+    put(lab, "before-the-fire")
+    password, snapshot = till(lab)[0], save_snapshot(lab, "control-1", tmp_path)
+    [member] = json.loads(lab.ssh("control-1", f"{ETCDCTL} endpoint status --write-out=json"))
+    shutil.copytree(STATE, tmp_path / "state")
+    lab.renew()
+    share_processors(lab)
+    shutil.copytree(tmp_path / "state", STATE, dirs_exist_ok=True)
+    said(lab.converge())
+    assert "before-the-fire" not in names(lab)
+    old_id = f"{member['Status']['header']['cluster_id']:x}"
+    said(restore(lab, etcd_restore_snapshot=str(snapshot), etcd_restore_cluster_id=old_id))
+    said(lab.converge())
+    has_booted(lab)
+    assert ("before-the-fire" in names(lab), till(lab)[0]) == (True, password)
+
+
+def test_on_and_then_off_equals_never_on_but_for_the_data(lab):
+    off_equals_never_on(lab)
