@@ -171,6 +171,8 @@ def test_a_kubelet_whose_etcd_went_back_in_time_follows_it_again(lab):
 
 
 def test_the_remedy_for_a_damaged_containerd_leaks_no_address(lab):
+    # For its host port.
+    kubectl(lab, "label namespace default pod-security.kubernetes.io/enforce=privileged")
     create_pod(lab, "survivor", ports=[{"containerPort": 8080, "hostPort": 28080}])
     address_of(lab, "survivor")
     damage = f"dd if=/dev/zero of={DATABASE} bs=4096 seek=2 count=60 conv=notrunc"
