@@ -11,8 +11,8 @@ from pathlib import Path
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import PLACES
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed, records
 
-# On these pages, every section is about a symptom.
-WHOLE = ("troubleshooting.md", "etcd.md")
+# On these pages, every section is about a symptom or a loss.
+WHOLE = ("troubleshooting.md", "restore.md", "etcd.md")
 
 
 def units() -> Iterator[str]:
