@@ -120,7 +120,6 @@ last:
   # Pods and nodes
   - {command: kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes, where: alpha}
   - {command: kubectl apply, add: -f docs/examples/demo.yml}
-  - {command: kubectl drain, add: beta --ignore-daemonsets --delete-emptydir-data --force --dry-run=client}
   - {command: kubectl logs, add: --namespace demo deployment/demo}
   - {command: kubectl exec, add: --namespace demo deployment/demo -- /agnhost --help}
   - {command: kubectl describe pod, add: --namespace demo}
@@ -169,11 +168,8 @@ last:
     values: {KUBE-POD-FW-...: "$(iptables -S | grep -o -m 1 'KUBE-POD-FW-[A-Z0-9]*' | head -n 1)"}
   - command: ipset list KUBE-SRC-...
     values: {KUBE-SRC-...: $(ipset list -n | grep -m 1 KUBE)}
-  - {command: ip route add <part> via <address>, values: {<part>: 198.51.100.0/24, <address>: 10.89.84.12}}
-  - {shell: ip route delete 198.51.100.0/24, where: alpha}
   - systemctl restart node-dns-address
   - systemctl restart kube-proxy
-  - systemctl start kube-proxy
 
   # The edge
   - {command: cat /run/edge-backends/status.json, where: front}
@@ -318,8 +314,6 @@ elsewhere:
     - tools/artifacts fill --all --mirror /media/mirror
   tests/unit/tools/test_ways_to_fill.py::test_every_entry_is_planned_or_refused_with_a_reason:
     - tools/artifacts fill --only nginx-ingress
-  tests/molecule/test_network.py::test_pods_of_every_other_node_have_a_way:
-    - ip -d link show flannel.1
   tests/faults/test_etcd_backup.py::test_a_lost_cluster_comes_back_after_its_successor_was_backed_up:
     - ansible-playbook -i <inventory> playbooks/reset.yml -e confirm=<cluster name>
   tests/integration/etcd/test_reset.py::test_silence_is_refused_until_somebody_names_the_host:
@@ -402,4 +396,3 @@ never:
     - setsebool -P haproxy_connect_any 1
     - systemctl stop plainkube-edge-address
     - tcpdump -ni nflog:100
-    - wg show flannel-wg
