@@ -387,7 +387,7 @@ releases:
         - Applications - ``site.yml`` applies and prunes your `manifests, kustomizations
           and Helm charts <docs/applications.md>`__. Options add `local volumes and
           NFS clients <docs/storage.md>`__, and `addresses for LoadBalancer Services
-          <docs/load-balancer.md>`__.
+          <docs/shared-addresses.md>`__.
         - Backups - Without a repository, each etcd host keeps a few verified snapshots.
           They survive a reset unless you set ``reset_remove_snapshots``. The next
           run continues an interrupted `restore <docs/restore.md>`__, and ``etcd_restore_from=kept``
@@ -468,7 +468,7 @@ releases:
           ends with exit code 4. Each role can run in `a play of its own <docs/roles.md>`__.
           Numbers and booleans can be given as text, with ``-e name=value`` or in
           a survey.
-        - Stored formats - Stored data records the `version of its format <docs/formats.md>`__,
+        - Stored formats - Stored data records the `version of its format <docs/releases.md#stored-formats>`__,
           and a release refuses what is newer than it knows.
         - Tenants - ``deployers`` names who `may deploy <docs/tenants.md#let-a-team-deploy>`__
           in a tenant's namespaces. With ``disruption_budget``, each application gets

@@ -5,7 +5,7 @@
 #
 # On a new or reinstalled host, run site.yml first. It installs everything, and stops when it reaches this member.
 # The old data is kept next to the new. If another member is down, nothing is stopped. If it was interrupted, run it again.
-# See docs/etcd.md.
+# See docs/restore.md.
 # Changes: one etcd member, which gets its data from the others.
 
 - name: Validate the inventory and variables

@@ -23,4 +23,4 @@ bugfixes:
     stops.
   - >-
     etcd - If all etcd hosts were reinstalled, ``site.yml`` founded an empty cluster, and the other nodes stopped their pods. It now
-    stops and names the restore: `etcd <docs/etcd.md#all-etcd-hosts-are-lost>`__.
+    stops and names the restore: `restore <docs/restore.md#all-etcd-hosts-are-lost>`__.

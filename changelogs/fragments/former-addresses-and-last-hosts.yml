@@ -1,7 +1,7 @@
 bugfixes:
   - >-
     Load balancer - After the pool was off for a run, was changed and changed back, or moved from nodes to edge hosts, Services could
-    get each other's addresses. Each one now gets its own back: `former addresses <docs/load-balancer.md#former-addresses>`__.
+    get each other's addresses. Each one now gets its own back: `former addresses <docs/shared-addresses.md#former-addresses>`__.
   - >-
     Load balancer - The time to assign addresses no longer grows with the cube of their number.
   - >-

@@ -93,7 +93,7 @@ etcd:
       url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health"
       contains: '"health":"true"'
       unit: etcd.service
-      hint: &lost see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/etcd.md
+      hint: &lost see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/restore.md
     # A full database keeps its alarm until all members have restarted with a larger quota.
     etcd-serves:
       type: http
@@ -108,7 +108,7 @@ etcd:
       key: /etc/etcd/pki/health.key
       expect_healthy: all
       unit: etcd.service
-      hint: start the members that are not healthy; without a majority, see "The quorum is lost and one member is left" in docs/etcd.md
+      hint: start the members that are not healthy; without a majority, see "The quorum is lost and one member is left" in docs/restore.md
     etcd-others:
       type: etcd_members
       # The running member answers on loopback, whichever address it was started with.

@@ -33,7 +33,7 @@ def test_a_run_with_a_limit_changes_only_its_host(lab):
 
 
 def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
-    """Follows "All hosts are lost" in docs/etcd.md."""
+    """Follows "All hosts are lost" in docs/restore.md."""
     put(lab, "before-the-fire")
     password, snapshot = till(lab)[0], save_snapshot(lab, "control-1", tmp_path)
     [member] = json.loads(lab.ssh("control-1", f"{ETCDCTL} endpoint status --write-out=json"))

@@ -11,7 +11,7 @@ groups:
           description: The API fails. Running pods continue, but nothing is deployed, scaled or replaced.
           action: >-
             Bring back a majority of the members: `systemctl start etcd` on their hosts, and check the network between them. If
-            their data is gone, see "The quorum is lost and one member is left" in docs/etcd.md.
+            their data is gone, see "The quorum is lost and one member is left" in docs/restore.md.
 
       - alert: EtcdMemberDown
         expr: max by (cluster, node) (up{job="etcd"}) == 0
@@ -22,7 +22,7 @@ groups:
           description: Users notice nothing while a majority of the members works. With three members, the next failure stops the API.
           action: >-
             On that host, read `journalctl -u etcd -n 50`, then run `systemctl start etcd`. If its data is gone, see
-            "One member is lost" in docs/etcd.md.
+            "One member is lost" in docs/restore.md.
 
       - alert: EtcdMemberWithoutLeader
         expr: max by (cluster, node) (etcd_server_has_leader{job="etcd"}) == 0

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The versions of everything that is stored. docs/formats.md describes them, and when to raise one."""
+"""The versions of everything that is stored. docs/releases.md lists them. CONTRIBUTING.md says when to raise one."""
 
 from __future__ import annotations
 

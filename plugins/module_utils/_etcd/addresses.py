@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster im
 
 ADVICE = (
     "Start etcd on the other hosts. If several hosts have new addresses, give all but one their old addresses back, on "
-    'the hosts and in the inventory, and change one in each run. Otherwise see "All hosts are lost" in docs/etcd.md'
+    'the hosts and in the inventory, and change one in each run. Otherwise see "All hosts are lost" in docs/restore.md'
 )
 
 

@@ -685,7 +685,7 @@ argument_specs:
           early: {type: bool, description: "Whether to apply it before cluster DNS, as a pod network or a cloud provider needs."}
       plainkube_load_balancer_addresses:
         description:
-          - Addresses for Services of the type LoadBalancer. The edge hosts answer there, or the nodes if there are none. See C(docs/load-balancer.md).
+          - Addresses for Services of the type LoadBalancer. The edge hosts answer there, or the nodes if there are none. See C(docs/shared-addresses.md).
           - Each entry is an IPv4 address, a range such as V(192.0.2.8-192.0.2.15), or a network of which all addresses are used.
         type: list
         elements: str

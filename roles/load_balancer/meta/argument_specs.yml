@@ -5,7 +5,7 @@ argument_specs:
     description:
       - With C(plainkube_load_balancer_addresses), the edge hosts give each such Service an address and forward its TCP ports. Without, removes this.
       - Without edge hosts, the role C(shared_addresses) lets nodes do it, with the reservations and the lifetime that are set here.
-      - See C(docs/load-balancer.md).
+      - See C(docs/shared-addresses.md).
     options:
       load_balancer_reach:
         type: str
