@@ -12,7 +12,8 @@ HOLDER_WITHOUT_POWER = 5
 FROZEN_API_SERVER = 5
 FROZEN_API_PROXY = 10
 FROZEN_INGRESS = 10
-SICK_CHECKER = 10
+# Two checks that time out take up to 10 s, and the next host waits for three announcements.
+SICK_CHECKER = 13
 SICK_EDGE_PROXY = 15
 PLANNED_MOVE = 3
 # All failed web requests together.
