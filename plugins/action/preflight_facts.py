@@ -32,7 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components impo
     image_trial,
     removal,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import oldest_packages
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import inspections, oldest_packages
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
@@ -132,8 +132,10 @@ class ActionModule(BaseAction):
         items = self._described(arguments["artifacts"], task_vars)
         renderer = Renderer(self._templar, task_vars)
         order = {**arguments, "artifacts": items, "oldest": oldest_packages(renderer), **from_records()}
+        order["hooks"] = inspections(renderer)
+        calls = partial(inspect, order, self._task.check_mode), partial(latest)
         sent = time.time()
-        found, claim = self.call(task_vars, partial(inspect, order, self._task.check_mode), partial(latest))
+        found, claim = self.call(task_vars, *calls, modules=[hook[0] for hook in order["hooks"]])
         clock = clock_offset(sent, found["began"], found["ended"], time.time())
         this_run.has_seen(C.DEFAULT_LOCAL_TMP, task_vars["inventory_hostname"], claim)
         architecture = ARCHITECTURES.get(found["facts"]["architecture"], "")

@@ -26,19 +26,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     version_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import foreign
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import (
-    contract_faults,
-    own_network_warnings,
-    router_password_faults,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults, offered
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.firewall import (
-    firewall_faults,
-    firewall_warnings,
-)
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
     GROUP_VARIABLES,
     Inventory,
@@ -53,14 +46,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leavin
     hosts_in,
     leaving_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import reservation_faults
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import LOG_FILES, log_server_faults
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.monitoring import monitoring_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     role_input_faults,
     unknown_inputs,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.storage import storage_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import with_booleans
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import sources
@@ -68,11 +57,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import s
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.ansible_release import refuse_old_ansible
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import meaning_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings, variable_files
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
-    edge_faults,
-    instance_faults,
-    log_shipping_faults,
-)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
@@ -109,18 +93,6 @@ def tag_warnings(selected: Collection[str], own: Iterable[str]) -> list[str]:
     return [
         f"plainkube.cluster has no tags: --tags {','.join(sorted(selected))} skips all its tasks except the validation "
         "and those that you have tagged yourself. Run it without --tags: it only changes what differs."
-    ]
-
-
-def _certificate_faults(
-    own: Mapping[str, Any], hosts: Mapping[str, Any], groups: Mapping[str, list[str]], log_files: Mapping[str, Any]
-) -> list[Fault]:
-    """Return the faults of the certificates that users provide for the ingress, the edge and the log server."""
-    now, edge = datetime.now(timezone.utc), groups.get(str(own.get("plainkube_edge_group")), [])
-    return [
-        *instance_faults(own.get("plainkube_ingress_instances"), now),
-        *edge_faults({name: hosts[name] for name in edge if name in hosts}, now),
-        *(log_shipping_faults(log_files, now) if own.get("plainkube_log_server") else ()),
     ]
 
 
@@ -172,23 +144,22 @@ class ActionModule(ActionBase):
             version_faults=lambda version, overrides: version_faults(version, overrides, catalogue),
         )
         faults += faults_of(Inventory(groups, hosts, set_names, playing))
-        if certificates:
-            faults += _certificate_faults(own, hosts, groups, self._values(LOG_FILES, task_vars, hosts, given)[0])
-        input_faults, warnings = self._check_other_variables(task_vars, own, hosts, given, set_names)
+        inventory = Inventory(groups, hosts, set_names)
+        input_faults, warnings = self._check_other_variables(task_vars, own, inventory, given, certificates)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
         if faults:
             for warning in warnings:
                 self._display.warning(warning)
             raise Faults(f"The inventory has {number_of(len(faults), 'error')}; nothing was changed.", faults)
-        inside = members_of(Inventory(groups, hosts, set_names), own, "etcd", "control_plane", "workers")
+        inside = members_of(inventory, own, "etcd", "control_plane", "workers")
         warnings += zone_warnings({name: hosts[name] for name in inside}, groups[str(own["plainkube_etcd_group"])])
         warnings += tag_warnings(task_vars["ansible_run_tags"], self._task.tags)
         # The host that runs this task may not belong to the cluster.
         member = min(groups[str(own["plainkube_control_plane_group"])])
-        facts = self._facts(task_vars, Inventory(groups, hosts, set_names), member, faults_of)
+        facts = self._facts(task_vars, inventory, member, faults_of)
         if task_vars.get("__cluster_uses_groups") and (fault := second_cluster_fault(groups, facts["_groups"])):
             raise Faults("This playbook runs several clusters; the second one was not changed.", [fault])
-        facts["_given"] = self._given(task_vars, Inventory(groups, hosts, set_names), given)
+        facts["_given"] = self._given(task_vars, inventory, given)
         msg = f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
         return {"changed": False, "warnings": warnings, **facts, "msg": msg}
 
@@ -243,11 +214,12 @@ class ActionModule(ActionBase):
         self,
         task_vars: Mapping[str, Any],
         own: Mapping[str, Any],
-        hosts: Mapping[str, dict[str, Any]],
+        inventory: Inventory,
         given: Mapping[str, dict[str, Any]],
-        set_names: Mapping[str, list[str]],
+        certificates: bool,
     ) -> tuple[list[Fault], list[str]]:
         """Return faults and warnings about the variables that do not have the prefix of the contract."""
+        hosts = inventory.hosts
         inputs = {role: self._inputs(role) for role in self._roles()}
         specification = {name: option for options in inputs.values() for name, option in options.items()}
         defaults = {name: value for role in inputs for name, value in self._defaults(role).items()}
@@ -256,26 +228,18 @@ class ActionModule(ActionBase):
         errors = {(host, name): error for (host, name), error in errors.items() if name in specification}
         unread = unknown_inputs(inputs, {host: old_names.without_old(names) for host, names in given.items()})
         old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
-        edge_hosts = task_vars["groups"].get(str(own.get("plainkube_edge_group")), [])
         specification |= old_names.options(specification)
         typed = {**specification, **old_names.options(self._inputs("cluster"))}
         values = {host: with_booleans(found, typed) for host, found in values.items()}
+        arguments = {**offered(inventory, hosts, own), "inputs": values, "now": datetime.now(timezone.utc)}
         spellings = Spellings(lambda: self._variable_texts(task_vars))
         faults = [
             *meaning_faults(self._inputs("cluster"), hosts, spellings.place),
             *role_input_faults(specification, values),
             *meaning_faults(specification, values, spellings.place),
-            *router_password_faults(values, hosts, edge_hosts),
-            *firewall_faults(values, own),
-            *monitoring_faults(values, own),
-            *reservation_faults(values, own),
-            *log_server_faults(values, own),
+            *hooks.findings("inputs", **arguments),
             *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
-        if own.get("plainkube_storage") is True:
-            inventory = Inventory(task_vars["groups"], hosts, set_names)
-            nodes = {name: values[name] for name in members_of(inventory, own, "control_plane", "workers")}
-            faults += storage_faults(nodes, members_of(inventory, own, "etcd"))
         # These checks take a value that cannot be rendered for one that is not set.
         faults = [
             fault
@@ -287,14 +251,14 @@ class ActionModule(ActionBase):
         answered = load_extra_vars(self._loader) if jobs.is_job(task_vars) else ()
         unasked = {name: default for name, default in defaults.items() if name not in answered}
         present = {str(name) for some in given.values() for name in some}
-        return failing + faults, [
+        of_files = hooks.findings("certificates", **arguments) if certificates else ()
+        return [*of_files, *failing, *faults], [
             *warnings,
-            *firewall_warnings(values, own, task_vars["groups"]),
-            *own_network_warnings(own),
+            *hooks.findings("warnings", **arguments),
             *old_names.warnings(old),
             *foreign.capital_warnings(present, self._inputs("cluster")),
             *foreign.group_warnings({name: own.get(name) for name in GROUP_VARIABLES.values()}, task_vars["groups"]),
-            *foreign.kubespray_warnings(values, hosts, set_names),
+            *foreign.kubespray_warnings(values, hosts, inventory.set_names),
             *foreign.installer_warnings(present, {*specification, *unread, *old}),
             *foreign.mirror_warnings(unasked, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),

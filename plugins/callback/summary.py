@@ -117,8 +117,8 @@ class CallbackModule(CallbackBase):
         self._note(result)
 
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
-        """Record a host that did not answer, unless the run is there to remove it."""
-        if result.task.register != "__remove_node_facts":
+        """Record a host that did not answer, unless its task expects that, as in the removal of a lost host."""
+        if not result.task.vars.get("__cluster_may_be_lost"):
             self.unreachable.append(result.host.get_name())
 
     def v2_playbook_on_stats(self, stats: Any) -> None:

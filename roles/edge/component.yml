@@ -10,6 +10,9 @@ edge:
   purpose: balances client connections between healthy backends
   hosts: edge
   oldest: {haproxy: "2.4"}
+  validators:
+    contract: plugins.module_utils._contract.contract.edge_faults
+    certificates: plugins.plugin_utils._pki.server_certificates.of_edge
   verify: [edge-proxy]
   packages: "{{ edge_packages }}"
   ports:
@@ -93,6 +96,8 @@ keepalived:
   kept_for: clients that still use the shared address
   # Up to release 1.0.0, it ran on without its option.
   kept_without: &follows /etc/plainkube/edge/keepalived.follows-option
+  validators:
+    inputs: plugins.module_utils._contract.contract.router_password_faults
   holds_addresses: true
   verify: [edge-check, edge-address]
   packages: "{{ edge_address_packages }}"

@@ -17,6 +17,8 @@ etcd-backup-files:
 etcd-backup:
   purpose: backs up etcd, and tests the backups
   hosts: etcd
+  validators:
+    contract: plugins.module_utils._contract.contract.backup_faults
   alerts: [etc/plainkube/etcd-backup/prometheus-rules.yml.j2]
   units:
     - {name: etcd-backup.timer, inputs: [/etc/systemd/system/etcd-backup.timer]}

@@ -5,6 +5,9 @@ firewall:
   when: "{{ plainkube_firewall | bool }}"
   option: "`plainkube_firewall`"
   when_off: remove
+  validators:
+    inputs: plugins.module_utils._contract.firewall.firewall_faults
+    warnings: plugins.module_utils._contract.firewall.firewall_warnings
   verify: [firewall]
   packages: {Debian: [nftables], RedHat: [nftables]}
   files:

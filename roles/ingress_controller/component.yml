@@ -5,6 +5,9 @@ ingress:
   when: "{{ plainkube_ingress != 'none' }}"
   option: "`plainkube_ingress`"
   when_off: remove
+  validators:
+    contract: plugins.module_utils._contract.contract.ingress_faults
+    certificates: plugins.plugin_utils._pki.server_certificates.of_ingress
   verify: [ingress]
   objects: [objects/ingress.yml.j2]
   ports:

@@ -6,6 +6,8 @@ prometheus:
   when: "{{ plainkube_monitoring | bool }}"
   option: "`plainkube_monitoring`"
   when_off: remove
+  validators:
+    inputs: plugins.module_utils._contract.monitoring.monitoring_faults
   data: [/var/lib/plainkube-prometheus]
   verify: [prometheus]
   packages: {Debian: [prometheus], RedHat: [golang-github-prometheus]}

@@ -42,6 +42,9 @@ kube-proxy:
   when: "{{ plainkube_kube_proxy | bool }}"
   option: "`plainkube_kube_proxy`"
   when_off: remove
+  validators:
+    contract: plugins.module_utils._contract.contract.kube_proxy_faults
+    warnings: plugins.module_utils._contract.contract.own_network_warnings
   verify: [kube-proxy, cluster-dns]
   packages:
     Debian: "{{ ['iptables'] if kube_proxy_mode == 'iptables' else [] }}"

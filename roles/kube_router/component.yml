@@ -5,6 +5,8 @@ kube-router:
   when: "{{ cluster_facts.runs_kube_router }}"
   option: "network `kube_router` or `plainkube_network_policy`"
   when_off: remove
+  validators:
+    contract: plugins.module_utils._contract.contract.bgp_faults
   # On slow hosts and in large clusters, its first read of the API can take minutes. By default it gives up after one and starts again.
   deadline: 300
   verify: "{{ ['kube-router'] + (['network-policy', 'pods-protected'] if cluster_facts.enforces_policies else []) }}"

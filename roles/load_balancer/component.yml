@@ -5,6 +5,9 @@ load-balancer:
   when: "{{ __load_balancer_is_on }}"
   option: "`plainkube_load_balancer_addresses`"
   when_off: remove
+  validators:
+    contract: plugins.module_utils._contract.load_balancer.pool_faults
+    inputs: plugins.module_utils._contract.load_balancer.reservation_faults
   verify: [load-balancer]
   ports:
     - name: listeners

@@ -6,6 +6,8 @@ local-storage:
   option: "`plainkube_storage`"
   when_off: keep
   kept_for: existing volumes, which only it deletes
+  validators:
+    inputs: plugins.module_utils._contract.storage.storage_faults
   found_at: /apis/apps/v1/namespaces/plainkube-storage/deployments/local-path-provisioner
   data: ["{{ local_storage_directory }}"]
   follows_rotation: true

@@ -6,6 +6,9 @@ log-shipping:
   when: "{{ plainkube_log_server != '' }}"
   option: "`plainkube_log_server`"
   when_off: remove
+  validators:
+    inputs: plugins.module_utils._contract.log_server.log_server_faults
+    certificates: plugins.plugin_utils._pki.server_certificates.of_log_server
   verify: [log-shipping, log-reader-unit]
   packages: {Debian: [ca-certificates, rsyslog, rsyslog-gnutls], RedHat: [ca-certificates, rsyslog, rsyslog-gnutls]}
   ports:

@@ -6,6 +6,14 @@ shared-addresses:
   when: "{{ __cluster_routers | length > 0 }}"
   option: "`plainkube_api_address`, `plainkube_ingress_address`, or a pool without edge hosts"
   when_off: remove
+  validators:
+    contract: plugins.module_utils._contract.shared_addresses.faults
+  preflight:
+    inspect: plugins.module_utils._preflight.neighbours_io.inspect
+    check: roles.shared_addresses.hooks.unusable
+  drain:
+    before: _before_drain
+    after: _after_drain
   verify: [address-check, shared-addresses]
   packages: {Debian: [keepalived], RedHat: [keepalived]}
   ports:

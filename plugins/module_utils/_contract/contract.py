@@ -8,11 +8,12 @@ Everything here takes plain data and returns all faults at once, so that an inve
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Callable
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, oidc, shared_addresses
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, oidc
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import (
     IPV4,
@@ -35,7 +36,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     members_of,
     name_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL, pool_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
     agreement_faults,
     checked_by_type,
@@ -110,39 +111,42 @@ def contract_faults(
                     "",
                 )
             )
-    faults += _backup_faults(shared)
     faults += twin_faults(inventory, shared)
     faults += _dns_faults(hosts, shared)
-    faults += _edge_faults(inventory, hosts, shared)
-    edge_hosts = members_of(inventory, shared, "edge")
-    faults += pool_faults(hosts, shared, [name for name in edge_hosts if name in hosts])
-    faults += shared_addresses.faults(hosts, shared, bool(members_of(inventory, shared, "ingress")), bool(edge_hosts))
-    faults += _bgp_faults(shared)
-    faults += _kube_proxy_faults(shared, bool(edge_hosts))
-    faults += _ingress_faults(inventory, shared)
+    faults += hooks.findings("contract", **offered(inventory, hosts, shared))
     faults += oidc.provider_faults(shared.get(oidc.VARIABLE, ()), str(shared.get("plainkube_cluster_domain")))
     return [without_secret(fault) for fault in faults]
 
 
+def offered(inventory: Inventory, hosts: Mapping[str, Variables], shared: Variables) -> dict[str, Any]:
+    """Return the arguments that every validator of a record can ask for."""
+    members = {
+        f"{kind}_hosts": [name for name in members_of(inventory, shared, kind) if name in hosts]
+        for kind in ("edge", "ingress")
+    }
+    return {"inventory": inventory, "hosts": hosts, "shared": shared, **members}
+
+
 def router_password_faults(
-    inputs: Mapping[str, Variables], contract: Mapping[str, Variables], edge_hosts: Iterable[str]
+    inputs: Mapping[str, Variables], hosts: Mapping[str, Variables], edge_hosts: Iterable[str]
 ) -> Iterator[Fault]:
     """Yield VRRP passwords that keepalived refuses. It only runs on edge hosts with a shared address."""
     routers = {
         host: inputs[host]
         for host in edge_hosts
-        if inputs[host].get("edge_address", contract[host].get("plainkube_edge_address"))
+        if inputs[host].get("edge_address", hosts[host].get("plainkube_edge_address"))
     }
-    for hosts, password in each(routers, "edge_router_password"):
+    for names, password in each(routers, "edge_router_password"):
         if len(str(password).encode()) > LONGEST_ROUTER_PASSWORD:
             problem = f"is longer than {LONGEST_ROUTER_PASSWORD} characters (bytes), the limit of VRRP"
-            yield Fault(hosts, "edge_router_password", "", problem, "Shorten it.")
+            yield Fault(names, "edge_router_password", "", problem, "Shorten it.")
         elif MISREAD_BY_KEEPALIVED.search(str(password)):
             problem = "contains a space or a character that keepalived would misread"
-            yield Fault(hosts, "edge_router_password", "", problem, "Use letters and digits.")
+            yield Fault(names, "edge_router_password", "", problem, "Use letters and digits.")
 
 
-def _backup_faults(shared: Variables) -> Iterator[Fault]:
+def backup_faults(shared: Variables) -> Iterator[Fault]:
+    """Yield what is wrong with the password and the environment of the backups' repository."""
     repository, password = shared.get("plainkube_backup_repository"), shared.get("plainkube_backup_password")
     if repository and password is not None and len(password) < SHORTEST_BACKUP_PASSWORD:
         yield Fault(
@@ -199,7 +203,8 @@ def _dns_faults(hosts: Mapping[str, Variables], shared: Variables) -> Iterator[F
                 yield Fault(INVENTORY, variable, str(server), problem, "List the name servers of this zone.")
 
 
-def _edge_faults(inventory: Inventory, hosts: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
+def edge_faults(inventory: Inventory, hosts: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
+    """Yield what is wrong with the services and the address of the edge."""
     members = {
         role: members_of(inventory, shared, role) for role in ("ingress", "edge") if GROUP_VARIABLES[role] in shared
     }
@@ -234,7 +239,8 @@ def _edge_faults(inventory: Inventory, hosts: Mapping[str, Variables], shared: V
             yield Fault(host, "plainkube_edge_interface", "", "not set, but plainkube_edge_address is", remedy)
 
 
-def _bgp_faults(shared: Variables) -> Iterator[Fault]:
+def bgp_faults(shared: Variables) -> Iterator[Fault]:
+    """Yield a fault if a tunnel has no room for its header."""
     tunnel = shared.get("plainkube_bgp_tunnel", "none")
     if tunnel != "none" and shared.get("plainkube_network") == "kube_router" and not shared.get("plainkube_pod_mtu"):
         yield Fault(
@@ -247,14 +253,15 @@ def _bgp_faults(shared: Variables) -> Iterator[Fault]:
         )
 
 
-def _kube_proxy_faults(shared: Variables, has_edge: bool) -> Iterator[Fault]:
+def kube_proxy_faults(shared: Variables, edge_hosts: Sequence[str]) -> Iterator[Fault]:
+    """Yield what needs kube-proxy, if it is turned off."""
     variable = "plainkube_kube_proxy"
     if is_true(shared.get(variable, True)):
         return
     if shared.get("plainkube_network", "none") != "none":
         problem = f"is off, but the pod network {shared['plainkube_network']} does not serve Services"
         yield Fault(INVENTORY, variable, "", problem, "Turn it on, or install your own with plainkube_network: none.")
-    if shared.get(POOL) and not has_edge:
+    if shared.get(POOL) and not edge_hosts:
         problem = f"is off, but nodes need kube-proxy to serve {POOL}"
         yield Fault(INVENTORY, variable, "", problem, "Add edge hosts, or let your pod network announce addresses.")
 
@@ -268,7 +275,8 @@ def own_network_warnings(shared: Variables) -> Iterator[str]:
         )
 
 
-def _ingress_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:
+def ingress_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:
+    """Yield what is wrong with the instances of the ingress controller."""
     variable = "plainkube_ingress_instances"
     needed = (variable, "plainkube_ingress", "plainkube_ingress_default_class", "plainkube_ingress_group")
     if any(name not in shared for name in needed):

@@ -9,23 +9,23 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import WITH_PORTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each, together
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import group_variables
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory, group_variables
 
 PORTS = "host_firewall_ports"
 
 
-def firewall_faults(inputs: Mapping[str, Variables], contract: Variables) -> Iterator[Fault]:
+def firewall_faults(inputs: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
     """Yield settings that would cut the controller or the pods off, or open more than was meant.
 
     inputs: the inputs of roles that each host sets. Wrong types are reported elsewhere.
     """
-    if contract.get("plainkube_firewall") is not True:
+    if shared.get("plainkube_firewall") is not True:
         return
     for hosts, networks in each(inputs, "host_firewall_admin_networks"):
         if networks == []:
             remedy = "List the addresses from which the controller and your administrators connect."
             yield Fault(hosts, "host_firewall_admin_networks", "", "is empty, so nobody could use SSH", remedy)
-    if contract.get("plainkube_network") == "none" and not any(PORTS in given for given in inputs.values()):
+    if shared.get("plainkube_network") == "none" and not any(PORTS in given for given in inputs.values()):
         problem = "is not set, but the firewall does not know the protocols of your own pod network"
         remedy = "List them, such as {protocol: udp, port: 4789, from: [nodes]}, or [] if it needs none."
         yield Fault(together(list(inputs), inputs), PORTS, "", problem, remedy)
@@ -45,10 +45,11 @@ def _entry_faults(entry: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         yield "has neither port nor from, so it would open all ports to all clients", "Add one of them."
 
 
-def firewall_warnings(inputs: Mapping[str, Variables], contract: Variables, groups: Mapping[str, Any]) -> Iterator[str]:
+def firewall_warnings(inputs: Mapping[str, Variables], shared: Variables, inventory: Inventory) -> Iterator[str]:
     """Yield the sources that stand for no host, so that their entries open nothing."""
-    filled = [kind for kind, variable in group_variables(contract).items() if groups.get(str(contract.get(variable)))]
-    for _hosts, entries in each(inputs, PORTS) if contract.get("plainkube_firewall") is True else ():
+    groups = inventory.groups
+    filled = [kind for kind, variable in group_variables(shared).items() if groups.get(str(shared.get(variable)))]
+    for _hosts, entries in each(inputs, PORTS) if shared.get("plainkube_firewall") is True else ():
         for number, entry in enumerate(entries if isinstance(entries, list) else ()):
             sources = entry.get("from") if isinstance(entry, Mapping) else None
             for kind in ("ingress", "edge", "monitoring") if isinstance(sources, list) else ():

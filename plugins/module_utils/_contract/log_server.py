@@ -20,12 +20,12 @@ LOG_FILES = [CA, CERTIFICATE, KEY]
 ONLY_WITH_TLS = ("log_shipping_audit", NAME, *LOG_FILES)
 
 
-def log_server_faults(inputs: Mapping[str, Variables], contract: Variables) -> Iterator[Fault]:
+def log_server_faults(inputs: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
     """Yield what is wrong with the URL, and inputs that do not fit it.
 
     inputs: the inputs of roles that each host sets. Wrong types are reported elsewhere.
     """
-    url = contract.get(VARIABLE)
+    url = shared.get(VARIABLE)
     if not url or not isinstance(url, str):
         return
     problems = {host: {"": list(_problems(url, given))} for host, given in inputs.items()}

@@ -21,14 +21,14 @@ RECEIVERS, ROUTES = "kube_monitoring_receivers", "kube_monitoring_routes"
 URLS = ("kube_monitoring_probes", "kube_monitoring_registries")
 
 
-def monitoring_faults(inputs: Mapping[str, Variables], contract: Variables) -> Iterator[Fault]:
+def monitoring_faults(inputs: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
     """Yield settings with which no metrics or alerts would arrive. Wrong types are reported elsewhere.
 
     inputs: the inputs of roles that each host sets.
     """
-    if contract.get(MONITORING) is not True:
+    if shared.get(MONITORING) is not True:
         return
-    if contract.get("plainkube_metrics") is False:
+    if shared.get("plainkube_metrics") is False:
         yield Fault(INVENTORY, "plainkube_metrics", "", f"is false, but {MONITORING} needs it", "Remove it.")
     known: set[str] = set()
     for hosts, receivers in each(inputs, RECEIVERS):

@@ -102,10 +102,12 @@ def routers(found: Sequence[Share], host: str) -> list[Router]:
     return result
 
 
-def faults(hosts: Mapping[str, Variables], shared: Variables, has_ingress: bool, has_edge: bool) -> Iterator[Fault]:
+def faults(
+    hosts: Mapping[str, Variables], shared: Variables, ingress_hosts: Sequence[str], edge_hosts: Sequence[str]
+) -> Iterator[Fault]:
     """Yield what the addresses collide with. hosts: the values of the contract that have the right type."""
     addresses = _addresses(shared)
-    if "ingress" in addresses and not has_ingress:
+    if "ingress" in addresses and not ingress_hosts:
         problem = "is set, but the ingress group has no hosts"
         yield Fault(INVENTORY, VARIABLES["ingress"], "", problem, "Add hosts to the group, or remove the address.")
     own = ("plainkube_address", "plainkube_edge_address")
@@ -116,7 +118,7 @@ def faults(hosts: Mapping[str, Variables], shared: Variables, has_ingress: bool,
             yield Fault(INVENTORY, variable, address, f"is already {taken[address]}", "Choose a free address.")
         taken[address] = variable
     numbered: dict[int, str] = {}
-    for kind in (kind for kind in addresses if not (kind == "pool" and has_edge)):
+    for kind in (kind for kind in addresses if not (kind == "pool" and edge_hosts)):
         for address in addresses[kind]:
             if (other := numbered.setdefault(router_id(address), address)) != address:
                 problem = f"would get the same router ID in VRRP as {other}"

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from posixpath import normpath
 
@@ -15,13 +15,18 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
     shown,
     together,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory, members_of
 
 DIRECTORY = "local_storage_directory"
 OF_ETCD = ("etcd_data_dir", "etcd_snapshot_dir", "etcd_backup_folder", "etcd_restore_folder")
 
 
-def storage_faults(nodes: Mapping[str, Variables], etcd_hosts: Collection[str]) -> Iterator[Fault]:
-    """Yield each directory that is in that of volumes, or contains it. nodes: the inputs that each node sets."""
+def storage_faults(inputs: Mapping[str, Variables], shared: Variables, inventory: Inventory) -> Iterator[Fault]:
+    """Yield each directory that is in that of volumes, or contains it. inputs: those of roles that each host sets."""
+    if shared.get("plainkube_storage") is not True:
+        return
+    nodes = {name: inputs[name] for name in members_of(inventory, shared, "control_plane", "workers")}
+    etcd_hosts = members_of(inventory, shared, "etcd")
     fixed = [path for record in records().values() for path in record.get("cleanup", {}).get("folders", ())]
     overlaps: dict[tuple[str, str], list[str]] = {}
     for host, given in nodes.items():

@@ -40,6 +40,12 @@ def answering(interface: str, addresses: Collection[str]) -> dict[str, set[str]]
     return found
 
 
+def inspect(facts: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the facts for the preflight check of the shared addresses."""
+    asked = facts["asked"]
+    return {"_address_obstacles": obstacles(facts["link"].get("name", ""), asked["_routers"], asked["_nodes"])}
+
+
 def obstacles(interface: str, routers: Sequence[Mapping[str, Any]], hosts: Sequence[str]) -> dict[str, str]:
     """Return what is wrong with each address that is new to this host. hosts: the own addresses of all nodes."""
     new = {router["address"] for router in routers} - shared_addresses_io.configured()

@@ -13,6 +13,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import distributions, firewall
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_FOLDER, OWN_NETWORK
@@ -61,7 +62,7 @@ def evaluate(
         report.warnings += [Finding(name, *words) for check in WARNING_CHECKS for words in check(facts)]
     answering = {name: facts for name, facts in hosts.items() if facts is not None}
     report.faults += _another_minor(answering, outside or {})
-    for check in SHARED_FAULT_CHECKS:
+    for check in (*SHARED_FAULT_CHECKS, *hooks.functions("preflight", "check")):
         report.faults += _together(answering, check)
     report.warnings += _together(answering, distributions.untested)
     report.warnings += _together(answering, distributions.selinux)
@@ -450,7 +451,6 @@ SHARED_FAULT_CHECKS: tuple[Callable[[Facts], Iterator[Words]], ...] = (
     _changed_network,
     _missing_members,
     _too_long_packets,
-    routes.shared_addresses,
     partial(distributions.old_packages, installed=False),
 )
 

@@ -13,6 +13,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Iterable
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -48,7 +49,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.versions_i
     version_behind,
     versions,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import neighbours_io, trial_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import trial_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import record_io
 
 RESOLVE_SECONDS = 5.0
@@ -276,16 +277,24 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "firewall_flushed_by": firewall.flushed_by(firewall.shown_unit(), text_of),
         "identity": identity.of_this_host(order["authority_files"]),
         "link": {"name": link[0], "mtu": link[1]} if link else {},
-        "_address_obstacles": neighbours_io.obstacles(link[0] if link else "", host["_routers"], host["_nodes"]),
         "fsync_p99_milliseconds": fsync_p99_milliseconds(host["etcd_data_dir"]) if measure else None,
     }
     facts["_old_packages"] = too_old(order["packages"], order.get("oldest", {}))
+    facts |= of_components({**facts, "asked": host}, order.get("hooks", ()))
     known = _for_later_roles(facts, order)
     absent = set(packages_io.names_for(known["os_family"], order["packages"])) - set(known["installed_packages"])
     facts["_not_offered"] = not_offered(facts["family"], sorted(absent), check_mode)
     # The action plugin compares them with the catalogue.
     artifacts = installed_io.inspect(ROOT, order["artifacts"])
     return {"facts": facts, "inspected": known, "artifacts": artifacts, "began": began, "ended": time.time()}
+
+
+def of_components(facts: dict[str, Any], hooks: Iterable[Any]) -> dict[str, Any]:
+    """Return the further facts that records ask for. hooks: the module, the name and the arguments of each function."""
+    found: dict[str, Any] = {}
+    for module, name, arguments in hooks:
+        found |= getattr(import_module(module), name)(facts, **arguments)
+    return found
 
 
 def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, Any]:

@@ -11,7 +11,6 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.shared_addresses import VARIABLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import REMOVE_NETWORK
 
 Facts = Mapping[str, Any]
@@ -100,18 +99,6 @@ def etcd_sources(facts: Facts) -> Iterator[Words]:
                 f"plainkube_address {own}"
             )
             yield problem, f"Run `{command}`, {PERMANENT}."
-
-
-def shared_addresses(facts: Facts) -> Iterator[Words]:
-    """Find new shared addresses that the host cannot take. A whole pool with one problem is one finding."""
-    alike: dict[tuple[str, str], list[str]] = {}
-    for router in facts["asked"].get("_routers", ()):
-        if problem := facts["_address_obstacles"].get(router["address"]):
-            alike.setdefault((VARIABLES[router["kind"]], problem), []).append(router["address"])
-    for (variable, problem), (first, *others) in alike.items():
-        more = f", like {len(others)} more" if others else ""
-        remedy = "Choose a free address in a network that all its hosts share. See docs/shared-addresses.md."
-        yield f"{first} of {variable} {problem}{more}", remedy
 
 
 def unreadable(facts: Facts) -> Iterator[Words]:

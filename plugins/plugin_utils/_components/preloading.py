@@ -16,6 +16,7 @@ from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
+from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import site_tasks
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
@@ -45,6 +46,8 @@ def preload() -> None:
     for part in ("defaults", "vars"):
         loaded(ROLES / "preflight" / part / "main.yml")
     function_named("find_work")
+    # They bring cryptography, which most workers need.
+    hooks.functions("validators", "certificates")
     shipped_catalogue()
     sources_of(f"{PACKAGE}.{name}" for name in CALLED)
     for direction in Direction:

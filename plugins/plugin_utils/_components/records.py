@@ -19,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     query_of,
     with_inputs,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import function_at
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, purposes
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import numbers
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
@@ -120,6 +121,19 @@ def oldest_packages(task: Renderer) -> dict[str, str]:
     """Return the oldest version of each package with which all components of a host work."""
     pairs = [pair for record, _known in of_host(task, "oldest") for pair in record["oldest"].items()]
     return dict(sorted(pairs, key=lambda pair: numbers(pair[1])))
+
+
+def inspections(task: Renderer) -> list[tuple[str, str, dict[str, Any]]]:
+    """Return what preflight calls on a host for its components: each function's module, name and arguments."""
+    named = [(record["preflight"], known) for record, known in of_host(task, "preflight")]
+    found = [(function_at(hook["inspect"]), hook.get("with", {}), known) for hook, known in named if "inspect" in hook]
+    return [(function.__module__, function.__name__, known.template(given)) for function, given, known in found]
+
+
+def drain_tasks(components: Collection[str]) -> list[dict[str, str]]:
+    """Return the role, and its task files `before` and `after`, for those of the components that have them."""
+    found = [(role, record) for role in of_all_roles() for name, record in role.records.items() if name in components]
+    return [{"role": role.folder.name, **record["drain"]} for role, record in found if "drain" in record]
 
 
 def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str]:

@@ -4,13 +4,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, read_bytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, Words, each
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
+    INVENTORY,
+    Fault,
+    Variables,
+    Words,
+    each,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import CA, CERTIFICATE, KEY
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import (
@@ -21,6 +27,21 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import
 )
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
+
+
+def of_ingress(shared: Variables, now: datetime) -> Iterable[Fault]:
+    """Validate the certificates of the ingress controller."""
+    return instance_faults(shared.get("plainkube_ingress_instances"), now)
+
+
+def of_edge(hosts: Mapping[str, Variables], edge_hosts: Iterable[str], now: datetime) -> Iterable[Fault]:
+    """Validate the certificates of the edge."""
+    return edge_faults({name: hosts[name] for name in edge_hosts}, now)
+
+
+def of_log_server(inputs: Mapping[str, Variables], shared: Variables, now: datetime) -> Iterable[Fault]:
+    """Validate the certificates for the log server, if there is one."""
+    return log_shipping_faults(inputs, now) if shared.get("plainkube_log_server") else ()
 
 
 def instance_faults(instances: Any, now: datetime) -> list[Fault]:

@@ -73,9 +73,12 @@ class BaseAction(ActionBase):
         )
         return answer
 
-    def call(self, task_vars: dict[str, Any], *calls: partial[Any]) -> list[Any]:
-        """Call functions of module_utils on the host in one round trip, and return their answers. Raises HostError."""
-        sources = sources_of(call.func.__module__ for call in calls)
+    def call(self, task_vars: dict[str, Any], *calls: partial[Any], modules: Iterable[str] = ()) -> list[Any]:
+        """Call functions of module_utils on the host in one round trip, and return their answers. Raises HostError.
+
+        modules: those that the functions import by name.
+        """
+        sources = sources_of([*(call.func.__module__ for call in calls), *modules])
         result = self.on_host("_call", {"calls": packed(calls), "sources": sources}, task_vars)
         # Where Ansible has found Python. Otherwise it would search again for each task.
         self._discovered |= result.get("ansible_facts", {})

@@ -14,8 +14,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import COLLECTION
 
-PACKAGE = "ansible_collections.plainkube.cluster.plugins.module_utils"
+PACKAGE = f"{COLLECTION}.plugins.module_utils"
 FOLDER = Path(__file__).parents[2] / "module_utils"
 # Parsing the files would take longer than the call. A test compares the result with that of Python's parser.
 IMPORT = re.compile(rf"from ({re.escape(PACKAGE)}\.[\w.]+) import (\([^)]*\)|.*)")
@@ -73,7 +74,7 @@ def _imported(source: str) -> Iterator[str]:
 
 
 def _file(name: str) -> Path:
-    return FOLDER.joinpath(*name.removeprefix(f"{PACKAGE}.").split(".")).with_suffix(".py")
+    return FOLDER.parents[1].joinpath(*name.removeprefix(f"{COLLECTION}.").split(".")).with_suffix(".py")
 
 
 def _is_module(name: str) -> bool:

@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 MANAGER, CONDITION, ADDRESS_CONDITION = "plainkube-node-pool", "plainkube.io/LoadBalanced", "plainkube.io/Address-"
 
 
-def move_away(task: Task, *, host_stops: bool = False) -> Result:
+def hand_over(task: Task, *, host_stops: bool = False) -> Result:
     """Let other nodes take the addresses. host_stops: fail if none of those that should take one does."""
     if task.check_mode:
         return {"changed": False}
@@ -30,7 +30,7 @@ def move_away(task: Task, *, host_stops: bool = False) -> Result:
     return {"changed": True}
 
 
-def come_back(task: Task) -> Result:
+def take_back(task: Task) -> Result:
     """Let this node hold the addresses that it can serve."""
     return {"changed": not task.check_mode and task.call(partial(shared_addresses_io.come_back))[0]}
 

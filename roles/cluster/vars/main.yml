@@ -67,6 +67,8 @@ cluster_ingress_namespace: plainkube-ingress
 __cluster_inspected: "{{ __preflight_facts.inspected | default({}) }}"
 # The optional components that this host had when preflight, or tasks/_find_components.yml, looked.
 __cluster_found: "{{ __cluster_inspected['_components'] | default(__cluster_search.components | default({})) }}"
+# The task files that their records name for the time before and after a drain.
+__cluster_drain_tasks: "{{ __cluster_found | plainkube.cluster._compute('drain_tasks') }}"
 # The same as __cluster_inspected, for roles that cannot do without it. A guess would change the configuration of a running host.
 cluster_host_facts: >-
   {{ __cluster_inspected

@@ -30,9 +30,14 @@
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
       vars: {__cluster_silence: maintenance}
 
-    - name: Move the shared addresses to other nodes
-      plainkube.cluster._step: {do: addresses.move_away, host_stops: true}
-      when: "'shared-addresses' in __cluster_found"
+    - name: Prepare the host's components for the drain
+      ansible.builtin.include_role:
+        name: "plainkube.cluster.{{ __maintain_hook.role }}"
+        tasks_from: "{{ __maintain_hook.before }}"
+        rolespec_validate: false
+      vars: {__cluster_host_stops: true}
+      loop: "{{ __cluster_drain_tasks }}"
+      loop_control: {loop_var: __maintain_hook}
 
     - name: Drain the node
       plainkube.cluster._step:
@@ -96,6 +101,10 @@
   ansible.builtin.import_role: {name: plainkube.cluster.verify, tasks_from: _back, rolespec_validate: false, public: true}
   vars: {__verify_returned: ["{{ inventory_hostname }}"]}
 
-- name: Let the node hold shared addresses again
-  plainkube.cluster._step: {do: addresses.come_back}
-  when: "'shared-addresses' in __cluster_found"
+- name: Return the host's components to service
+  ansible.builtin.include_role:
+    name: "plainkube.cluster.{{ __maintain_hook.role }}"
+    tasks_from: "{{ __maintain_hook.after }}"
+    rolespec_validate: false
+  loop: "{{ __cluster_drain_tasks }}"
+  loop_control: {loop_var: __maintain_hook}

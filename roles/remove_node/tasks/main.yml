@@ -15,7 +15,8 @@
     ask_etcd: false
   register: __remove_node_facts
   when: __remove_node_leaves
-  # The plan decides whether it may be lost.
+  # The plan decides whether it may be lost, so the summary does not list it as a host that needs attention.
+  vars: {__cluster_may_be_lost: true}
   ignore_unreachable: true
   any_errors_fatal: false
 
@@ -67,9 +68,20 @@
             preflight: __preflight_facts
           run_once: true
 
-        - name: Move the shared addresses to other nodes
-          plainkube.cluster._step: {do: addresses.move_away, host_stops: true}
-          when: __remove_node_leaves and inventory_hostname in __remove_node_holders
+        # Preflight has only seen the hosts that remain.
+        - name: Find the optional components of the host
+          plainkube.cluster._step: {do: find_components}
+          when: __remove_node_leaves
+          register: __remove_node_search
+
+        - name: Prepare the host's components for the drain
+          ansible.builtin.include_role:
+            name: "plainkube.cluster.{{ __remove_node_hook.role }}"
+            tasks_from: "{{ __remove_node_hook.before }}"
+            rolespec_validate: false
+          vars: {__cluster_host_stops: true}
+          loop: "{{ __remove_node_search.components | default({}) | plainkube.cluster._compute('drain_tasks') }}"
+          loop_control: {loop_var: __remove_node_hook}
 
         - name: Drain the node
           plainkube.cluster._step:

@@ -2,4 +2,3 @@
 # Several hosts are only removed together if all of them are lost.
 __remove_node_hosts: "{{ cluster_facts['_leaving'].names | default([]) }}"
 __remove_node_leaves: "{{ inventory_hostname in __remove_node_hosts }}"
-__remove_node_holders: "{{ cluster_facts['_leaving'].facts['_shares'] | map(attribute='holders') | combine }}"

@@ -34,9 +34,14 @@
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
       vars: {__cluster_silence: upgrade}
 
-    - name: Move the shared addresses to other nodes
-      plainkube.cluster._step: {do: addresses.move_away}
-      when: "'shared-addresses' in __cluster_found"
+    - name: Prepare the host's components for the drain
+      ansible.builtin.include_role:
+        name: "plainkube.cluster.{{ __upgrade_hook.role }}"
+        tasks_from: "{{ __upgrade_hook.before }}"
+        rolespec_validate: false
+      vars: {__cluster_host_stops: false}
+      loop: "{{ __cluster_drain_tasks }}"
+      loop_control: {loop_var: __upgrade_hook}
 
     - name: Drain the nodes
       plainkube.cluster._step:
@@ -70,9 +75,13 @@
         state: released
       run_once: true
 
-    - name: Let the node hold shared addresses again
-      plainkube.cluster._step: {do: addresses.come_back}
-      when: "'shared-addresses' in __cluster_found"
+    - name: Return the host's components to service
+      ansible.builtin.include_role:
+        name: "plainkube.cluster.{{ __upgrade_hook.role }}"
+        tasks_from: "{{ __upgrade_hook.after }}"
+        rolespec_validate: false
+      loop: "{{ __cluster_drain_tasks }}"
+      loop_control: {loop_var: __upgrade_hook}
 
     - name: End the silence
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}

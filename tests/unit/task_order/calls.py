@@ -15,6 +15,8 @@ from typing import Any, NamedTuple
 PLAIN_NAMES = {
     "drain:drained": "drain",
     "drain:released": "uncordon",
+    "addresses:hand_over": "addresses:move_away",
+    "addresses:take_back": "addresses:come_back",
     "claim:take": "claim",
     "role:verify/_back": "back",
 }

@@ -11,7 +11,16 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-REAL_ROLES = {"cluster", "upgrade", "maintain", "remove_node", "rotate_keys", "etcd_restore", "twin"}
+REAL_ROLES = {
+    "cluster",
+    "upgrade",
+    "maintain",
+    "remove_node",
+    "rotate_keys",
+    "etcd_restore",
+    "twin",
+    "shared_addresses",
+}
 # It only computes, from variables.
 REAL_ACTIONS = {"etcd_restore_step"}
 # A task with a module of Ansible, unless that only directs the run.
