@@ -146,7 +146,7 @@
   any_errors_fatal: true
   tasks:
     - name: Restart the pods that have read a CA which has expired
-      plainkube.cluster._step: {do: renewed_ca}
+      plainkube.cluster._step: {do: renewed_ca, state_dir: "{{ plainkube_state_dir }}"}
       when: (plainkube_state_dir ~ '/pki/cluster.crt.expired') | expanduser is exists
     - name: Apply the applications that come early
       ansible.builtin.include_role: {name: plainkube.cluster.kube_applications, tasks_from: main, rolespec_validate: false}

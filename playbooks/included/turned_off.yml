@@ -40,6 +40,7 @@
       plainkube.cluster._step:
         do: release_host
         keep_settings: "{{ hostvars[groups['_plainkube_first_control_plane'][0]].cluster_preflight['_record'].omits }}"
+        state_dir: "{{ plainkube_state_dir }}"
       when: inventory_hostname in __former_hosts
       any_errors_fatal: false
     - name: Remove the remaining components that were turned off

@@ -7,6 +7,7 @@ from __future__ import annotations
 from inspect import getmodule
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import call
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import ProcedureAction, Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result, function_named, specification
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
@@ -18,5 +19,5 @@ class ActionModule(ProcedureAction):
         function = function_named(str(given.pop("do", None)))
         arguments = validated(given, specification(function))
         if task.check_mode and (substitute := getattr(getmodule(function), "in_check_mode", None)):
-            function, arguments = substitute, {}
+            return dict(call(substitute, task=task, **arguments))
         return function(task, **arguments)

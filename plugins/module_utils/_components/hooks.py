@@ -28,7 +28,7 @@ def functions(key: str, hook: str) -> list[Callable[..., Any]]:
 
 
 def call(function: Callable[..., Any], **offered: Any) -> Any:
-    """Call a hook with those of the offered arguments that it has parameters for."""
+    """Call a function with those of the offered arguments that it has parameters for."""
     return function(**{name: offered[name] for name in signature(function).parameters})
 
 

@@ -19,12 +19,12 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 MANAGER, CONDITION, ADDRESS_CONDITION = "plainkube-node-pool", "plainkube.io/LoadBalanced", "plainkube.io/Address-"
 
 
-def hand_over(task: Task, *, host_stops: bool = False) -> Result:
+def hand_over(task: Task, *, host_stops: bool, accept_risks: list[str]) -> Result:
     """Let other nodes take the addresses. host_stops: fail if none of those that should take one does."""
     if task.check_mode:
         return {"changed": False}
     [left] = task.call(partial(shared_addresses_io.move_away))
-    refusals = address_refusals(task.host, left, task.variable("cluster_facts")["_shares"], task.accepted)
+    refusals = address_refusals(task.host, left, task.variable("cluster_facts")["_shares"], accept_risks)
     if host_stops and refusals:
         raise PlainkubeError(" ".join([f"The run ends before it interrupts {task.host}.", *refusals]))
     return {"changed": True}

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Literal
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
@@ -11,13 +12,20 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure i
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
-def run(task: Task, *, nodes: list[str], state: Literal["drained", "released"], reason: str = "maintenance") -> Result:
+def run(
+    task: Task,
+    *,
+    nodes: list[str],
+    state: Literal["drained", "released"],
+    reason: str = "maintenance",
+    discard: Sequence[str] = (),
+    seconds: int = 0,
+) -> Result:
     """Cordon nodes and evict their pods, or uncordon them. The dry run is in the procedure's plan."""
     if task.check_mode or not nodes:
         return {"changed": bool(nodes)}
     with task.api() as api:
         if state == "released":
             return {"changed": bool(drain_io.release(api, nodes))}
-        discard, seconds = (task.variable(f"plainkube_drain_{name}") for name in ("discard", "seconds"))
-        evicted = drain_io.empty(api, nodes, reason, discard, int(seconds), say)
+        evicted = drain_io.empty(api, nodes, reason, discard, seconds, say)
         return {"changed": api.writes > 0, "evicted": evicted}

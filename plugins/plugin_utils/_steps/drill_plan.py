@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, sparing
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
@@ -31,6 +32,12 @@ def run(
     report_dir: PathName,
     etcd: dict[str, Any],
     health: Registered,
+    cluster_name: str,
+    domain: str,
+    api_port: int,
+    has_proxy: bool,
+    discard: list[str],
+    accept_risks: list[str],
 ) -> Result:
     """Return the plan. seconds: 0 for those of the experiment. etcd: the result of etcd_info."""
     facts = task.variable("cluster_facts")
@@ -41,17 +48,30 @@ def run(
         nodes = drain_io.read_nodes(api)
         pods = drain.to_evict(api.list(RESOURCES["Pod"].path()), nodes) if draining else []
         load = Counter(pod["spec"]["nodeName"] for pod in pods)
-        cluster = _cluster(task, etcd["leader"], urls, registries, nodes, load)
+        hosts = [task.variables["hostvars"][name] for name in task.variables["ansible_play_hosts"]]
+        # Behind a proxy, nodes send no packets to a registry.
+        direct = [] if has_proxy else hosts
+        cluster = plan.Cluster(
+            facts=facts,
+            domain=domain,
+            ports={"api": api_port, "client": ports()["etcd"]["client"], "peer": ports()["etcd"]["peer"]},
+            ssh_ports=sorted({22, *(int(host.get("ansible_port") or 22) for host in hosts)}),
+            leader=etcd["leader"],
+            nodes=nodes,
+            urls=urls,
+            registries=registries or sorted({name for host in direct for name in plan.registries_of(host)}),
+            load=load,
+        )
         hit = plan.targets(experiment, cluster, target)
         refusals = plan.refusals(experiment, cluster, hit) + plan.input_refusals(experiment, cluster, seconds)
         takes_hosts = draining or experiment["action"].get("drop") == "cluster"
         outages = sparing.outages_without(hit, duties.observe(task, api, "") if takes_hosts else [])
         if draining:
-            refusals += drain_io.refusals(api, hit, task.variable("plainkube_drain_discard"), task.accepted)
-            refusals += drain_io.webhook_refusals(api, task.accepted)
+            refusals += drain_io.refusals(api, hit, discard, accept_risks)
+            refusals += drain_io.webhook_refusals(api, accept_risks)
     refusals += obstacles.unready_nodes(nodes, cluster.hosts("nodes")) + _unwritable(report_dir)
     refuse("The drill", refusals)
-    made, cluster_name = plan.make(experiment, cluster, hit, seconds), task.variable("plainkube_cluster_name")
+    made = plan.make(experiment, cluster, hit, seconds)
     if confirm != cluster_name and not task.check_mode:
         advice = how_to_confirm(cluster_name, confirm, "awx_job_id" in task.variables)
         return {"failed": True, "msg": f"This drill would {made['action']} in the cluster {cluster_name}. {advice}"}
@@ -59,25 +79,6 @@ def run(
     # The point of a drill can be to show just that, so this is no refusal.
     lines += [f"Warning: without {', '.join(hit)}, {outage}." for outage in outages]
     return {"changed": False, "plan": made, "lines": [printable(line) for line in lines]}
-
-
-def _cluster(task: Task, leader: str, urls: list[str], registries: list[str], nodes: Any, load: Any) -> plan.Cluster:
-    facts, etcd = task.variable("cluster_facts"), task.variable("cluster_ports")["etcd"]
-    hosts = [task.variables["hostvars"][name] for name in task.variables["ansible_play_hosts"]]
-    # Behind a proxy, nodes send no packets to a registry.
-    direct = [] if task.variable("plainkube_http_proxy") else hosts
-    api_port = int(task.variable("plainkube_api_port"))
-    return plan.Cluster(
-        facts=facts,
-        domain=task.variable("plainkube_cluster_domain"),
-        ports={"api": api_port, "client": etcd["client"], "peer": etcd["peer"]},
-        ssh_ports=sorted({22, *(int(host.get("ansible_port") or 22) for host in hosts)}),
-        leader=leader,
-        nodes=nodes,
-        urls=urls,
-        registries=registries or sorted({name for host in direct for name in plan.registries_of(host)}),
-        load=load,
-    )
 
 
 def _unhealthy(task: Task, facts: dict[str, Any], etcd: dict[str, Any], health: dict[str, Any]) -> list[str]:

@@ -35,5 +35,5 @@ def run(
     return {"changed": False, "passed": passed, "message": printable(f"{report['message']} {where}")}
 
 
-def in_check_mode(_task: Task) -> Result:
+def in_check_mode(task: Task) -> Result:
     return {"changed": False, "skipped": True, "msg": "The dry run of a drill ends with its plan."}

@@ -68,7 +68,7 @@ class Drill:
     def _unsteady_after(self, seconds: float) -> list[str]:
         return wait_for(lambda: verdict.unsteady(self.plan, *self._poll()), seconds, PAUSE_SECONDS)
 
-    def probe(self) -> None:
+    def probe(self, accept_risks: list[str]) -> None:
         seconds = self.plan["seconds"] + self.recovery + SPARE_SECONDS
         order = {"run": self.claim, "probes": self.plan["probes"], "seconds": seconds}
         self.task.call(partial(probes_io.start, program("probes_io"), order))
@@ -78,7 +78,7 @@ class Drill:
                 f"These probes fail from {self.plan['observer']} even without a fault: {'; '.join(failing)}. "
                 "No fault was injected. Fix that, and run the drill again."
             )
-        if "replicas" not in self.task.accepted:
+        if "replicas" not in accept_risks:
             with self.task.api() as api:
                 workloads_io.note(api, list(self.plan["faults"]))
 
@@ -90,7 +90,7 @@ class Drill:
         [note] = self.task.call(partial(fault_io.begin, program("fault_io"), order))
         self.found.update(changed=True, note=note)
 
-    def watch(self, injections: Registered) -> None:
+    def watch(self, injections: Registered, discard: list[str]) -> None:
         injected = self.task.registered(injections, may_be_skipped=True)
         if injected.keys() != self.plan["faults"].keys() or any(one["problem"] for one in injected.values()):
             return
@@ -99,7 +99,7 @@ class Drill:
         self.failing: set[str] = set()
         try:
             if "drain" in self.plan["experiment"]["action"]:
-                self._drain()
+                self._drain(discard)
             while True:
                 self._look()
                 time.sleep(PAUSE_SECONDS)
@@ -122,8 +122,8 @@ class Drill:
     def _say(self, words: str) -> None:
         Display().display(printable(f"{self.found['now'] - self.began:4.0f} s  {words}"))
 
-    def _drain(self) -> None:
-        nodes, discard = list(self.plan["faults"]), self.task.variable("plainkube_drain_discard")
+    def _drain(self, discard: list[str]) -> None:
+        nodes = list(self.plan["faults"])
         self.found["objection"] = f"the drain has not ended within {self.plan['seconds']} s"
 
         def waiting(words: str) -> None:
@@ -153,13 +153,9 @@ class Drill:
         ending = max((one.get("note", {}).get("ending", 0) for one in undone), default=0)
         return int(max(0, ending + self.recovery - time.time()) if ending else self.recovery)
 
-    def check(self, checks: list[str], rollbacks: Registered) -> None:
+    def check(self, checks: list[str], rollbacks: Registered, accept_risks: list[str]) -> None:
         self.found["problem"] = ", ".join(self._failed(checks, self._recovery_left(rollbacks)))
-        if (
-            self.task.host == self.plan["observer"]
-            and not self.found["problem"]
-            and "replicas" not in self.task.accepted
-        ):
+        if self.task.host == self.plan["observer"] and not self.found["problem"] and "replicas" not in accept_risks:
             with self.task.api() as api:
                 missing = workloads_io.missing_after(api, self._recovery_left(rollbacks), say)
                 # The report names them. The next procedure has no reason to wait for them.
@@ -171,9 +167,9 @@ class Drill:
         self.task.call(partial(probes_io.stop, self.claim))
 
 
-def probe(task: Task, *, plan: dict[str, Any], claim: str) -> Result:
+def probe(task: Task, *, plan: dict[str, Any], claim: str, accept_risks: list[str]) -> Result:
     """Start the probes. Fails unless they pass."""
-    Drill(task, plan, claim).probe()
+    Drill(task, plan, claim).probe(accept_risks)
     return {"changed": False}
 
 
@@ -182,9 +178,9 @@ def inject(task: Task, *, plan: dict[str, Any], claim: str) -> Result:
     return Drill(task, plan, claim).attempt(Drill.inject)
 
 
-def watch(task: Task, *, plan: dict[str, Any], claim: str, injections: Registered) -> Result:
+def watch(task: Task, *, plan: dict[str, Any], claim: str, injections: Registered, discard: list[str]) -> Result:
     """Watch the probes until the time is up or the drill is aborted."""
-    return Drill(task, plan, claim).attempt(Drill.watch, injections)
+    return Drill(task, plan, claim).attempt(Drill.watch, injections, discard)
 
 
 def undo(task: Task, *, plan: dict[str, Any], claim: str) -> Result:
@@ -192,9 +188,11 @@ def undo(task: Task, *, plan: dict[str, Any], claim: str) -> Result:
     return Drill(task, plan, claim).attempt(Drill.undo)
 
 
-def check(task: Task, *, plan: dict[str, Any], claim: str, checks: list[str], rollbacks: Registered) -> Result:
+def check(
+    task: Task, *, plan: dict[str, Any], claim: str, checks: list[str], rollbacks: Registered, accept_risks: list[str]
+) -> Result:
     """Wait until the host's health checks pass. The observer also waits for the pods that the fault has hit."""
-    return Drill(task, plan, claim).attempt(Drill.check, checks, rollbacks)
+    return Drill(task, plan, claim).attempt(Drill.check, checks, rollbacks, accept_risks)
 
 
 def finish(task: Task, *, plan: dict[str, Any], claim: str, rollbacks: Registered) -> Result:
@@ -202,5 +200,5 @@ def finish(task: Task, *, plan: dict[str, Any], claim: str, rollbacks: Registere
     return Drill(task, plan, claim).attempt(Drill.finish, rollbacks)
 
 
-def in_check_mode(_task: Task) -> Result:
+def in_check_mode(task: Task) -> Result:
     return {"changed": False, "skipped": True, "msg": "The dry run of a drill ends with its plan."}

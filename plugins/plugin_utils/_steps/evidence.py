@@ -57,17 +57,17 @@ CERTIFICATE_DAYS = 14
 class Evidence:
     """The sections of this run, and the inputs of the role evidence."""
 
-    def __init__(self, task: Task) -> None:
-        self.task = task
+    def __init__(self, task: Task, settings: dict[str, Any]) -> None:
+        self.task, self.settings = task, settings
         self.renderer = Renderer(self.task.templar, self.task.variables)
         self.spool = Path(C.DEFAULT_LOCAL_TMP, "evidence")
-        self.folder = Path(self.renderer.variable("evidence_folder")).expanduser().absolute()
+        self.folder = Path(self.settings["folder"]).expanduser().absolute()
         self.hosts = list(self.task.variables["ansible_play_hosts_all"])
-        self.seconds = int(self.renderer.variable("evidence_command_seconds"))
-        self.share = (int(self.renderer.variable("evidence_maximum_mib")) << 20) // (len(self.hosts) + 1)
-        self.with_applications = boolean(self.renderer.variable("evidence_application_logs"))
+        self.seconds = int(self.settings["command_seconds"])
+        self.share = (int(self.settings["maximum_mib"]) << 20) // (len(self.hosts) + 1)
+        self.with_applications = boolean(self.settings["application_logs"])
         self.known = known_secrets.in_variables(self.task.variables, self.renderer.variable)
-        self.known |= known_secrets.in_state(self.renderer.variable("plainkube_state_dir"))
+        self.known |= known_secrets.in_state(self.settings["state_dir"])
 
     def keep(self, source: str, section: Section) -> Result:
         section = archive.filtered(section, partial(redacted, known=self.known))
@@ -114,7 +114,7 @@ class Evidence:
             "checks": named_definitions(None, wanted["checks"], self.task.templar, self.task.variables),
             "unready": api["unready"],
             "application_logs": self.with_applications,
-            "hours": int(self.renderer.variable("evidence_hours")),
+            "hours": int(self.settings["hours"]),
             "seconds": self.seconds,
             "bytes": self.share,
         }
@@ -160,7 +160,7 @@ class Evidence:
             for source in (CLUSTER, *self.hosts)
         }
         shutil.rmtree(self.spool)
-        now, cluster = datetime.now(UTC), self.renderer.variable("plainkube_cluster_name")
+        now, cluster = datetime.now(UTC), self.settings["cluster_name"]
         title, root = f"Evidence of cluster {cluster}, {now:%Y-%m-%d %H:%M:%S} UTC", f"{cluster}-{now:%Y%m%dT%H%M%SZ}"
         lines, path = archive.summary(title, sections, archive.SHOWN), self.folder / f"{root}.tar.gz"
         if self.task.check_mode:
@@ -189,18 +189,18 @@ def _versions(task: Task) -> str:
     return f"controller: plainkube.cluster {own}, ansible-core {ansible}, Python {sys.version.split()[0]}"
 
 
-def of_api(task: Task) -> Result:
+def of_api(task: Task, *, settings: dict[str, Any]) -> Result:
     """Collect the evidence in the API. It runs first, and once."""
-    evidence = Evidence(task)
+    evidence = Evidence(task, settings)
     return evidence.keep(CLUSTER, evidence.of_api())
 
 
-def of_host(task: Task) -> Result:
+def of_host(task: Task, *, settings: dict[str, Any]) -> Result:
     """Collect the evidence on the task's host."""
-    evidence = Evidence(task)
+    evidence = Evidence(task, settings)
     return evidence.keep(task.host, evidence.of_host())
 
 
-def pack(task: Task, *, registered: Registered) -> Result:
+def pack(task: Task, *, settings: dict[str, Any], registered: Registered) -> Result:
     """Write the archive, and return its summary. registered: the results of of_host()."""
-    return Evidence(task).pack(registered)
+    return Evidence(task, settings).pack(registered)

@@ -18,12 +18,19 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import rendered
 
 
-def run(task: Task, *, controller: str, instances: list[dict[str, Any]], replaces: str) -> Result:
+def run(
+    task: Task,
+    *,
+    controller: str,
+    instances: list[dict[str, Any]],
+    replaces: str,
+    namespace: str,
+    accept_risks: list[str],
+) -> Result:
     """Change nothing. replaces: the set of the other controller, if this one takes its place."""
     with connect(task.variable("cluster_admin_kubeconfig"), task.check_mode, task.login()) as api:
         if api is None:
             return {"changed": False}
-        namespace = task.variable("cluster_ingress_namespace")
         live = {one["metadata"]["name"]: one for one in api.list(RESOURCES["DaemonSet"].path(namespace))}
         found = sparing.of_ingress(instances, api.list(RESOURCES["Pod"].path(namespace)))
         former = [found[name] for name, one in live.items() if name in found and objects.is_part_of(one, replaces)]
@@ -31,7 +38,7 @@ def run(task: Task, *, controller: str, instances: list[dict[str, Any]], replace
         for instance in instances:
             name = instance["name"]
             working = found[name].working if name in live else {host for one in former for host in one.working}
-            lines = sparing.rollout_refusals(instance["host_names"], working, nodes, task.accepted)
+            lines = sparing.rollout_refusals(instance["host_names"], working, nodes, accept_risks)
             if lines and (name not in live or _replaces_pods(task, api, controller, live[name])):
                 refusals += [f"The run ends before it replaces the pods of the ingress controller {name}.", *lines]
     if refusals:

@@ -44,33 +44,45 @@ def before(
     *,
     hosts: list[str],
     preflight: Registered,
+    accept_risks: list[str],
+    drain_seconds: int,
     edges: Sequence[dict[str, Any]] = (),
     only: Sequence[str] = (),
     for_good: bool = False,
+    discard: Sequence[str] = (),
 ) -> Result:
     """Fail unless the cluster can do without these hosts now, and note what must come back afterwards.
 
     only: the kinds of duty that the procedure interrupts, if not all. for_good: the hosts are being removed.
+    discard: the namespaces whose workloads need not come back after that.
     """
     if task.check_mode or not hosts:
         return {"changed": False}
     with task.api() as api:
         # The pods of these hosts may be waiting for the end of a drain that a killed run has begun.
         if not set(workloads_io.noted(api)[0]) <= set(hosts):
-            _await_workloads(task, api)
+            _await_workloads(api, accept_risks, drain_seconds)
         observed = duties.observe(task, api, preflight, edges, going=hosts)
         found = [one for one in observed if one.kind in (only or sparing.OUTAGES)]
-        if refusals := sparing.refusals(hosts, found, task.accepted, for_good):
+        if refusals := sparing.refusals(hosts, found, accept_risks, for_good):
             raise PlainkubeError(" ".join([f"The run ends before it interrupts {', '.join(hosts)}.", *refusals]))
-        if "replicas" in task.accepted:
+        if "replicas" in accept_risks:
             workloads_io.forget(api)
         else:
-            ignored = [*OWN_NAMESPACES, *task.variable("plainkube_drain_discard")] if for_good else []
+            ignored = [*OWN_NAMESPACES, *discard] if for_good else []
             workloads_io.note(api, hosts, ignored)
     return {"changed": False}
 
 
-def after(task: Task, *, nodes: Sequence[str] = (), image: str = "", deadline: int = 120) -> Result:
+def after(
+    task: Task,
+    *,
+    accept_risks: list[str],
+    drain_seconds: int,
+    nodes: Sequence[str] = (),
+    image: str = "",
+    deadline: int = 120,
+) -> Result:
     """Wait until a new pod starts on each of these nodes, and until the interrupted workloads have their ready pods.
 
     image: that of the new pods, empty to start none.
@@ -81,12 +93,12 @@ def after(task: Task, *, nodes: Sequence[str] = (), image: str = "", deadline: i
         # First, because pods keep their status from before a reboot until the kubelet has looked at them.
         tried = [node for name, node in drain_io.read_nodes(api).items() if name in nodes and image]
         workloads_io.try_pods(api, tried, image, deadline)
-        _await_workloads(task, api)
+        _await_workloads(api, accept_risks, drain_seconds)
     return {"changed": False}
 
 
-def _await_workloads(task: Task, api: Api) -> None:
-    if "replicas" in task.accepted:
+def _await_workloads(api: Api, accept_risks: list[str], seconds: int) -> None:
+    if "replicas" in accept_risks:
         workloads_io.forget(api)
     else:
-        workloads_io.await_noted(api, int(task.variable("plainkube_drain_seconds")), say)
+        workloads_io.await_noted(api, seconds, say)

@@ -55,9 +55,9 @@ def census(task: Task, *, connection: dict[str, Any]) -> Result:
     return {"changed": False, "counts": counts}
 
 
-def proof(task: Task, *, deadline: int = 180) -> Result:
+def proof(task: Task, *, state_dir: str, deadline: int = 180) -> Result:
     """Wait until the host is in the stage. Return the UIDs of pods that have not been given its files."""
-    folder = StateFolder(task.variable("plainkube_state_dir"))
+    folder = StateFolder(state_dir)
     rotation = present(folder.generations.rotation)
     listening = _ports(task)
     places = {name: place for name, (_kind, *place) in listening.items()}

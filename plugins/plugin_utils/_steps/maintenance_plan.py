@@ -29,6 +29,8 @@ def run(
     edges: list[dict[str, Any]],
     preflight: Registered,
     updates: Registered,
+    discard: list[str],
+    accept_risks: list[str],
 ) -> Result:
     """Return the plan. In check mode, it has no host to maintain. etcd: the result of etcd_info."""
     facts = task.variable("cluster_facts")
@@ -50,12 +52,12 @@ def run(
         order = maintenance.order(hosts, facts["needed_hosts"], etcd["leader"])
         drained = drain.drainable(order, nodes)
         shared = [sparing.of_etcd(etcd["members"]), *duties.observe(task, api, preflight, edges)]
-        refusals = drain_io.refusals(api, drained, task.variable("plainkube_drain_discard"), task.accepted)
-        refusals += drain_io.webhook_refusals(api, task.accepted) if drained else []
+        refusals = drain_io.refusals(api, drained, discard, accept_risks)
+        refusals += drain_io.webhook_refusals(api, accept_risks) if drained else []
         refusals += [KURED] if any(map(maintenance.is_kured, api.list(RESOURCES["DaemonSet"].path()))) else []
     # These come first in the order, and work again when the others have their turn.
     expected = sparing.with_help(shared, [name for name in order if hosts[name].unsettled])
-    refusals += [line for name in order for line in sparing.refusals([name], expected, task.accepted)]
+    refusals += [line for name in order for line in sparing.refusals([name], expected, accept_risks)]
     refusals += obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"]))
     refusals += obstacles.unready_nodes(nodes, found.keys() & nodes.keys() - marked)
     refuse("The maintenance", refusals if order else [])

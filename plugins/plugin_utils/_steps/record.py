@@ -58,37 +58,36 @@ def keep_settings(task: Task) -> Result:
     return {"changed": not task.check_mode and task.call(partial(record_io.keep_settings))[0]}
 
 
-def check_founding(task: Task, *, facts: Registered, left_out: list[dict[str, Any]]) -> Result:
+def check_founding(task: Task, *, facts: Registered, left_out: list[dict[str, Any]], api_port: int) -> Result:
     """Refuse to found an empty cluster with keys that another one still uses."""
     run = _run(task, facts, left_out)
     if not run.folder.exists(authority_certificate("cluster")):
         return {"changed": False}
     keys = state_copy.keys_in(run.folder, run.wanted.default_keys, run.inventory)
-    answers = partial(state_copy.answering, run.folder, int(task.variable("plainkube_api_port")))
+    answers = partial(state_copy.answering, run.folder, api_port)
     faults, warnings = founding.judge(run.wanted, run.seen, keys, answers)
     if faults:
         raise Faults("This run must not found a new cluster; nothing was changed.", faults)
     return {"changed": False, "warnings": warnings}
 
 
-def _write_copy(task: Task, record: Record) -> None:
+def _write_copy(task: Task, record: Record, state_dir: str) -> None:
     if not task.check_mode:
-        folder = StateFolder(task.variable("plainkube_state_dir"))
-        state_copy.write(folder, record, task.variable("ansible_inventory_sources"))
+        state_copy.write(StateFolder(state_dir), record, task.variable("ansible_inventory_sources"))
 
 
-def note_founding(task: Task, *, text: str) -> Result:
+def note_founding(task: Task, *, state_dir: str, text: str) -> Result:
     """Note which hosts get the keys of the state directory, before the first one does."""
-    _write_copy(task, replace(parse(text, "The record"), number=0))
+    _write_copy(task, replace(parse(text, "The record"), number=0), state_dir)
     return {"changed": False}
 
 
-def write(task: Task, *, text: str, outdated: bool) -> Result:
+def write(task: Task, *, state_dir: str, text: str, outdated: bool) -> Result:
     """Give the record to the host to which this task is delegated, and to the state directory."""
     if outdated and not task.check_mode:
         task.call(partial(record_io.write, text))
     # Not a change: jobs of AWX always start without the copy.
-    _write_copy(task, parse(text, "The record"))
+    _write_copy(task, parse(text, "The record"), state_dir)
     return {"changed": outdated}
 
 

@@ -41,7 +41,7 @@ def doubt(folder: StateFolder, host: Host, components: Collection[str]) -> str:
     return ""
 
 
-def run(task: Task, *, keep_settings: bool = False) -> Result:
+def run(task: Task, *, state_dir: str, keep_settings: bool = False) -> Result:
     """Reset the host, which preflight has not seen, or warn why it stays as it is.
 
     keep_settings: keep a copy of them, because only a missing variable has turned the monitoring off.
@@ -50,8 +50,7 @@ def run(task: Task, *, keep_settings: bool = False) -> Result:
     found, identity = task.call(partial(find, searched), partial(of_this_host, authority_files()))
     if not found:
         return {"changed": False, "removed": []}
-    folder = StateFolder(task.variable("plainkube_state_dir"))
-    if reason := doubt(folder, read_host(name, identity), found):
+    if reason := doubt(StateFolder(state_dir), read_host(name, identity), found):
         warning = f"Monitoring is turned off, but nothing was removed from {name}. {reason} See docs/options.md."
         return {"changed": False, "removed": [], "warnings": [warning]}
     task.claimed_call(*([partial(record_io.keep_settings)] if keep_settings and not task.check_mode else []))

@@ -34,9 +34,13 @@ def run(
     edges: list[dict[str, Any]],
     preflight: Registered,
     identity: Registered,
+    cluster_name: str,
+    state_dir: str,
+    discard: list[str],
+    accept_risks: list[str],
 ) -> Result:
     """Return the plan. lost: the hosts are off for good. etcd, identity: the results of etcd_info and reset_facts."""
-    facts, cluster = task.variable("cluster_facts"), task.variable("plainkube_cluster_name")
+    facts, cluster = task.variable("cluster_facts"), cluster_name
     names = facts["_leaving"]["names"]
     left_out = sorted({*names, *facts["needed_hosts"]} - set(task.variables["ansible_play_hosts"]))
     refuse("The removal", [f"This run leaves out {', '.join(left_out)}. Run it without --limit."] if left_out else [])
@@ -47,9 +51,9 @@ def run(
         nodes = drain_io.read_nodes(api)
         hosts = [_leaving(name, facts["_leaving"], "facts" in found[name], lost, nodes, members) for name in names]
         living = [host.name for host in hosts if host.answers]
-        refusals = removal.refusals(hosts, members) + _pod_refusals(task, api, names, living)
-        refusals += sparing.refusals(living, duties.observe(task, api, preflight, edges), task.accepted, for_good=True)
-    folder = StateFolder(task.variable("plainkube_state_dir"))
+        refusals = removal.refusals(hosts, members) + _pod_refusals(api, names, living, discard, accept_risks)
+        refusals += sparing.refusals(living, duties.observe(task, api, preflight, edges), accept_risks, for_good=True)
+    folder = StateFolder(state_dir)
     refusals += identity_faults(folder, cluster, [doomed(name, found[name]["facts"]) for name in living], advise=False)
     refuse("The removal", refusals)
     stages = [stage for stage in removal.STAGES if any(stage in removal.stages(host) for host in hosts)]
@@ -79,9 +83,10 @@ def _leaving(
     return removal.Leaving(name, answers, lost, name in nodes, is_ready, member, is_edge)
 
 
-def _pod_refusals(task: Task, api: Api, names: list[str], living: list[str]) -> list[str]:
+def _pod_refusals(
+    api: Api, names: list[str], living: list[str], discard: list[str], accept_risks: list[str]
+) -> list[str]:
     """Return the data that would be lost, and what would block the drain."""
-    discard = task.variable("plainkube_drain_discard")
     pods, volumes = (list(api.list(RESOURCES[kind].path())) for kind in ("Pod", "PersistentVolume"))
     stranded = drain.stranded_volumes(volumes, names, drain_io.read_nodes(api), discard, pods)
-    return stranded + drain_io.refusals(api, living, discard, task.accepted)
+    return stranded + drain_io.refusals(api, living, discard, accept_risks)

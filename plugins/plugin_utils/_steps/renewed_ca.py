@@ -24,9 +24,9 @@ def in_check_mode(task: Task) -> Result:
     return {"changed": False}
 
 
-def run(task: Task) -> Result:
+def run(task: Task, *, state_dir: str) -> Result:
     """Begin a rolling restart of each workload that is older than the renewal, once. Name the pods of others."""
-    folder = StateFolder(task.variable("plainkube_state_dir"))
+    folder = StateFolder(state_dir)
     renewed = expired.renewed_at(folder, "cluster")
     if renewed is None:
         return {"changed": False}

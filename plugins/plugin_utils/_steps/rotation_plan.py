@@ -54,16 +54,18 @@ def run(
     minimum_age_hours: float,
     preflight: Registered,
     secrets: Registered,
+    cluster_name: str,
+    state_dir: str,
 ) -> Result:
     """Return the plan. In check mode, it has no stage to run. secrets: the results of key_facts.secrets()."""
-    folder = StateFolder(task.variable("plainkube_state_dir"))
+    folder = StateFolder(state_dir)
     rotation, recovers = folder.generations.rotation, lost and lost_keys.is_lost(folder)
     kinds = [*rotation.new] if rotation else [kind for kind in KEYS if kind in (only or KEYS)]
     idle = "" if rotation or recovers else _nothing_to_do(folder, kinds, roll_back, lost, minimum_age_hours)
     stages = [] if idle else stages_left(rotation, stop_after, roll_back)
     refusals = [
         *request_refusals(folder, only, stop_after, roll_back, lost),
-        *(_refusals(task, confirm, folder, recovers, preflight, secrets) if stages else ()),
+        *(_refusals(task, cluster_name, confirm, folder, recovers, preflight, secrets) if stages else ()),
     ]
     refuse("The rotation", refusals)
     refuse_to_lose(folder, passphrases_of(task.variables, task.templar)[0], task.variables)
@@ -101,9 +103,14 @@ def _nothing_to_do(folder: StateFolder, kinds: list[str], roll_back: bool, lost:
 
 
 def _refusals(
-    task: Task, confirm: str, folder: StateFolder, recovers: bool, preflight: Registered, secrets: Registered
+    task: Task,
+    cluster: str,
+    confirm: str,
+    folder: StateFolder,
+    recovers: bool,
+    preflight: Registered,
+    secrets: Registered,
 ) -> Iterator[str]:
-    cluster = task.variable("plainkube_cluster_name")
     if confirm != cluster and not task.check_mode:
         yield f"It replaces keys of the cluster {cluster}. To confirm that, add -e confirm={cluster}."
     if over := [name for name in AUTHORITIES if expired.invalid_keys(folder, name, datetime.now(timezone.utc))]:

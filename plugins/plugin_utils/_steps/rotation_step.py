@@ -50,13 +50,9 @@ def now() -> datetime:
     return datetime.now(timezone.utc)
 
 
-def in_check_mode(task: Task) -> Result:
+def in_check_mode(task: Task, *, state_dir: str) -> Result:
     """Take no step. The plan has the dry run."""
-    return _result(_folder(task), False)
-
-
-def _folder(task: Task) -> StateFolder:
-    return StateFolder(task.variable("plainkube_state_dir"))
+    return _result(StateFolder(state_dir), False)
 
 
 def _result(folder: StateFolder, changed: bool, warnings: Sequence[str] = ()) -> Result:
@@ -83,10 +79,16 @@ def _save(folder: StateFolder, generations: Generations) -> bool:
 
 
 def begin(
-    task: Task, *, kinds: list[str], authorities: list[dict[str, Any]], preflight: Registered, secrets: Registered
+    task: Task,
+    *,
+    state_dir: str,
+    kinds: list[str],
+    authorities: list[dict[str, Any]],
+    preflight: Registered,
+    secrets: Registered,
 ) -> Result:
     """Create the new keys. After a loss, the old ones come from what the hosts have registered."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     before = folder.generations
     if before.rotation:
         raise RotationError("Another run has begun a rotation. Wait until it has ended.")
@@ -104,10 +106,17 @@ def begin(
 
 
 def gate(
-    task: Task, *, stage: str, proofs: Registered, accept: bool = False, settle: int = 0, deadline: int = DEADLINE
+    task: Task,
+    *,
+    state_dir: str,
+    stage: str,
+    proofs: Registered,
+    accept: bool = False,
+    settle: int = 0,
+    deadline: int = DEADLINE,
 ) -> Result:
     """Name what may depend on the generation that the next stage leaves, and give the others time to follow."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     rotation = _rotation(task, folder)
     if stage in (rotation.stage, rotation.since):
         return _result(folder, False)
@@ -163,9 +172,9 @@ def _others(folder: StateFolder, counts: dict[str, int]) -> dict[str, int]:
     return {name: count for name, count in counts.items() if name != folder.key(ENCRYPTION).name}
 
 
-def rewrite(task: Task, *, counts: dict[str, int]) -> Result:
+def rewrite(task: Task, *, state_dir: str, counts: dict[str, int]) -> Result:
     """Encrypt all Secrets again. counts: their number in etcd, by the name of their key."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     # etcd may have them under another prefix than the usual one, so a count of none proves nothing.
     if counts and not _others(folder, counts):
         return _result(folder, False)
@@ -174,9 +183,9 @@ def rewrite(task: Task, *, counts: dict[str, int]) -> Result:
     return _result(folder, bool(_others(folder, counts)))
 
 
-def enter(task: Task, *, stage: str, counts: dict[str, int]) -> Result:
+def enter(task: Task, *, state_dir: str, stage: str, counts: dict[str, int]) -> Result:
     """Move to a stage, unless it drops a key that Secrets still have."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     rotation = _rotation(task, folder)
     if ENCRYPTION in rotation.new and stage not in (*BOTH, rotation.stage) and (others := _others(folder, counts)):
         listed = ", ".join(f"{count} under {name}" for name, count in others.items())
@@ -184,24 +193,24 @@ def enter(task: Task, *, stage: str, counts: dict[str, int]) -> Result:
     return _result(folder, _save(folder, folder.generations.entered(stage)))
 
 
-def published(task: Task, *, deadline: int = DEADLINE) -> Result:
+def published(task: Task, *, state_dir: str, deadline: int = DEADLINE) -> Result:
     """Wait until the API hands the keys of the stage to pods."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     with task.api() as api:
         rotation_api.prove(api, folder, deadline)
         return _result(folder, api.writes > 0)
 
 
-def proven(task: Task, *, number: int) -> Result:
+def proven(task: Task, *, state_dir: str, number: int) -> Result:
     """Note that all hosts are in the stage."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     _rotation(task, folder)
     return _result(folder, _save(folder, folder.generations.proven(number, moment(now()))))
 
 
-def end(task: Task, *, number: int) -> Result:
+def end(task: Task, *, state_dir: str, number: int) -> Result:
     """Delete the keys that are no longer trusted."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     _rotation(task, folder)
     _save(folder, folder.generations.proven(number, moment(now())))
     with folder.lock():
@@ -209,17 +218,17 @@ def end(task: Task, *, number: int) -> Result:
     return _result(folder, True)
 
 
-def needed(task: Task, *, counts: dict[str, int]) -> Result:
+def needed(task: Task, *, state_dir: str, counts: dict[str, int]) -> Result:
     """Let API servers have exactly those former encryption keys that Secrets in etcd have."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     in_use, known = {key.name for key in folder.keys(ENCRYPTION)}, folder.encryption_keys(trusted=False)
     names = sorted(name for name in counts if name in known and name not in in_use)
     return _result(folder, _save(folder, replace(folder.generations, needed=names)))
 
 
-def tidy(task: Task, *, deadline: int = DEADLINE) -> Result:
+def tidy(task: Task, *, state_dir: str, deadline: int = DEADLINE) -> Result:
     """Kubelets start restored pods before the controllers have replaced the restored CA in the ConfigMaps."""
-    folder = _folder(task)
+    folder = StateFolder(state_dir)
     warnings = []
     with task.api() as api:
         if rotation_api.knows_former_ca(api, folder):

@@ -20,10 +20,10 @@ WORK_SECONDS = 1800
 ECHO_SECONDS = 240
 
 
-def run(task: Task, *, hosts: list[str], reason: str) -> Result:
+def run(task: Task, *, hosts: list[str], reason: str, cluster_name: str, drain_seconds: int) -> Result:
     """Begin the silence, or end it if there is no reason. A procedure also goes on without its monitoring."""
-    url, cluster = f"http://{LOOPBACK}:{ports()['alertmanager']['http']}", str(task.variable("plainkube_cluster_name"))
-    seconds = int(task.variable("plainkube_drain_seconds")) + WORK_SECONDS if reason else ECHO_SECONDS
+    url, cluster = f"http://{LOOPBACK}:{ports()['alertmanager']['http']}", cluster_name
+    seconds = drain_seconds + WORK_SECONDS if reason else ECHO_SECONDS
     try:
         if not task.check_mode:
             task.call(*(partial(silence, url, {"cluster": cluster, "node": host}, seconds, reason) for host in hosts))

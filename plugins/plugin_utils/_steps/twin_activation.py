@@ -16,24 +16,23 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, procedures, record
 
 
-def run(task: Task, *, confirm: str, accept_incomplete: bool, deadline: int) -> Result:
+def run(task: Task, *, cluster_name: str, confirm: str, accept_incomplete: bool, deadline: int) -> Result:
     """Activate the twin. It only uses the twin's API, so the other cluster and its backups may be gone."""
-    name = task.variable("plainkube_cluster_name")
     with task.api() as api:
         known = record.read(api)
-        refuse("The activation", list(plan.activation_refusals(name, known, accept_incomplete)))
+        refuse("The activation", list(plan.activation_refusals(cluster_name, known, accept_incomplete)))
         things = procedures.waiting(api)
         kinds = Counter(thing["kind"] for thing in things)
         held = ", ".join(number_of(count, kind) for kind, count in kinds.items()) or "nothing"
         nodes = number_of(sum(map(is_ready, api.list(RESOURCES["Node"].path()))), "ready node")
-        outlook = f"{name} would start {held} on {nodes}, from {known.words}. Volumes start empty."
+        outlook = f"{cluster_name} would start {held} on {nodes}, from {known.words}. Volumes start empty."
         if task.check_mode:
             return {"changed": bool(kinds) or known.state != record.ACTIVE, "report": [outlook]}
-        if confirm != name:
-            advice = how_to_confirm(name, confirm, "awx_job_id" in task.variables)
+        if confirm != cluster_name:
+            advice = how_to_confirm(cluster_name, confirm, "awx_job_id" in task.variables)
             raise Faults(f"{outlook} Make sure that {known.of} is switched off.", [advice])
         writer, unready = procedures.activate(api, known, things, deadline)
     if faults := [*writer.problems, *unready]:
-        raise Faults(f"{name} is active, but not everything runs. Correct this, and run this again.", faults)
-    report = f"{name} is active, and its workloads are ready. They are from {known.words}."
+        raise Faults(f"{cluster_name} is active, but not everything runs. Correct this, and run this again.", faults)
+    report = f"{cluster_name} is active, and its workloads are ready. They are from {known.words}."
     return {"changed": bool(writer.changes), "report": [report]}

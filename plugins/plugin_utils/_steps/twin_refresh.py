@@ -49,6 +49,7 @@ def run(
     task: Task,
     *,
     step: Literal["check", "copy"],
+    cluster_name: str,
     of: str,
     repository: str,
     snapshot: str,
@@ -69,10 +70,9 @@ def run(
         "service_cidrs": service_cidrs,
     }
     given |= validated({name: task.variable(held) for name, held in SECRETS.items()}, SECRET_TYPES)
-    name = task.variable("plainkube_cluster_name")
     with task.api() as api:
         known, pods = record.read(api), list(api.list_metadata(RESOURCES["Pod"].path()))
-        refuse("The refresh", list(plan.cluster_refusals(name, known, pods, running_namespaces)))
+        refuse("The refresh", list(plan.cluster_refusals(cluster_name, known, pods, running_namespaces)))
         keys = given.pop("keys") or _keys_of(of, state_dir)
         if step == "check":
             return {"changed": False}
@@ -83,7 +83,7 @@ def run(
         if age > OLD_SECONDS:
             result["warnings"] = [f"The backup is {duration(age)} old. Does {origin.of} still store backups there?"]
         if task.check_mode:
-            return {**result, "report": [f"{name} would become a copy of {origin.words}."]}
+            return {**result, "report": [f"{cluster_name} would become a copy of {origin.words}."]}
         source = source_io.unpacked(_silent_call(task, partial(source_io.read, given, backup, keys)))
         new = Record(record.HELD, origin.of, plan.uid_among(source["things"]), origin.backup, origin.time)
         return {**result, **_copy(api, source, known, new, snapshot, exclude, running_namespaces)}

@@ -48,12 +48,16 @@ INPUTS = {
 NEEDED_MIB = {"control_plane": 1024, "node": 512}
 
 
-def run(task: Task, *, version: str, snapshots: str, preflight: Registered, release_variable: str) -> Result:
+def run(
+    task: Task, *, version: str, snapshots: str, preflight: Registered, release_variable: str, api_endpoint: str
+) -> Result:
     """Return the host's state, and why it cannot run the version, if one is given.
 
     release_variable: the variable that tells the roles' templates which release to render.
     """
-    return Candidate(task, version, task.variables[preflight]["facts"], release_variable).inspect(snapshots)
+    return Candidate(task, version, task.variables[preflight]["facts"], release_variable).inspect(
+        snapshots, api_endpoint
+    )
 
 
 class Candidate:
@@ -65,7 +69,7 @@ class Candidate:
         self._settings = artifact_supply.settings(self.task.action, {}, self.task.variables)
         self._catalogue = artifact_supply.catalogue_for(self._settings)
 
-    def inspect(self, snapshots: str) -> Result:
+    def inspect(self, snapshots: str, api_endpoint: str) -> Result:
         calls: dict[str, partial[Any]] = {
             "free_mib": partial(host_io.free_mib, ROOT),
             "free_for_snapshots_mib": partial(host_io.free_mib, snapshots),
@@ -73,7 +77,7 @@ class Candidate:
         }
         if self._release.control_plane:
             calls["replaced"] = partial(host_io.replaced_version, "kube-apiserver")
-            calls["api"] = partial(host_io.api_server, self.task.variable("cluster_local_api_endpoint"))
+            calls["api"] = partial(host_io.api_server, api_endpoint)
         found = dict(zip(calls, self.task.call(*calls.values()), strict=True))
         try:
             refusals = self._refusals(found["free_mib"]) if self._release.node and self._version else []

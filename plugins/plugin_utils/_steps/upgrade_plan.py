@@ -4,12 +4,11 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated, Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
     drain,
@@ -42,17 +41,33 @@ def run(
     etcd: dict[str, Any],
     preflight: Registered,
     upgrade_facts: Registered,
+    running: dict[str, str],
+    has_kube_proxy: bool,
+    discard: list[str],
+    accept_risks: list[str],
 ) -> Result:
     """Return the plan. version: if empty, that of a paused upgrade. etcd: the result of etcd_info."""
-    planner = Planner(task, upgrade.Request(version, stop_after, roll_back), preflight, upgrade_facts)
+    settings = Settings(running, has_kube_proxy, discard, accept_risks)
+    planner = Planner(task, upgrade.Request(version, stop_after, roll_back), preflight, upgrade_facts, settings)
     return planner.checked_plan(etcd, batch_size, ignore_removed_apis)
+
+
+class Settings(NamedTuple):
+    """What the plan needs of the cluster's variables. running: the version of each component."""
+
+    running: dict[str, str]
+    has_kube_proxy: bool
+    discard: list[str]
+    accept_risks: list[str]
 
 
 class Planner:
     """A request, and what is known about all hosts."""
 
-    def __init__(self, task: Task, request: upgrade.Request, preflight: Registered, upgrade_facts: Registered) -> None:
-        self.task, self._request, self._preflight = task, request, preflight
+    def __init__(
+        self, task: Task, request: upgrade.Request, preflight: Registered, upgrade_facts: Registered, settings: Settings
+    ) -> None:
+        self.task, self._request, self._preflight, self._settings = task, request, preflight, settings
         self._facts = {host: result["facts"] for host, result in task.registered(preflight).items()}
         self._found = task.registered(upgrade_facts)
         self._cluster = self.task.variable("cluster_facts")
@@ -80,7 +95,7 @@ class Planner:
             refuse("The upgrade", [*refusals, str(error)])
         # These come first in the order, and work again when the others have their turn.
         shared = sparing.with_help(shared, [name for name in moving if name in nodes and drain.is_marked(nodes[name])])
-        refusals += [line for name in moving for line in sparing.refusals([name], shared, self.task.accepted)]
+        refusals += [line for name in moving for line in sparing.refusals([name], shared, self._settings.accept_risks)]
         refuse("The upgrade", refusals)
         canary = plan.stages["canary"].hosts if "canary" in plan.stages else []
         others = sparing.batch_sizes(
@@ -101,7 +116,7 @@ class Planner:
     def _is_unsettled(self, name: str, nodes: dict[str, Any]) -> bool:
         facts, node = self._facts[name], nodes.get(name)
         versions = {facts["kubernetes_version"], *([_kubelet(node)] if node else [])}
-        if is_true(self.task.variable("plainkube_kube_proxy")):
+        if self._settings.has_kube_proxy:
             versions.add(facts["kube_proxy_version"])
         return len(versions) > 1 or bool(node and drain.is_marked(node))
 
@@ -111,7 +126,7 @@ class Planner:
 
     def _host_refusals(self, plan: upgrade.Plan, info: dict[str, Any], ignore_removed_apis: bool) -> list[str]:
         etcd = [host["name"] for host in self._cluster["topology"]["etcd"]]
-        running, allowed = self.task.variable("cluster_versions"), self._catalogue["compatibility"]
+        running, allowed = self._settings.running, self._catalogue["compatibility"]
         found = [refusal for result in self._found.values() for refusal in result["refusals"]]
         found += obstacles.unhealthy_etcd(info, len(etcd))
         found += upgrade.component_refusals(running, allowed[minor(running["kubernetes"])], allowed[minor(plan.target)])
@@ -142,8 +157,8 @@ class Planner:
         return [
             *upgrade.skew_refusals(plan.target, {name: _kubelet(node) for name, node in nodes.items()}),
             *obstacles.unready_nodes(nodes, settled),
-            *drain_io.webhook_refusals(api, self.task.accepted),
-            *drain_io.refusals(api, drained, self.task.variable("plainkube_drain_discard"), self.task.accepted),
+            *drain_io.webhook_refusals(api, self._settings.accept_risks),
+            *drain_io.refusals(api, drained, self._settings.discard, self._settings.accept_risks),
         ]
 
     def _result(

@@ -6,4 +6,5 @@
     authorities: "{{ __authorities_wanted + [__authorities_wanted_signer | combine({'name': 'signer'})] }}"
     preflight: __preflight_facts
     secrets: __rotate_keys_secrets
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true

@@ -7,6 +7,7 @@
     do: record.check_founding
     facts: __preflight_facts
     left_out: "{{ __preflight_left_out.results | default([]) }}"
+    api_port: "{{ plainkube_api_port }}"
   run_once: true
   when: __authorities_founding
 
@@ -38,6 +39,9 @@
   run_once: true
 
 - name: Note in the state directory which hosts get its keys
-  plainkube.cluster._step: {do: record.note_founding, text: "{{ cluster_preflight['_record'].text }}"}
+  plainkube.cluster._step:
+    do: record.note_founding
+    text: "{{ cluster_preflight['_record'].text }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
   when: __authorities_founding

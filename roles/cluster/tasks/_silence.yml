@@ -5,6 +5,8 @@
     do: silence
     hosts: "{{ __cluster_silenced | default([inventory_hostname]) }}"
     reason: "{{ __cluster_silence }}"
+    cluster_name: "{{ plainkube_cluster_name }}"
+    drain_seconds: "{{ plainkube_drain_seconds }}"
   delegate_to: "{{ __cluster_watcher }}"
   loop: "{{ cluster_facts.topology.monitoring | map(attribute='name') | list }}"
   loop_control: {loop_var: __cluster_watcher}

@@ -11,7 +11,7 @@
   any_errors_fatal: true
   block:
     - name: Start the probes, and wait for the steady state
-      plainkube.cluster._step: {do: drill_step.probe}
+      plainkube.cluster._step: {do: drill_step.probe, accept_risks: "{{ plainkube_accept_risks }}"}
       when: inventory_hostname == __drill_planned.plan.observer
 
     - name: Start the timer, then inject the fault
@@ -20,7 +20,10 @@
       register: __drill_injected
 
     - name: Watch the probes
-      plainkube.cluster._step: {do: drill_step.watch, injections: __drill_injected}
+      plainkube.cluster._step:
+        do: drill_step.watch
+        injections: __drill_injected
+        discard: "{{ plainkube_drain_discard }}"
       when: inventory_hostname == __drill_planned.plan.observer
       register: __drill_watched
 
@@ -34,6 +37,7 @@
         do: drill_step.check
         checks: "{{ query('plainkube.cluster.components', 'verify') }}"
         rollbacks: __drill_undone
+        accept_risks: "{{ plainkube_accept_risks }}"
       register: __drill_checked
 
     - name: Wait for the steady state, and stop the probes

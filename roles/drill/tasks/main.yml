@@ -37,6 +37,12 @@
     report_dir: "{{ drill_report_dir }}"
     etcd: "{{ __drill_etcd }}"
     health: __drill_health
+    cluster_name: "{{ plainkube_cluster_name }}"
+    domain: "{{ plainkube_cluster_domain }}"
+    api_port: "{{ plainkube_api_port }}"
+    has_proxy: "{{ plainkube_http_proxy is truthy }}"
+    discard: "{{ plainkube_drain_discard }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
   run_once: true
   register: __drill_planned
 

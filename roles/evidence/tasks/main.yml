@@ -5,12 +5,21 @@
 - name: Collect the evidence in the API
   plainkube.cluster._step:
     do: evidence.of_api
+    settings: &settings
+      folder: "{{ evidence_folder }}"
+      hours: "{{ evidence_hours }}"
+      application_logs: "{{ evidence_application_logs }}"
+      command_seconds: "{{ evidence_command_seconds }}"
+      maximum_mib: "{{ evidence_maximum_mib }}"
+      cluster_name: "{{ plainkube_cluster_name }}"
+      state_dir: "{{ plainkube_state_dir }}"
   run_once: true
 
 # A host that fails here or does not answer becomes a finding.
 - name: Collect the evidence on the host
   plainkube.cluster._step:
     do: evidence.of_host
+    settings: *settings
   register: __evidence_host
   ignore_errors: true
   ignore_unreachable: true
@@ -20,6 +29,7 @@
 - name: Write the archive
   plainkube.cluster._step:
     do: evidence.pack
+    settings: *settings
     registered: __evidence_host
   register: __evidence_archive
   run_once: true

@@ -8,6 +8,8 @@
     controller: "{{ ingress_controller_name }}"
     instances: "{{ ingress_controller_instances }}"
     replaces: "{{ __ingress_controller_replaced }}"
+    namespace: "{{ cluster_ingress_namespace }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
   when: ingress_controller_instances | length > 0
 
 - name: Run or remove the ingress controller {{ ingress_controller_name }}

@@ -20,6 +20,8 @@
     hosts: ["{{ inventory_hostname }}"]
     edges: "{{ __cluster_edge_answers.results | default([]) }}"
     preflight: __preflight_facts
+    accept_risks: "{{ plainkube_accept_risks }}"
+    drain_seconds: "{{ plainkube_drain_seconds }}"
 
 - name: Maintain the host in one drain
   block:
@@ -44,6 +46,8 @@
         do: drain
         nodes: "{{ [inventory_hostname] | intersect(__maintain_plan.drained) }}"
         state: drained
+        discard: "{{ plainkube_drain_discard }}"
+        seconds: "{{ plainkube_drain_seconds }}"
 
     - name: Install the updates
       plainkube.cluster._step: {do: updates, state: installed}

@@ -26,6 +26,8 @@
     edges: "{{ __cluster_edge_answers.results | default([]) }}"
     preflight: __preflight_facts
     updates: __maintain_updates
+    discard: "{{ plainkube_drain_discard }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
   run_once: true
   register: __maintain_plan
 

@@ -42,6 +42,10 @@
     edges: "{{ __cluster_edge_answers.results | default([]) }}"
     preflight: __preflight_facts
     identity: __remove_node_facts
+    cluster_name: "{{ plainkube_cluster_name }}"
+    state_dir: "{{ plainkube_state_dir }}"
+    discard: "{{ plainkube_drain_discard }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
   run_once: true
   register: __remove_node_plan
 
@@ -66,6 +70,9 @@
             hosts: "{{ __remove_node_hosts }}"
             for_good: true
             preflight: __preflight_facts
+            accept_risks: "{{ plainkube_accept_risks }}"
+            drain_seconds: "{{ plainkube_drain_seconds }}"
+            discard: "{{ plainkube_drain_discard }}"
           run_once: true
 
         # Preflight has only seen the hosts that remain.
@@ -89,10 +96,15 @@
             nodes: "{{ __remove_node_hosts }}"
             state: drained
             reason: removal
+            discard: "{{ plainkube_drain_discard }}"
+            seconds: "{{ plainkube_drain_seconds }}"
           run_once: true
 
         - name: Wait until every workload has its ready pods again
-          plainkube.cluster._step: {do: interruption.after}
+          plainkube.cluster._step:
+            do: interruption.after
+            accept_risks: "{{ plainkube_accept_risks }}"
+            drain_seconds: "{{ plainkube_drain_seconds }}"
           run_once: true
 
     - name: Silence the host's alerts until Prometheus has forgotten it

@@ -6,5 +6,5 @@
   ansible.builtin.import_tasks: _before_api.yml
 
 - name: Replace former CAs in the restored objects
-  plainkube.cluster._step: {do: rotation_step.tidy}
+  plainkube.cluster._step: {do: rotation_step.tidy, state_dir: "{{ plainkube_state_dir }}"}
   run_once: true

@@ -4,7 +4,10 @@
   ansible.builtin.import_tasks: _census.yml
 
 - name: Note which retired keys they need
-  plainkube.cluster._step: {do: rotation_step.needed, counts: "{{ __rotate_keys_census.counts }}"}
+  plainkube.cluster._step:
+    do: rotation_step.needed
+    counts: "{{ __rotate_keys_census.counts }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
 
 - name: Store the encrypted state on the etcd hosts

@@ -17,7 +17,10 @@
     index_var: __rotate_keys_number
 
 - name: Delete the keys that are no longer trusted
-  plainkube.cluster._step: {do: rotation_step.end, number: "{{ __rotate_keys_entered.number }}"}
+  plainkube.cluster._step:
+    do: rotation_step.end
+    number: "{{ __rotate_keys_entered.number }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
   when: __rotate_keys_plan.ends
 

@@ -8,6 +8,7 @@
     deadline: "{{ rotate_keys_deadline }}"
     # Before its first stage, a run has no proofs.
     proofs: "{{ '__rotate_keys_proof' if __rotate_keys_number > 0 else '' }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
 
 - name: Encrypt all Secrets with the key that stays
@@ -26,6 +27,7 @@
     do: rotation_step.enter
     stage: "{{ __rotate_keys_stage }}"
     counts: "{{ __rotate_keys_census.counts | default({}) }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
   register: __rotate_keys_entered
 
@@ -43,11 +45,17 @@
     label: "{{ __rotate_keys_role.key }}"
 
 - name: Prove that the API hands out the keys of the stage
-  plainkube.cluster._step: {do: rotation_step.published, deadline: "{{ rotate_keys_deadline }}"}
+  plainkube.cluster._step:
+    do: rotation_step.published
+    deadline: "{{ rotate_keys_deadline }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
 
 - name: Prove that the host and its pods have the keys of the stage
-  plainkube.cluster._step: {do: key_facts.proof, deadline: "{{ rotate_keys_deadline }}"}
+  plainkube.cluster._step:
+    do: key_facts.proof
+    deadline: "{{ rotate_keys_deadline }}"
+    state_dir: "{{ plainkube_state_dir }}"
   register: __rotate_keys_proof
 
 - name: Verify the cluster
@@ -60,7 +68,10 @@
   when: __cluster_is_outside
 
 - name: Note that the stage is proven
-  plainkube.cluster._step: {do: rotation_step.proven, number: "{{ __rotate_keys_entered.number }}"}
+  plainkube.cluster._step:
+    do: rotation_step.proven
+    number: "{{ __rotate_keys_entered.number }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
 
 # So that a job of AWX that stops at the next gate does not lose the time of the proof.

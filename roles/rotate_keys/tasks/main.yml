@@ -19,6 +19,8 @@
     minimum_age_hours: "{{ rotate_keys_minimum_age_hours }}"
     preflight: __preflight_facts
     secrets: __rotate_keys_secrets
+    cluster_name: "{{ plainkube_cluster_name }}"
+    state_dir: "{{ plainkube_state_dir }}"
   run_once: true
   register: __rotate_keys_plan
 

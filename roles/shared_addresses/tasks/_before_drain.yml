@@ -3,3 +3,4 @@
   plainkube.cluster._step:
     do: addresses.hand_over
     host_stops: "{{ __cluster_host_stops }}"
+    accept_risks: "{{ plainkube_accept_risks }}"

@@ -8,6 +8,7 @@
     confirm: "{{ twin_confirm }}"
     accept_incomplete: "{{ twin_accept_incomplete }}"
     deadline: "{{ twin_deadline }}"
+    cluster_name: "{{ plainkube_cluster_name }}"
   run_once: true
   register: __twin_activated
 

@@ -15,6 +15,7 @@
   when: inventory_hostname == __twin_host
   module_defaults:
     plainkube.cluster._step:
+      cluster_name: "{{ plainkube_cluster_name }}"
       of: "{{ plainkube_twin_of }}"
       repository: "{{ plainkube_twin_repository }}"
       snapshot: "{{ twin_snapshot }}"

@@ -26,6 +26,8 @@
     hosts: "{{ __upgrade_batch | intersect(__upgrade_plan.moving) }}"
     only: "{{ __upgrade_plan.interrupted }}"
     preflight: __preflight_facts
+    accept_risks: "{{ plainkube_accept_risks }}"
+    drain_seconds: "{{ plainkube_drain_seconds }}"
   run_once: true
 
 - name: Upgrade the nodes
@@ -49,6 +51,8 @@
         nodes: "{{ __upgrade_batch | intersect(__upgrade_plan.drained) }}"
         state: drained
         reason: upgrade to {{ __upgrade_plan.target }}
+        discard: "{{ plainkube_drain_discard }}"
+        seconds: "{{ plainkube_drain_seconds }}"
       run_once: true
 
     - name: Run the new node, or go back

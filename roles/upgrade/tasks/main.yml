@@ -9,6 +9,7 @@
     snapshots: "{{ __upgrade_snapshots }}"
     preflight: __preflight_facts
     release_variable: __cluster_release
+    api_endpoint: "{{ cluster_local_api_endpoint }}"
   register: __upgrade_facts
 
 - name: Read the status of etcd
@@ -31,6 +32,10 @@
     etcd: "{{ __upgrade_etcd }}"
     preflight: __preflight_facts
     upgrade_facts: __upgrade_facts
+    running: "{{ cluster_versions }}"
+    has_kube_proxy: "{{ plainkube_kube_proxy | bool }}"
+    discard: "{{ plainkube_drain_discard }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
   run_once: true
   register: __upgrade_plan
 

@@ -6,4 +6,6 @@
     nodes: "{{ __verify_returned }}"
     image: "{{ verify_image if verify_workload | bool else '' }}"
     deadline: "{{ verify_deadline }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
+    drain_seconds: "{{ plainkube_drain_seconds }}"
   run_once: true

@@ -206,7 +206,8 @@ def test_the_last_ingress_host_is_spared_whatever_is_left_of_the_other(nodes, na
 
     def roll_out(image, name="web", replaces=""):
         monkeypatch.setattr(ingress_rollout, "rendered", lambda *_given: json.dumps(daemon_set(image)))
-        ingress_rollout.run(task, controller="traefik", instances=[{**instance, "name": name}], replaces=replaces)
+        arguments = {"instances": [{**instance, "name": name}], "replaces": replaces, "namespace": namespace}
+        ingress_rollout.run(task, controller="traefik", accept_risks=[], **arguments)
 
     def refusals():
         return " ".join(sparing.refusals(["left"], duties.observe(task, nodes.api, "facts", going=["left"])))
@@ -219,9 +220,7 @@ def test_the_last_ingress_host_is_spared_whatever_is_left_of_the_other(nodes, na
         "cluster_admin_kubeconfig": "",
         "hostvars": hostvars,
     }
-    task = SimpleNamespace(
-        variable=given.get, variables=given, accepted=[], check_mode=False, login=str, templar=None, action=None
-    )
+    task = SimpleNamespace(variable=given.get, variables=given, check_mode=False, login=str, templar=None, action=None)
     monkeypatch.setattr(ingress_rollout, "connect", lambda *_given: nullcontext(nodes.api))
     monkeypatch.setattr(ingress_rollout, "Renderer", lambda *_given: None)
     request.addfinalizer(lambda: nodes.server.kubectl("delete", "node", "--selector=ingress"))

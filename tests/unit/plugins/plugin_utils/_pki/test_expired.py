@@ -161,5 +161,5 @@ def test_workloads_from_before_the_renewal_restart_also_if_they_are_dated_ahead(
     ]
     api = MagicMock(own_workloads=lambda _api: own)
     monkeypatch.setattr(renewed_ca, "rotation_api", api)
-    renewed_ca.run(MagicMock(variable=lambda _name: str(state)))
+    renewed_ca.run(MagicMock(), state_dir=str(state))
     assert [call.args[1] for call in api.restart.call_args_list] == own[:2]

@@ -17,8 +17,8 @@ def test_a_host_that_the_inventory_lacks_is_not_cut_off(tmp_path, missing):
     whole = cluster("prod", "198.51.100", edge=True)
     plan = whole.without(*missing)
     hostvars = {name: {"found": {"facts": {"identity": {}}}} for name in plan.addresses}
-    variables = {"plainkube_cluster_name": "prod", "cluster_facts": installed(whole).lists(plan), "hostvars": hostvars}
+    variables = {"cluster_facts": installed(whole).lists(plan), "hostvars": hostvars}
     task = SimpleNamespace(variable=variables.get, variables=variables, check_mode=False)
-    refusals = _refusals(task, "prod", StateFolder(str(tmp_path)), False, "found", "")
+    refusals = _refusals(task, "prod", "prod", StateFolder(str(tmp_path)), False, "found", "")
     named = [text.partition(":")[0] for text in refusals if "not in the inventory" in text]
     assert named == ([", ".join(missing)] if missing else [])

@@ -119,7 +119,7 @@ def test_arguments_are_converted_and_get_their_defaults():
 
 def test_check_mode_takes_no_step_of_a_drill_or_a_rotation(tmp_path):
     assert answer({"do": "drill_step.inject", "plan": {}, "claim": "x"}, True)["skipped"]
-    ending = {"do": "rotation_step.end", "number": 1}
+    ending = {"do": "rotation_step.end", "number": 1, "state_dir": str(tmp_path)}
     assert answer(ending, True, plainkube_state_dir=tmp_path) == {"changed": False, "warnings": [], "number": 0}
 
 
