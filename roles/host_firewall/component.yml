@@ -6,8 +6,8 @@ firewall:
   option: "`plainkube_firewall`"
   when_off: remove
   validators:
-    inputs: plugins.module_utils._contract.firewall.firewall_faults
-    warnings: plugins.module_utils._contract.firewall.firewall_warnings
+    inputs: roles.host_firewall.hooks.firewall_faults
+    warnings: roles.host_firewall.hooks.firewall_warnings
   verify: [firewall]
   packages: {Debian: [nftables], RedHat: [nftables]}
   files:

@@ -7,7 +7,7 @@ prometheus:
   option: "`plainkube_monitoring`"
   when_off: remove
   validators:
-    inputs: plugins.module_utils._contract.monitoring.monitoring_faults
+    inputs: roles.kube_monitoring.hooks.monitoring_faults
   data: [/var/lib/plainkube-prometheus]
   verify: [prometheus]
   packages: {Debian: [prometheus], RedHat: [golang-github-prometheus]}

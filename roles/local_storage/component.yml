@@ -7,7 +7,7 @@ local-storage:
   when_off: keep
   kept_for: existing volumes, which only it deletes
   validators:
-    inputs: plugins.module_utils._contract.storage.storage_faults
+    inputs: roles.local_storage.hooks.storage_faults
   found_at: /apis/apps/v1/namespaces/plainkube-storage/deployments/local-path-provisioner
   data: ["{{ local_storage_directory }}"]
   follows_rotation: true

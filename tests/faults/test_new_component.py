@@ -2,96 +2,22 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """An optional component needs its role, site.yml and its variable, and every playbook knows it.
 
-Runs in a copy of the checkout.
+Runs in a copy of the checkout. tests/unit/test_added_component.py has what needs no lab.
 """
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
-from faults_lab import CHECKOUT, Lab, environment, program, run_command, wait_for
+from faults_lab import Lab, environment, program, run_command, wait_for
+from greeter import PORT, checkout_with_greeter
 from plainkube_lab.access import installing
+from procedures import OFFER, SOURCES
 
 HOST = "alone"
-PORT = 9871
-SERVER = "/usr/bin/python3 -m http.server --directory /etc/greeter/pages"
-HEADER = "# Managed by plainkube.cluster, role greeter.\n"
-ROLE = {
-    "component.yml": """
-greeter:
-  purpose: greets other nodes
-  hosts: nodes
-  when: "{{ plainkube_greeter }}"
-  option: "`plainkube_greeter`"
-  when_off: remove
-  verify: [greeting]
-  ports:
-    - {name: web, port: PORT, program: python3, from: [nodes], address: 0.0.0.0, purpose: greetings over HTTP}
-  packages: {Debian: [hello]}
-  users: [{name: greeter, purpose: greetings}]
-  rights: [objects/greeter.yml.j2]
-  certificates:
-    - name: greeter
-      purpose: greeter, as a client of the API
-      certificate: /etc/greeter/client.crt
-      key: /etc/greeter/client.key
-      authority: cluster
-      common_name: greeter
-      usages: [client]
-  files:
-    - {template: etc/greeter/pages/index.html.j2, mode: "0644"}
-    - {template: etc/systemd/system/greeter.service.j2, mode: "0600"}
-  units:
-    - {name: greeter.service, ready: [greeting], inputs: [/etc/systemd/system/greeter.service]}
-  checks:
-    greeting:
-      type: http
-      url: "http://127.0.0.1:{{ cluster_ports.greeter.web }}/"
-      contains: "{{ greeter_text }}"
-      unit: greeter.service
-  cleanup:
-    folders: [/etc/greeter]
-""".replace("PORT", str(PORT)),
-    "defaults/main.yml": "greeter_text: Good morning",
-    "inputs.yml": "free: [greeter_text]",
-    "meta/argument_specs.yml": """
-argument_specs:
-  main:
-    short_description: Greets other nodes
-    description: [Serves one page.]
-    options:
-      greeter_text: {type: str, description: The greeting., default: Good morning}
-""",
-    "tasks/main.yml": """
-- ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
-- plainkube.cluster.component: {name: greeter}
-""",
-    "templates/objects/greeter.yml.j2": "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, "
-    "metadata: {name: greeter}}",
-    "templates/etc/greeter/pages/index.html.j2": HEADER + "{{ greeter_text }}\n",
-    "templates/etc/systemd/system/greeter.service.j2": f"""{HEADER}[Service]
-User=greeter
-ExecStart={SERVER} {{{{ cluster_ports.greeter.web }}}}
-[Install]
-WantedBy=multi-user.target
-""",
-}
-# All that changes outside the role: a line of each file, and what comes before it.
-OUTSIDE = {
-    "playbooks/site.yml": (
-        "    - name: Run the node\n",
-        "    - ansible.builtin.import_role: {name: plainkube.cluster.greeter}\n",
-    ),
-    "roles/cluster/defaults/main.yml": ("plainkube_storage:", "plainkube_greeter: false\n"),
-    "roles/cluster/meta/argument_specs.yml": (
-        "      plainkube_storage:",
-        "      plainkube_greeter: {type: bool, description: Whether to greet., default: false}\n",
-    ),
-}
 ON = '{"plainkube_greeter": true, "plainkube_firewall": true, "verify_workload": false}'
 RULES = "nft list chain inet plainkube_firewall allowed"
 TRACES = f"find /etc -name '*greeter*'; ss -Hltn sport = {PORT}"
@@ -100,15 +26,7 @@ TRACES = f"find /etc -name '*greeter*'; ss -Hltn sport = {PORT}"
 @pytest.fixture(scope="module")
 def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a copy of the checkout with the new role, which site.yml runs on all nodes."""
-    folder = tmp_path_factory.mktemp("new-component") / "checkout"
-    shutil.copytree(CHECKOUT, folder, symlinks=True, ignore=shutil.ignore_patterns(".*", "tests", "inventories"))
-    for name, text in ROLE.items():
-        path = folder / "roles/greeter" / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text)
-    for name, (following, added) in OUTSIDE.items():
-        (folder / name).write_text((folder / name).read_text().replace(following, added + following))
-    return folder
+    return checkout_with_greeter(tmp_path_factory.mktemp("new-component") / "checkout")
 
 
 def output(copy: Path, lab: Lab, playbook: str, variables: str = "{}", fails: bool = False) -> str:
@@ -144,6 +62,15 @@ def test_preflight_finds_another_program_on_its_port(copy: Path, single: Lab) ->
         single.ssh(HOST, "systemctl stop other")
 
 
+def test_its_own_preflight_check_stops_the_run(copy: Path, single: Lab) -> None:
+    single.ssh(HOST, "touch /etc/no-greetings")
+    try:
+        assert "/etc/no-greetings forbids greetings" in output(copy, single, "site", fails=True)
+        assert single.ssh(HOST, "ls /opt") == ""
+    finally:
+        single.ssh(HOST, "rm /etc/no-greetings")
+
+
 def test_it_is_installed_explained_and_verified(copy: Path, single: Lab) -> None:
     output(copy, single, "site")
     single.ssh(HOST, installing("curl"))
@@ -170,6 +97,12 @@ def test_it_is_in_the_firewall_the_list_of_certificates_and_the_rotation(copy: P
     output(copy, single, "rotate_keys", "confirm=faults-single rotate_keys_only=cluster rotate_keys_settle_seconds=0")
     assert single.ssh(HOST, "cat /etc/greeter/client.crt") != before
     single.ssh(HOST, "openssl verify -CAfile /etc/kubernetes/pki/ca.crt /etc/greeter/client.crt")
+
+
+def test_its_tasks_run_before_and_after_a_maintenance(copy: Path, single: Lab) -> None:
+    single.ssh(HOST, OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
+    output(copy, single, "maintain_hosts", "maintain_reboot=never")
+    assert single.ssh(HOST, "cat /run/greetings") == "Goodbye\nGood morning\n"
 
 
 def test_it_goes_with_its_option(copy: Path, single: Lab) -> None:

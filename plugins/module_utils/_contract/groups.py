@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -43,7 +43,7 @@ class Inventory:
 
     groups: Mapping[str, Sequence[str]]
     hosts: Mapping[str, Variables]
-    set_names: Mapping[str, Iterable[str]]
+    set_names: Mapping[str, Collection[str]]
     playing: frozenset[str] | None = None
 
 

@@ -72,7 +72,7 @@ ITEM_ARGUMENTS = {
     "enabled": {"type": "bool"},
     "reload": {"type": "bool", "default": False},
 }
-# Only the record of a component can have these as well. docs/design.md explains them.
+# Only the record of a component can have these as well. docs/component-records.md explains them.
 RECORD_LISTS = (
     *("stays_ready", "cluster_ready", "before_rollback", "before_downgrade"),
     *("trial", "converters", "restart_unless"),

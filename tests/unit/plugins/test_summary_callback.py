@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -61,6 +62,26 @@ def test_ansible_passes_on_both_kinds_of_announcement(tmp_path):
         check=True,
     )
     assert "\nStage 1: 1 change on a\nStage 2: 2 changes on a\n" in done.stdout
+
+
+def test_a_host_that_may_be_lost_needs_no_attention(tmp_path):
+    # The proxy command fails at once, so no connection is made.
+    silent = {"ansible_connection": "ssh", "ansible_ssh_common_args": "-o ProxyCommand=false"}
+    ping = {"ping": {}, "ignore_unreachable": True}
+    tasks = [
+        {**ping, "when": "inventory_hostname == 'a'", "vars": {"__cluster_may_be_lost": True}},
+        {**ping, "when": "inventory_hostname == 'b'"},
+    ]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "vars": silent, "tasks": tasks}]))
+    subprocess.run(
+        [sys.executable, "-m", "ansible.cli.playbook", "-i", "a,b", tmp_path / "play.yml"],
+        cwd=Path(__file__).resolve().parents[3],
+        env={**os.environ, "PLAINKUBE_SUMMARY": str(tmp_path / "summary.json")},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        check=True,
+    )
+    assert json.loads((tmp_path / "summary.json").read_text())["unreachable"] == ["b"]
 
 
 def test_a_play_that_skips_itself_has_no_time(monkeypatch):

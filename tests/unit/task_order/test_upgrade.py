@@ -160,6 +160,14 @@ def test_shared_addresses_are_away_while_their_node_is_drained(play):
     run.calls.only("* w").require_order("addresses:move_away", "drain", "uncordon", "addresses:come_back")
 
 
+@pytest.mark.parametrize("step", ["addresses:move_away w", "role:node w"])
+def test_shared_addresses_come_back_to_the_whole_batch_after_a_failure(play, step):
+    releases = {name: FINALIZED[name] for name in "awx"}
+    run = run_upgrade(play, releases, {step: FAILED}, batch_size=2, __cluster_found={"shared-addresses": {}})
+    assert run.afterwards.hosts("addresses:come_back") == "wx"
+    assert not any(run.calls.values("addresses:move_away", "host_stops"))
+
+
 def test_a_batch_that_cannot_be_drained_is_only_uncordoned(play):
     run = run_upgrade(play, FINALIZED, {"drain x": FAILED}, batch_size=2)
     assert changes(run.afterwards) == ["uncordon w", "uncordon x"]

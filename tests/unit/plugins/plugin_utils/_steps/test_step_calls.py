@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from inspect import signature
 from pathlib import Path
@@ -85,6 +86,57 @@ def test_steps_name_no_private_variable_and_other_plugins_only_those_that_exist(
     known = ALL_TEXT + "".join(path.read_text() for path in ROOT.glob("roles/*/vars/*.yml"))
     named = private_names_in("action", "callback")
     assert [name for name in named if not re.search(rf"register: {name}\n|\b{name}:", known)] == []
+
+
+# Too large to copy for each call, or the way to the API.
+OF_THE_RUN = {"cluster_facts", "cluster_kinds", "cluster_preflight", "cluster_traffic", "cluster_admin_kubeconfig"}
+NAMED_BY_STEPS = {
+    # Secrets, which callbacks could show if they were arguments.
+    "twin_refresh": {
+        *("plainkube_twin_password", "plainkube_twin_environment", "twin_sftp_key", "twin_encryption_keys"),
+        # These are only words of a message, as is the next.
+        *("plainkube_backup_", "plainkube_twin_"),
+    },
+    "grants": {"grant_access_file"},
+    # Inputs of other roles, which need the defaults of these roles or the variables of other hosts.
+    "upgrade_facts": {
+        *("control_plane_admission_plugins", "kube_proxy_extra_config", "node_extra_arguments", "node_extra_config"),
+    },
+    "upgrade_plan": {"control_plane_version"},
+}
+
+
+def test_steps_get_their_inputs_as_arguments():
+    files = [path for part in ("defaults", "vars") for path in ROOT.glob(f"roles/*/{part}/main.yml")]
+    variables = {name for path in files for name in re.findall(r"(?m)^(\w+):", path.read_text())} - OF_THE_RUN
+    named = {}
+    for path in ROOT.glob("plugins/plugin_utils/_steps/*.py"):
+        nodes = list(ast.walk(ast.parse(path.read_text())))
+        texts = {node.value for node in nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)}
+        if found := {text for text in texts if text in variables or re.fullmatch(r"plainkube_\w*", text)}:
+            named[path.stem] = found
+        assert "task.accepted" not in path.read_text()
+    assert named == NAMED_BY_STEPS
+
+
+def test_every_drain_gets_the_settings_of_the_cluster():
+    calls = [call.values for call in CALLS]
+    drains = [given for name, given in calls if name == "drain" and given["state"] == "drained"]
+    removals = [given for _name, given in calls if given.get("for_good")]
+    assert {given.get("seconds") for given in drains} == {"{{ plainkube_drain_seconds }}"}
+    assert {given.get("discard") for given in [*drains, *removals]} == {"{{ plainkube_drain_discard }}"}
+
+
+def test_arguments_name_only_cluster_variables_that_exist():
+    known = "".join((ROOT / "roles/cluster" / part / "main.yml").read_text() for part in ("defaults", "vars"))
+    named = set(re.findall(r"{{ ((?:plainkube|cluster)_\w+)", str([call.values for call in CALLS])))
+    # These have no default.
+    named -= {"cluster_preflight", "plainkube_applications", "plainkube_cluster_name"}
+    assert [name for name in named if f"\n{name}:" not in known] == []
+
+
+def test_callbacks_name_no_registered_variable():
+    assert [name for name in private_names_in("callback") if f"register: {name}\n" in ALL_TEXT] == []
 
 
 def answer(arguments, check_mode=False, **variables):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import group_variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.monitoring import (
+from ansible_collections.plainkube.cluster.roles.kube_monitoring.hooks import (
     RECEIVERS,
     ROUTES,
     monitoring_faults,

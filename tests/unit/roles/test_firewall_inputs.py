@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.firewall import firewall_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import syntax
+from ansible_collections.plainkube.cluster.roles.host_firewall.hooks import firewall_faults
 
 ON = {"plainkube_firewall": True}
 
