@@ -41,7 +41,10 @@ def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
     lab.renew()
     share_processors(lab)
     shutil.copytree(tmp_path / "state", STATE, dirs_exist_ok=True)
-    said(lab.converge())
+    refused = lab.site()
+    assert (refused.code, refused.changed, "To rebuild that cluster" in said(refused)) == (2, set(), True)
+    # Inventories of earlier releases have no protection, and need no further word.
+    said(lab.converge(extra={"plainkube_deletion_protection": False}))
     assert "before-the-fire" not in names(lab)
     old_id = f"{member['Status']['header']['cluster_id']:x}"
     said(restore(lab, etcd_restore_snapshot=str(snapshot), etcd_restore_cluster_id=old_id))
