@@ -4,11 +4,10 @@
 
 from __future__ import annotations
 
-import json
 import shutil
 
 import pytest
-from etcd_faults import ETCDCTL, names, put, restore, save_snapshot
+from etcd_faults import names, put, restore, save_snapshot
 from faults_lab import restarted
 from life import (
     STATE,
@@ -36,7 +35,7 @@ def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
     """Follows "All hosts are lost" in docs/restore.md."""
     put(lab, "before-the-fire")
     password, snapshot = till(lab)[0], save_snapshot(lab, "control-1", tmp_path)
-    [member] = json.loads(lab.ssh("control-1", f"{ETCDCTL} endpoint status --write-out=json"))
+    volumes = lab.each(lab.members("workers"), "tar -cP --ignore-failed-read /var/lib/plainkube-volumes | base64")
     shutil.copytree(STATE, tmp_path / "state")
     lab.renew()
     share_processors(lab)
@@ -46,8 +45,9 @@ def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
     # Inventories of earlier releases have no protection, and need no further word.
     said(lab.converge(extra={"plainkube_deletion_protection": False}))
     assert "before-the-fire" not in names(lab)
-    old_id = f"{member['Status']['header']['cluster_id']:x}"
-    said(restore(lab, etcd_restore_snapshot=str(snapshot), etcd_restore_cluster_id=old_id))
+    for host, archive in volumes.items():
+        lab.ssh(host, "base64 -d | tar -xP", archive)
+    said(restore(lab, etcd_restore_snapshot=str(snapshot)))
     said(lab.converge())
     has_booted(lab)
     assert ("before-the-fire" in names(lab), till(lab)[0]) == (True, password)
