@@ -104,22 +104,18 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,
-    RESOURCES,
     Api,
     secrets_in,
     title,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
 
 FIELD_MANAGER = "plainkube-guard-rails"
 
 
 def live_objects(api: Api) -> list[dict[str, Any]]:
     """Return all admission policies and bindings of the cluster."""
-    return [
-        {**thing, "apiVersion": guard_rails.GROUP, "kind": kind}
-        for kind in (guard_rails.POLICY, guard_rails.BINDING)
-        for thing in api.list(RESOURCES[kind].path())
-    ]
+    return [thing for kind in (guard_rails.POLICY, guard_rails.BINDING) for thing in list_kind(api, kind)]
 
 
 def raise_all(answers: Any) -> None:

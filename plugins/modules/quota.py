@@ -222,8 +222,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import 
     tenants,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine, still_confined
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA, message
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.errors import message
 
 SHOWN = 20
 WORDS = ("created", "changed", "unchanged", "pruned", "refused")

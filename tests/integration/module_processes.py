@@ -14,7 +14,7 @@ import sys
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
 from quick_python import COLLECTIONS, PACKAGE, quick_python
 
 SCHEMA = document("tenants.schema.json")

@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import 
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import manifests, objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import pair_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

@@ -56,7 +56,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import DATA, shipped_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
 from stored_samples import FIRST, LATER, RELEASES, ROTATING, Samples
 
 YEAR = timedelta(days=365)

@@ -39,9 +39,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Forbidden,
     problem_lines,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.deprecations import deprecated_requests
 
 METRICS = "/metrics"
-DEPRECATED = "apiserver_requested_deprecated_apis{"
 # Reports list a cluster's weaknesses, so only their owner may read them.
 FILE_MODE = 0o600
 FOLDER_MODE = 0o700
@@ -145,18 +145,6 @@ def _message(missing: Mapping[str, list[Forbidden]], for_kinds: Mapping[str, Seq
     if not scope.names:
         advice += ". If you name the namespaces, without patterns, permissions in these are enough for most rules"
     return "\n".join(["Cannot read the cluster:", *(f"- {line}" for line in lines), advice])
-
-
-def deprecated_requests(metrics: str) -> list[dict[str, str]]:
-    """Return the deprecated APIs that clients have requested, from an API server's metrics."""
-    found = []
-    for line in metrics.splitlines():
-        if line.startswith(DEPRECATED):
-            labels = dict(re.findall(r'(\w+)="([^"]*)"', line))
-            # Without a removal release, there is no hurry.
-            if labels.get("removed_release"):
-                found.append({key: labels[key] for key in ("group", "version", "resource", "removed_release")})
-    return sorted(found, key=lambda entry: (entry["group"], entry["version"], entry["resource"]))
 
 
 def require_replaceable(path: str) -> None:

@@ -37,7 +37,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     controller_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import Site
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
 
 try:
     import yaml

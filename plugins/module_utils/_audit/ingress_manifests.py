@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses
     key_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.manifests import Manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
 
 KINDS = ("Ingress", "IngressClass", "Service", "Secret", "ConfigMap", "Namespace", *CONTROLLER_KINDS)
 # Applications rarely bring their class. These are the names that the controllers' own charts give it.

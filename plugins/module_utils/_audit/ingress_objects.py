@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_differences import Difference
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_routes import in_order
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
 
 Object = dict[str, Any]
 Key = tuple[str, str]

@@ -10,10 +10,9 @@ prefix matches, and makes its rule longer. tests/integration/tenancy/test_path_t
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_differences import (
     answer_words,
@@ -39,17 +38,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.path_patt
     compiled,
     not_in_go,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import is_strict
 
-# The role ingress_traefik sets this annotation to "strict" on the IngressClass and the DaemonSet of a strict instance.
-PATH_MATCHING = "plainkube.io/path-matching"
 EXACT, PREFIX, EXPRESSION = "Path", "PathPrefix", "PathRegexp"
 # The priority of the route for an Ingress that only has a default backend.
 LOWEST = -(2**31)
-
-
-def is_strict(thing: Mapping[str, Any]) -> bool:
-    """Return whether the IngressClass or the DaemonSet of an instance says that it matches paths strictly."""
-    return (thing["metadata"].get("annotations") or {}).get(PATH_MATCHING) == "strict"
 
 
 @dataclass(frozen=True)

@@ -43,9 +43,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     place,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_path_types import path_findings
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES, Rule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
 
 # From worst to best: the outcome of migrating an Ingress unchanged.
 CHANGE, CHECK, READY = "change", "check", "ready"

@@ -18,11 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.manifest_
     faults_in,
     without_nulls,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import (
-    LAST_APPLIED,
-    Object,
-    controller_of,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import LAST_APPLIED, Object
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FAULTS_SHOWN
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
     Document,
@@ -31,6 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files
     documents,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Resource
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
 
 # Kind, namespace and name.
 Key = tuple[str, str, str]

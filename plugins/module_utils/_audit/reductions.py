@@ -7,10 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import lasting_taints, selects
-
-# The class of an Ingress, from before there was spec.ingressClassName.
-CLASS_ANNOTATION = "kubernetes.io/ingress.class"
 
 Object = dict[str, Any]
 # Kinds that create pods. "Pod" stands for pods without one of the other owners. Pods of an unknown controller are
@@ -81,11 +79,6 @@ def last_restart(status: Object) -> Object:
         "last": last,
         "reason": ended.get("reason") or "reason unknown",
     }
-
-
-def controller_of(metadata: Object) -> Object | None:
-    """Return the reference to an object's controller."""
-    return next((owner for owner in metadata.get("ownerReferences") or () if owner.get("controller")), None)
 
 
 def is_made_by(thing: Object, kind: str) -> bool:

@@ -17,7 +17,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reduction
     WORKLOADS,
     Object,
     containers_of,
-    controller_of,
     is_made_by,
     last_restart,
     pod_template,
@@ -27,6 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reduction
     spreads_pods,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
 
 Key = tuple[str, str, str]
 

@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits im
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import Waiver
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import Expression
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.manifests import Manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object, controller_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import Object
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import (
@@ -28,6 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects 
     Pods,
     kinds_meant,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 
 # In a cluster, the audit sees these through their pods.

@@ -32,6 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.clie
     credentials,
     load_kubeconfig,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import group_path
 
 try:
     import urllib3
@@ -156,9 +157,8 @@ class Resource:
 
     def path(self, namespace: str = "", name: str = "") -> str:
         """Return the path of an object. Without a name, of the collection; without a namespace, of all namespaces."""
-        root = f"/api/{self.api_version}" if "/" not in self.api_version else f"/apis/{self.api_version}"
         within = f"/namespaces/{quote(namespace)}" if self.namespaced and namespace else ""
-        return f"{root}{within}/{self.plural}" + (f"/{quote(name)}" if name else "")
+        return f"{group_path(self.api_version)}{within}/{self.plural}" + (f"/{quote(name)}" if name else "")
 
 
 # The kinds that this collection reads or writes.

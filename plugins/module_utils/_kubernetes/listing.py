@@ -57,7 +57,7 @@ def everything(get: Get) -> Listing:
     found = Listing([], {})
     for api_version, kind, plural in [*_built_in(get, definitions), *_custom(definitions)]:
         try:
-            listed = list(pages(get, f"{_root(api_version)}/{plural}"))
+            listed = list(pages(get, f"{group_path(api_version)}/{plural}"))
         except PlainkubeError as error:
             found.unreadable[kind] = str(error)
         else:
@@ -76,7 +76,8 @@ def pages(get: Get, path: str) -> Iterator[Object]:
             return
 
 
-def _root(api_version: str) -> str:
+def group_path(api_version: str) -> str:
+    """Return the path of an API group in one version."""
     return f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
 
 
@@ -87,7 +88,7 @@ def _built_in(get: Get, definitions: list[Object]) -> list[tuple[str, str, str]]
     found: dict[tuple[str, str], tuple[str, str, str]] = {}
     # The preferred version of a group comes first.
     for version in ["v1", *(version["groupVersion"] for group in groups for version in group["versions"])]:
-        for resource in get(_root(version))["resources"]:
+        for resource in get(group_path(version))["resources"]:
             if {"list", "create"} <= set(resource["verbs"]) and resource["kind"] not in OF_ONE_CLUSTER:
                 entry = (version, resource["kind"], resource["name"])
                 found.setdefault((version.rpartition("/")[0], resource["kind"]), entry)

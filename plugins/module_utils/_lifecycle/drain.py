@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import (
     lasting_taints,
     selects,
@@ -35,7 +36,7 @@ def title(thing: Object) -> str:
 
 def owner_of(pod: Object) -> Object:
     """Return the reference to the controller that replaces a pod, empty for a bare pod."""
-    return next((owner for owner in pod["metadata"].get("ownerReferences", ()) if owner.get("controller")), {})
+    return controller_of(pod["metadata"]) or {}
 
 
 def is_leaving(pod: Object) -> bool:

@@ -13,7 +13,8 @@ from collections.abc import Callable, Mapping, Sequence
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts, wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload import pod_spec
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Resource, path_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, path_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import Discovery
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, workloads
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
     Object,
@@ -49,12 +50,8 @@ def forget(api: Api) -> None:
 
 
 def _live(api: Api, workload: Workload) -> Object | None:
-    version = workload.api_version
-    offered = (api.get(f"/apis/{version}" if "/" in version else f"/api/{version}") or {}).get("resources", ())
-    for one in offered:
-        if one["kind"] == workload.kind and "/" not in one["name"]:
-            return api.get(Resource(version, one["name"], one["namespaced"]).path(workload.namespace, workload.name))
-    return None
+    resource = Discovery(api).resource({"apiVersion": workload.api_version, "kind": workload.kind})
+    return api.get(resource.path(workload.namespace, workload.name)) if resource else None
 
 
 def replicated(api: Api) -> set[str]:

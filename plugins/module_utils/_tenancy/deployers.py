@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.grants import RBAC
 
-RBAC = "rbac.authorization.k8s.io"
 ROLE_NAME = "plainkube:deployers"
 KINDS = ("Role", "RoleBinding")
 READ = ("get", "list", "watch")

@@ -1,15 +1,18 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults in the structure of a tenants document, as messages for its author."""
+"""Checks a user's document against a JSON schema, with messages for its author."""
 
 from __future__ import annotations
 
 import contextlib
 import copy
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, path_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import rename_advice
 
@@ -21,19 +24,8 @@ try:
 except ImportError:
     HAS_JSONSCHEMA = False
 
-FAULTS_SHOWN = 100
 
-
-class DocumentError(PlainkubeError):
-    """A tenants document has faults. The message has one line for each."""
-
-
-def message(faults: Sequence[Any], source: str) -> str:
-    """Return the message for a document with faults."""
-    count = "one fault" if len(faults) == 1 else f"{len(faults)} faults"
-    lines = [f"- {fault}" for fault in faults[:FAULTS_SHOWN]]
-    more = [f"- and {len(faults) - FAULTS_SHOWN} more"] if len(faults) > FAULTS_SHOWN else []
-    return "\n".join([f"{source} has {count}; nothing was written.", *lines, *more])
+PATH_PART = re.compile(r"\[([0-9]{1,9})\]|\[([^\]]*)\]|([^.\[]+)")
 
 
 def checked(document: Any, schema: Mapping[str, Any]) -> tuple[list[Fault], dict[str, Any]]:
@@ -42,6 +34,15 @@ def checked(document: Any, schema: Mapping[str, Any]) -> tuple[list[Fault], dict
     errors = list(Draft202012Validator(schema).iter_errors(document))
     faults = [fault for error in errors for fault in _shape_faults(error)]
     return faults, _without_faulty_parts(document, errors) if isinstance(document, dict) else {}
+
+
+def with_lines(faults: Iterable[Fault], read: user_files.Document) -> list[Fault]:
+    """Return the faults with their line numbers, sorted by line."""
+    found = []
+    for fault in faults:
+        path = [int(index) if index else dotted or plain for index, dotted, plain in PATH_PART.findall(fault.path)]
+        found.append(replace(fault, line=read.line_of(*path)))
+    return sorted(found, key=lambda fault: fault.line)
 
 
 def _shape_faults(error: ValidationError) -> Iterator[Fault]:

@@ -16,10 +16,10 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.oidc import ROLE_NAME
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.deployers import RBAC
 
 Object = dict[str, Any]
 
+RBAC = "rbac.authorization.k8s.io"
 NAMESPACE = "plainkube-access"
 FIELD_MANAGER = "plainkube-access"
 LABEL = "plainkube.io/grant"

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import deployers
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.grants import RBAC
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import (
     KINDS_ANNOTATION,
     LIMIT_RANGE_NAME,
@@ -76,7 +77,7 @@ API_VERSIONS = {
     "ServiceAccount": "v1",
     "NetworkPolicy": "networking.k8s.io/v1",
     "PodDisruptionBudget": "policy/v1",
-    **dict.fromkeys(deployers.KINDS, f"{deployers.RBAC}/v1"),
+    **dict.fromkeys(deployers.KINDS, f"{RBAC}/v1"),
 }
 
 

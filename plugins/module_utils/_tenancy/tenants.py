@@ -29,7 +29,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.amounts
     unit_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.deployers import Subject, subjects_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import FAULTS_SHOWN, checked
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import checked
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.errors import FAULTS_SHOWN
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.grants import NAMESPACE as OF_GRANTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.limits import (
     LIMIT_FIELDS,

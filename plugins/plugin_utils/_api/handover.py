@@ -13,7 +13,6 @@ import contextlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import controller_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
@@ -24,6 +23,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     path_of,
     title,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_warnings import last_warning
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 
@@ -128,9 +129,7 @@ class Handover:
         return (thing for thing in self._list(kind) if not thing["metadata"].get("ownerReferences"))
 
     def _list(self, kind: str) -> Iterator[Object]:
-        resource = RESOURCES[kind]
-        for thing in self._api.list(resource.path(self._namespace), labelSelector=REVISION):
-            yield {"apiVersion": resource.api_version, "kind": kind, **thing}
+        return list_kind(self._api, kind, self._namespace, labelSelector=REVISION)
 
     def _wait_until_created(self, daemonset: Object) -> None:
         """Wait until a DaemonSet has a pod for each node, scheduled or not."""

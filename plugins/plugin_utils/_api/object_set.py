@@ -16,11 +16,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     ApiError,
     NotTried,
     Object,
-    Resource,
     Unreachable,
     path_of,
     title,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import Discovery, list_kind
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_warnings import last_warning
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
@@ -72,7 +72,7 @@ class ObjectSet:
         self._api = api
         self._name = name
         self._check = check
-        self._resources = {(resource.api_version, kind): resource for kind, resource in RESOURCES.items()}
+        self.discovery = Discovery(api)
         self._live: dict[Key, Object] = {}
         self.outcome = Outcome()
 
@@ -109,7 +109,7 @@ class ObjectSet:
 
     def expect(self, things: Iterable[Object]) -> None:
         """Learn the kinds that these objects define, which the API may not serve yet."""
-        self._resources |= objects.resources_of(things)
+        self.discovery.known |= objects.resources_of(things)
 
     def _marked(self, name: str) -> list[Object]:
         """Return the objects of a set. Without a name, nothing is searched."""
@@ -160,14 +160,12 @@ class ObjectSet:
 
         def find(query: Query) -> list[Object]:
             kind, parameters = query
-            resource = RESOURCES[kind]
             try:
-                found = list(self._api.list(resource.path(), **parameters))
+                return list(list_kind(self._api, kind, **parameters))
             except ApiError as error:
                 if error.status == 404:
                     return []
                 raise
-            return [{"apiVersion": resource.api_version, "kind": kind, **thing} for thing in found]
 
         return [thing for answer in self.together(find, queries) for thing in answer]
 
@@ -192,7 +190,7 @@ class ObjectSet:
 
     def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
         """Return the object before and after; the same one twice if nothing changed."""
-        resource = self.resource(thing)
+        resource = self.discovery.resource(thing)
         if resource is None and not self._check:
             raise PlainkubeError(
                 f"{title(thing)}: the API does not know the kind {thing['kind']} of {thing['apiVersion']}. "
@@ -205,27 +203,22 @@ class ObjectSet:
             thing = {**thing, "metadata": {**metadata, "namespace": "default"}}
         path = resource.path(thing["metadata"].get("namespace", ""), metadata["name"])
         before = self._live.get(key(thing)) or self._api.get(path)
-        if before and (objects.only_has_to_exist(thing) or is_applied(thing, before, objects.FIELD_MANAGER)):
-            return before, before
-        if before is None and thing["kind"] == "Node":
-            # The kubelet registers the Node, which may be impossible now: the host is down, or not part of this run.
-            return thing, thing
+        return apply_one(thing, before, self._check, lambda: self._write(thing, before, path))
+
+    def _write(self, thing: Object, before: Object | None, path: str) -> Object:
+        """Return the object as it is afterwards: before itself if nothing changed."""
+        if before and is_applied(thing, before, objects.FIELD_MANAGER):
+            return before
         if (
             before
             and thing["kind"] == "StorageClass"
             and thing.get("reclaimPolicy") not in (None, before["reclaimPolicy"])
         ):
-            return before, self._replace(before, thing)
-        try:
-            after, word = self._api.apply(
-                thing, objects.FIELD_MANAGER, force=True, dry_run=self._check, live=before or {}, path=path
-            )
-        except ApiError as error:
-            if self._check and error.status == 404:
-                # In check mode, its namespace or kind may not exist yet.
-                return None, thing
-            raise
-        return (before, before) if before and word == "unchanged" else (before, after)
+            return self._replace(before, thing)
+        after, word = self._api.apply(
+            thing, objects.FIELD_MANAGER, force=True, dry_run=self._check, live=before or {}, path=path
+        )
+        return before if before and word == "unchanged" else after
 
     def _replace(self, before: Object, thing: Object) -> Object:
         """Create an object anew, because a field of it cannot change. The old one stays if the new one is invalid."""
@@ -235,17 +228,6 @@ class ObjectSet:
             return thing
         self._api.delete(objects.identity(before))
         return self._api.apply(thing, objects.FIELD_MANAGER)[0]
-
-    def resource(self, thing: Object) -> Resource | None:
-        """Return the resource of an object's kind, None if the API does not know it. Raises ApiError."""
-        api_version, kind = thing["apiVersion"], thing["kind"]
-        if (api_version, kind) not in self._resources:
-            root = f"/apis/{api_version}" if "/" in api_version else f"/api/{api_version}"
-            for entry in (self._api.get(root) or {}).get("resources", ()):
-                if "/" not in entry["name"]:
-                    found = Resource(api_version, entry["name"], entry["namespaced"])
-                    self._resources[api_version, entry["kind"]] = found
-        return self._resources.get((api_version, kind))
 
     def _remove(self, things: Iterable[Object]) -> None:
         for phase in reversed(objects.in_phases(things)):
@@ -302,6 +284,24 @@ class ObjectSet:
             lines = [refusal(item, error) for item, error in errors if not isinstance(error, NotTried)]
             raise PlainkubeError("\n".join(dict.fromkeys(lines)))
         return [answer for answer in answers if not isinstance(answer, ApiError)]
+
+
+def apply_one(
+    thing: Object, before: Object | None, check: bool, write: Callable[[], Object]
+) -> tuple[Object | None, Object]:
+    """Call write, unless the object must be left alone. Return the object before and after. Raises ApiError."""
+    if before and objects.only_has_to_exist(thing):
+        return before, before
+    if not before and thing["kind"] == "Node":
+        # The kubelet registers the Node, which may be impossible now: the host is down, or not part of this run.
+        return thing, thing
+    try:
+        return before, write()
+    except ApiError as error:
+        # In check mode, its namespace or kind may not exist yet.
+        if check and error.status == 404:
+            return None, thing
+        raise
 
 
 def refusal(item: object, error: ApiError) -> str:

@@ -25,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     request_of,
     title,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
@@ -127,9 +128,9 @@ def early_readers(api: Api, since: str) -> list[dependents.Object]:
 def own_workloads(api: Api) -> list[Object]:
     """Return the Deployments and DaemonSets that the collection has installed as parts of the cluster."""
     return [
-        {**thing, "apiVersion": "apps/v1", "kind": kind}
+        thing
         for kind in ("Deployment", "DaemonSet")
-        for thing in api.list(RESOURCES[kind].path(), labelSelector=objects.PART_OF)
+        for thing in list_kind(api, kind, labelSelector=objects.PART_OF)
         if objects.cluster_set(thing)
     ]
 

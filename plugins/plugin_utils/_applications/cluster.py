@@ -24,6 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import obje
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import (
     ESTABLISHED_SECONDS,
     ObjectSet,
+    apply_one,
     refusal,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
@@ -102,12 +103,11 @@ class Cluster:
 
     def placed(self, things: Iterable[Object], namespace: str) -> list[Object]:
         """Return the objects with this namespace where they need one and name none."""
-        return [plan.placed(thing, self.objects.resource(thing), namespace) for thing in things]
+        return [plan.placed(thing, self.objects.discovery.resource(thing), namespace) for thing in things]
 
     def path(self, thing: Object) -> str:
         """Return the path of an object, or nothing if the API does not serve its kind."""
-        resource, metadata = self.objects.resource(thing), thing["metadata"]
-        return resource.path(metadata.get("namespace", ""), metadata["name"]) if resource else ""
+        return self.objects.discovery.path(thing)
 
     def live(self, thing: Object) -> Object | None:
         """Return an object as it is stored. Raises ApiError."""
@@ -171,18 +171,11 @@ class Cluster:
 
     def _apply_one(self, thing: Object) -> tuple[Object | None, Object]:
         path, before = self.path(thing), self.live(thing)
-        if before and objects.only_has_to_exist(thing):
-            return before, before
-        if not before and thing["kind"] == "Node":
-            # The kubelet registers it.
-            return thing, thing
-        try:
+
+        def write() -> Object:
             if not path:
                 reason = f"the API does not know the kind {thing['kind']} of {thing['apiVersion']}"
                 raise ApiError(Request("patch", title(thing)), reason, 404)
-            return before, Write(self.api, path, objects.FIELD_MANAGER, self.check).make(thing, before)
-        except ApiError as error:
-            # In check mode, its namespace or kind may not exist yet.
-            if self.check and error.status == 404:
-                return None, thing
-            raise
+            return Write(self.api, path, objects.FIELD_MANAGER, self.check).make(thing, before)
+
+        return apply_one(thing, before, self.check, write)

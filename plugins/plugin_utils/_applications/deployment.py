@@ -196,7 +196,7 @@ class Deployment:
         steps = plan.steps(self._cluster.placed(self._sources[name], application["namespace"]), name)
         self._wanted[name] = [thing for step in steps for thing in step]
         for thing in self._wanted[name]:
-            if thing["kind"] not in objects.SHARED and (resource := self._cluster.objects.resource(thing)):
+            if thing["kind"] not in objects.SHARED and (resource := self._cluster.objects.discovery.resource(thing)):
                 self._record.kinds[kind_of(thing)] = resource
         return steps
 

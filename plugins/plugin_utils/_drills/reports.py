@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import verdict
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.plan import description
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.verdict import Course, Plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import DATA
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
 
 STAGES = {"began": "fault begins", "ending": "rollback begins", "ended": "rollback is done"}
 LIMITS = ("longest_outage", "failed_percent")

@@ -1,15 +1,12 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reading the collection's data files on the controller. Modules cannot read them on hosts."""
+"""The data files of the audits, which their actions send to the modules."""
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
-import yaml
-
-DATA = Path(__file__).resolve().parents[2] / "data"
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA, document
 
 
 def shipped_rules() -> list[dict[str, Any]]:
@@ -32,9 +29,3 @@ def ingress_annotations() -> dict[str, Any]:
 def report_template() -> str:
     """Return the Jinja2 template of the HTML report."""
     return (DATA / "audit-report.html.j2").read_text(encoding="utf-8")
-
-
-def document(name: str) -> dict[str, Any]:
-    """Return the content of a data file."""
-    content: dict[str, Any] = yaml.safe_load((DATA / name).read_text(encoding="utf-8"))
-    return content

@@ -7,9 +7,9 @@ from __future__ import annotations
 from typing import Annotated, Any, NamedTuple
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.deprecations import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
     drain,
     drain_io,

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     path_of,
     title,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
@@ -70,9 +71,9 @@ def waiting(api: Api) -> list[Object]:
     if not home or "deletionTimestamp" in home["metadata"]:
         return []
     found = [
-        {"apiVersion": RESOURCES[kind].api_version, "kind": kind, **thing}
+        thing
         for kind in ("CustomResourceDefinition", "ConfigMap")
-        for thing in api.list(RESOURCES[kind].path(portable.NAMESPACE), labelSelector=portable.COPY)
+        for thing in list_kind(api, kind, portable.NAMESPACE, labelSelector=portable.COPY)
     ]
     return sorted(
         (portable.cleaned(holding.released(thing)) for thing in found if holding.is_held(thing)), key=holding.rank
@@ -145,6 +146,6 @@ def _unready(api: Api) -> list[str]:
     return [
         f"{title(thing)}: {missing}. To see why, run: {objects.describe_command(thing)}"
         for kind in objects.WITH_PODS
-        for thing in ({"kind": kind, **item} for item in api.list(RESOURCES[kind].path(), labelSelector=portable.COPY))
+        for thing in list_kind(api, kind, labelSelector=portable.COPY)
         if (missing := objects.missing_pods(thing))
     ]

@@ -17,9 +17,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Unreachable,
     title,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import Discovery
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing, everything
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ESTABLISHED_SECONDS, ObjectSet
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ESTABLISHED_SECONDS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, plan, portable
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import COPY, MANAGER
 
@@ -44,7 +45,7 @@ class Writer:
     """changes: what it has done to each object. problems: what the API has refused."""
 
     def __init__(self, api: Api) -> None:
-        self._api, self._kinds = api, ObjectSet(api, "")
+        self._api, self._kinds = api, Discovery(api)
         self.changes: list[tuple[str, str]] = []
         self.problems: list[str] = []
 

@@ -11,7 +11,7 @@ __ingress_controller_replaced: >-
 __ingress_controller_single_host:
   audit.plainkube.io/update-stops-service: "until 9999-12-31: only one host serves this class, so an update interrupts it"
 
-# Marks the IngressClass and the DaemonSet of a strict instance, for later runs and for the audit (module_utils/_audit/ingress_path_types.py).
+# Marks the IngressClass and the DaemonSet of a strict instance, for later runs and for the audit (module_utils/_kubernetes/metadata.py).
 __ingress_controller_strict:
   plainkube.io/path-matching: strict
 

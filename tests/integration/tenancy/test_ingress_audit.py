@@ -22,9 +22,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     DEFAULT_CLASS_ANNOTATION,
     NGINX,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (
     ingress_annotations,

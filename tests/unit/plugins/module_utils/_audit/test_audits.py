@@ -10,7 +10,6 @@ from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import (
     baseline_of,
     compare,
@@ -32,6 +31,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reports i
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import Rule, rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster, kinds_to_read
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.deprecations import deprecated_requests
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
 from audit_examples import NOW, ROOT, whole
 

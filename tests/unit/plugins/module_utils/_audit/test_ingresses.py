@@ -22,8 +22,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_o
     ingress_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses_io import certificate_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.reductions import CLASS_ANNOTATION
 from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
 from audit_examples import ROOT
 from ingress_examples import ANNOTATIONS, NOW, RULES, Object, found, ingress, looked_at, parts_of, rules_found
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 import difflib
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import DocumentError
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.errors import DocumentError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
 
 SCHEMA = document("tenants.schema.json")
 SHOP = "tenants: {shop: {profile: web, namespaces: [shop]}}\n"

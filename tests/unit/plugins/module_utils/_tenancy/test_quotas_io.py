@@ -18,12 +18,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     problem_lines,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import quotas
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import DocumentError
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
+from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.errors import DocumentError
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas import Item, Plan, Reader
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.quotas_io import Look, Writer
 from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import TENANT_LABEL
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
 
 SCHEMA = document("tenants.schema.json")
 

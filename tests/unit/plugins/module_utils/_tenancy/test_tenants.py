@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants
     share,
     wanted_share,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document as data_file
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document as data_file
 from jsonschema import Draft202012Validator
 
 SCHEMA = data_file("tenants.schema.json")

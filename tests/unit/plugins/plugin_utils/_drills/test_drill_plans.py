@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills import fault_io, packets
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import chaos_toolkit, plan
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import load, shipped
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import document
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
 
 READY = {"conditions": [{"type": "Ready", "status": "True"}]}
 
