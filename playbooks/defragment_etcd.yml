@@ -30,7 +30,7 @@
       timeout: 30
   tasks:
     - name: Read which run has claimed the host
-      plainkube.cluster._step: {do: claim.read}
+      plainkube.cluster._step: {do: run_lock.read}
 
     - name: Read the status of etcd
       plainkube.cluster.etcd_info:
@@ -70,7 +70,7 @@
 
     # A scheduled run with nothing to do must not stop another run.
     - name: Claim the host, so that earlier runs stop
-      plainkube.cluster._step: {do: claim.take}
+      plainkube.cluster._step: {do: run_lock.take}
       register: __defragment_claim
       when: __defragment_plan.members | selectattr('defragmented') | list | length > 0
 

@@ -90,11 +90,11 @@
       when: not migrate_is_meant and inventory_hostname == migrate_first
 
     - name: Read which run has claimed the host
-      plainkube.cluster._step: {do: claim.read}
+      plainkube.cluster._step: {do: run_lock.read}
       when: migrate_is_meant
 
     - name: Claim the host, so that earlier runs stop
-      plainkube.cluster._step: {do: claim.take}
+      plainkube.cluster._step: {do: run_lock.take}
       when: migrate_is_meant
 
     - name: Look for an interrupted migration

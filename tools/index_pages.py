@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import PLACES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import PLACES
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed, records
 
 # On these pages, every section is about a symptom or a loss.

@@ -7,15 +7,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import (
+    GROUPS,
+    PLACES,
+    PROTOCOL_NUMBERS,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import (
     EVERY_ADDRESS,
     Port,
     all_ports,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import (
-    GROUPS,
-    PLACES,
-    PROTOCOL_NUMBERS,
 )
 
 # The sources of the records that have IPv6 addresses too.

@@ -38,7 +38,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
     - name: Remove everything but its data from a former monitoring host
       plainkube.cluster._step:
-        do: release_host
+        do: reset_former_host
         keep_settings: "{{ hostvars[groups['_plainkube_first_control_plane'][0]].cluster_preflight['_record'].omits }}"
         state_dir: "{{ plainkube_state_dir }}"
       when: inventory_hostname in __former_hosts

@@ -28,7 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     fault_of,
     resolve,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import inspect, machine
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_artifacts import inspect, machine
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import (

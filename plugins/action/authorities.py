@@ -34,7 +34,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer impo
     control_plane_of,
     make_signer,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import ADMIN_KUBECONFIG, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    ADMIN_KUBECONFIG,
+    StateFolder,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,

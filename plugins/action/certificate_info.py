@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import (
     at_endpoints,
     in_files,
     in_text,
@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import Entry
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.in_api import of_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ENDPOINT = {

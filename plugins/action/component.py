@@ -14,29 +14,29 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     resolve,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     Query,
     certificates_to_read_again,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import contents, gather
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_io import guarded_switch
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_transaction import guarded_switch
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import contents, gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import (
     ChangeSet,
     Places,
     Preparation,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_io import retire
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.switch_io import prepare, switch
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import all_pass
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_units import retire
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.restarts import all_pass
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import prepare, switch
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records as all_records
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import LEAVING, optional
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
     artifact_supply,
+    component_removal,
     host_states,
-    removal,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import (
@@ -53,10 +53,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.conf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, idle_plays
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import growing_turn, turn
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     validated,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import growing_turn, turn
 
 
 class ActionModule(ChangingAction):
@@ -78,7 +78,7 @@ class ActionModule(ChangingAction):
 
     def _remove(self, names: list[str]) -> dict[str, Any]:
         """Remove those of these components that the host has, unless they are kept."""
-        [found] = self.call(self._task_vars, partial(optional_io.find, removal.traces()))
+        [found] = self.call(self._task_vars, partial(optional_components.find, component_removal.traces()))
         leaving = [name for name in names if host_states.when_off(self._renderer, name, found) == LEAVING]
         if not leaving:
             return {}
@@ -86,11 +86,11 @@ class ActionModule(ChangingAction):
         staying = {*found, *(name for name in required if host_states.is_wanted(self._renderer, name))} - {*leaving}
         # Also on a host that has left its groups, their programs share files with those that go.
         staying |= {name for name in required if all_records()[name]["hosts"] == "and_edge"}
-        [there] = self._on_host(partial(optional_io.existing, removal.plan(leaving, staying)))
+        [there] = self._on_host(partial(optional_components.existing, component_removal.plan(leaving, staying)))
         if not self._task.check_mode:
             facts_cache.forget(self._host)
-            self._on_host(partial(optional_io.remove, there, self.run_of(self._task_vars)["id"]))
-        return removal.result(there, self._task.diff)
+            self._on_host(partial(optional_components.remove, there, self.run_of(self._task_vars)["id"]))
+        return component_removal.result(there, self._task.diff)
 
     def _install(self, names: list[str]) -> dict[str, Any]:
         """Bring these components to what their records say, in one transaction."""

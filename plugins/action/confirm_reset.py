@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
     quorum_fault,
     removal_fault,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated

@@ -13,10 +13,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_choice import best_backup
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import OPEN, UNDO, RestoreError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_options import SOURCES, RestoreOptions
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.options import SOURCES, RestoreOptions
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
+    OPEN,
+    UNDO,
+    RestoreError,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.source_choice import best_backup
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.state_machine import (
     ANY,
     CLAIM,
     COMMANDS,
@@ -36,7 +40,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_st
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import missing_members
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import read_host, stranger_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.this_run import who

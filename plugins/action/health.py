@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_sound
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated

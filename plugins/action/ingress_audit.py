@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.shipped_data import ShippedDataAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import (
     ingress_annotations,
     ingress_rules,
     report_template,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.shipped_data import ShippedDataAction
 
 
 class ActionModule(ShippedDataAction):

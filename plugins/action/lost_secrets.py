@@ -7,7 +7,7 @@ from __future__ import annotations
 import base64
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
@@ -17,14 +17,14 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     hosts_from,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import HostSigners, place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ENCRYPTION_KEY,
     FORMER,
     SERVICE_ACCOUNT_KEY,
     StateFolder,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,
     validated,

@@ -22,15 +22,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
     users,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import latest
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import latest
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
     artifact_supply,
+    component_removal,
     host_states,
     image_trial,
-    removal,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import inspections, oldest_packages
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
@@ -120,7 +120,7 @@ def from_records() -> dict[str, Any]:
         "own_units": own_units(),
         "etcd_ports": ports()["etcd"],
         "authority_files": authority_files(),
-        "traces": removal.traces(),
+        "traces": component_removal.traces(),
         "found_at": {name: record["found_at"] for name, record in optional().items() if "found_at" in record},
     }
 

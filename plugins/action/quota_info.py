@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.shipped_data import ShippedDataAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.shipped_data import ShippedDataAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
 
 

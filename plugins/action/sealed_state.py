@@ -12,9 +12,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_stat
     SealedStateError,
     passphrases_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,
     validated,

@@ -12,8 +12,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import turn
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import turn
 
 display = Display()
 

@@ -29,6 +29,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text
 from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import foreign
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import with_booleans
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults, offered
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
@@ -50,7 +51,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     role_input_faults,
     unknown_inputs,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import with_booleans
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import sources
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection, unrendered

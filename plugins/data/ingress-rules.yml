@@ -1,4 +1,4 @@
-# The findings of ingress_audit, and their texts in reports. plugins/module_utils/_audit/ingresses.py detects them, under the same names.
+# The findings of ingress_audit, and their texts in reports. plugins/module_utils/_extras/ingress_audit/ingresses.py detects them, under the same names.
 # kinds: the kinds of the objects that a finding names.
 rules:
   # --- No controller serves it ----------------------------------------------------------------------------------------

@@ -1,7 +1,7 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Options with which modules inspect a host for an etcd restore: LOOK_ARGUMENTS in
-module_utils/_etcd/restore_host_io.py."""
+module_utils/_etcd_restore/host_control.py."""
 
 from __future__ import annotations
 

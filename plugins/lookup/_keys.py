@@ -39,7 +39,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ENCRYPTION_KEY,
     NOT_YET,
     StateFolder,

@@ -43,7 +43,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import NOT_YET, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import NOT_YET, StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
 
 

@@ -55,7 +55,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     connection_from,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members import disarm_refusal
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import disarm_refusal
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     **CONNECTION_ARGUMENTS,

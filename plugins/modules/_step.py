@@ -28,7 +28,7 @@ attributes:
 
 EXAMPLES = r"""
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
 """
 
 RETURN = r"""

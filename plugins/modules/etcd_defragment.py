@@ -120,13 +120,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io
     survey,
     wait_for,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import (
     Candidate,
     candidates,
     defragment_refusal,
     next_leader,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,

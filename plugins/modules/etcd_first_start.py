@@ -103,7 +103,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, http_get
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Member
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.first_start import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.first_start import (
     EXISTING,
     Evidence,
     MustNotStart,

@@ -249,7 +249,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     connection_from,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.facts import cluster_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.facts import cluster_facts
 
 
 def main() -> None:

@@ -157,7 +157,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io
     survey,
     wait_for,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import (
     ABSENT,
     PRESENT,
     PROMOTED,
@@ -172,7 +172,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members im
     promotion_refusal,
     wanted_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,

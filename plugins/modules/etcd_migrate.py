@@ -283,15 +283,16 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_phases as phases
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_run as run
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import migration_states as states
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     connection_from,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_census import Rules
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_requests import REQUEST_BYTES
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import migration as run
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import phases, states
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.census import Rules
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import (
+    REQUEST_BYTES,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 
 COMMAND = {"type": "list", "elements": "str"}

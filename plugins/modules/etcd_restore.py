@@ -268,16 +268,16 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_host_io as host_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import secret_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     connection_from,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import host_control
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore as plan
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     FINISHED,
     MIGRATION,
     OPEN,
@@ -298,7 +298,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "run": {"type": "str"},
     "units": {"type": "list", "elements": "str", "default": []},
     "source": {"type": "str", "default": ""},
-    **host_io.LOOK_ARGUMENTS,
+    **host_control.LOOK_ARGUMENTS,
     "discard": {"type": "bool", "default": False},
     "undo": {"type": "bool", "default": False},
     "name": {"type": "str"},
@@ -343,7 +343,7 @@ class Restore:
     def __init__(self, module: AnsibleModule) -> None:
         self.module = module
         self.params = module.params
-        self.token = self.params["token"] or host_io.NO_TOKEN
+        self.token = self.params["token"] or host_control.NO_TOKEN
         self.places = self.places_of(self.token)
         self.journal = io.read_journal(self.places)
         self.answer: dict[str, Any] = {"changed": False}
@@ -351,7 +351,7 @@ class Restore:
     def run(self) -> dict[str, Any]:
         """Take the step and return the result. Raises PlainkubeError."""
         getattr(self, "state_" + self.params["state"])()
-        return {**self.answer, **host_io.standing(self.params)}
+        return {**self.answer, **host_control.standing(self.params)}
 
     # One method for each state
 
@@ -366,16 +366,16 @@ class Restore:
             pass
 
     def state_stopped(self) -> None:
-        self.answer["changed"] = bool(host_io.at_work(self.params["units"]))
+        self.answer["changed"] = bool(host_control.at_work(self.params["units"]))
         if not self.module.check_mode:
             with self.alone():
-                host_io.stop(self.params["units"], self.params["writers"], self.params["deadline"])
+                host_control.stop(self.params["units"], self.params["writers"], self.params["deadline"])
 
     def state_started(self) -> None:
-        self.answer["changed"] = len(host_io.at_work(self.params["units"])) < len(self.params["units"])
+        self.answer["changed"] = len(host_control.at_work(self.params["units"])) < len(self.params["units"])
         if not self.module.check_mode:
             with self.alone():
-                host_io.start(self.params["units"])
+                host_control.start(self.params["units"])
 
     def state_proven(self) -> None:
         proven = self.prove()
@@ -479,13 +479,13 @@ class Restore:
         if self.module.check_mode:
             return
         self.require_obedience()
-        proof, reason = host_io.salvage(params, self.places, member)
+        proof, reason = host_control.salvage(params, self.places, member)
         if reason:
             self.module.warn(
                 f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only and lacks "
                 f"the latest writes: {reason}"
             )
-        self.answer.update(host_io.described(proof))
+        self.answer.update(host_control.described(proof))
         self.answer["raw"] = bool(reason)
 
     def state_set_aside(self) -> None:
@@ -513,7 +513,7 @@ class Restore:
         """Lock out other runs, refuse earlier ones, and read what the last run left."""
         with io.alone(self.places, patience):
             if self.params["run"] and not self.module.check_mode:
-                host_io.obey(self.places, self.params["run"])
+                host_control.obey(self.places, self.params["run"])
             self.journal = io.read_journal(self.places)
             yield
 
@@ -578,7 +578,7 @@ class Restore:
         for warning in plan.warnings(request, expected, path, proof, manifest, host):
             self.module.warn(warning)
         request = plan.with_whole_bump(request, expected, proof)
-        self.answer.update(host_io.described(proof))
+        self.answer.update(host_control.described(proof))
         self.answer["taken_at"] = manifest.get("taken_at") or ""
         self.answer["cluster_id"] = plan.plain_id(manifest.get("cluster_id") or "")
         return Proven(proof, manifest, request, host)

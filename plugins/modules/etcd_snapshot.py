@@ -247,13 +247,17 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     CONNECTION_ARGUMENTS,
     connection_from,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import Decision, decide, take_snapshot
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
     DEFAULT_NAME,
     FILE,
     MANIFEST_SUFFIX,
     VERIFY,
     SnapshotOptions,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
+    Decision,
+    decide,
+    take_snapshot,
 )
 
 ARGUMENTS: dict[str, dict[str, Any]] = {

@@ -189,8 +189,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import KeyValue
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import verify_snapshot
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_snapshot
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import content_of, difference
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import content_of, difference
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import prove_with_manifest
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 
 

@@ -103,7 +103,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import minor_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.versions import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.versions import (
     Move,
     cluster_faults,
     plan_move,

@@ -97,10 +97,10 @@ import json
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import guard_rails
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import HAS_JMESPATH
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import guard_rails
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import HAS_JMESPATH
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,

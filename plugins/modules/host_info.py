@@ -109,7 +109,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading im
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import firewall_view, host_views, proxy_rules
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import listeners
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.listening import listeners
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
 
 OLD_TABLES = "/proc/net/ip_tables_names"

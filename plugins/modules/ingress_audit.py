@@ -212,30 +212,29 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import (
-    audits,
-    ingress_manifests,
-    ingresses,
-    ingresses_io,
-    manifests_io,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import audits, manifests_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import reports as audit_reports
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits_io import (
     require_template,
     write_pages,
     write_reports,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifests import Manifests
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import SEVERITIES
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope, scope_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit import (
+    ingress_manifests,
+    ingresses,
+    ingresses_io,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
     DESTINATIONS,
     IN_FRONT,
     INGRESS_NGINX,
     Found,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.manifests import Manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import SEVERITIES
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope, scope_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,

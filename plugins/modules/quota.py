@@ -204,8 +204,22 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import HAS_JSONSCHEMA
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import (
+    quota_checks,
+    quota_reports,
+    quotas,
+    quotas_io,
+    tenants,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.confinement import (
+    confine,
+    still_confined,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.errors import message
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,
@@ -214,17 +228,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     problem_lines,
     secrets_in,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import (
-    quota_checks,
-    quota_reports,
-    quotas,
-    quotas_io,
-    tenants,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.confinement_io import confine, still_confined
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.errors import message
 
 SHOWN = 20
 WORDS = ("created", "changed", "unchanged", "pruned", "refused")

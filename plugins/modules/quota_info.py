@@ -104,6 +104,9 @@ table:
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import HAS_JSONSCHEMA
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import quota_use, quotas_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,
@@ -111,9 +114,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Api,
     secrets_in,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import quota_use, quotas_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import HAS_JSONSCHEMA
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 
 
 def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:

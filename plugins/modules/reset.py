@@ -69,7 +69,7 @@ removed:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import holding
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset, reset_io
 
 

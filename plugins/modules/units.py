@@ -166,7 +166,7 @@ deferred:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.units_run import Act, plan_units, with_deferred
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.restarts import Act, plan_units, with_deferred
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_sound
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     ARGUMENTS,

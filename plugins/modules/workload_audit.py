@@ -211,9 +211,14 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits, manifests_io, workload_manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import (
+    audits,
+    manifests_io,
+    workload_manifests,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import reports as audit_reports
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits_io import (
     hold_baseline,
     read_baseline,
     read_cluster,
@@ -221,16 +226,19 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io 
     require_template,
     write_reports,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import baseline_of, compare, only_warn
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.exemptions import idle_waivers, waivers_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.expressions import HAS_JMESPATH
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.baselines import (
+    baseline_of,
+    compare,
+    only_warn,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.exemptions import idle_waivers, waivers_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import HAS_JMESPATH
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import (
     SEVERITIES,
     require_enabled,
     rules_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import scope_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import scope_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,

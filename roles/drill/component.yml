@@ -2,7 +2,7 @@
 drill:
   purpose: the fault of a running drill; stop the unit to roll it back
   hosts: hosts
-  # No run of site.yml installs it. The unit exists while a drill lasts: see module_utils/_drills/fault_io.py.
+  # No run of site.yml installs it. The unit exists while a drill lasts: see module_utils/_drills/injection.py.
   when: false
   option: "`run_drill.yml`"
   when_off: ignore

@@ -12,7 +12,7 @@ firewall:
   packages: {Debian: [nftables], RedHat: [nftables]}
   files:
     - {template: etc/plainkube/firewall.nft.j2, mode: "0644", validate: nft --check --file %s}
-    - {path: /usr/local/lib/plainkube/firewall, entry_point: plugins/module_utils/_host/firewall_table_io.py}
+    - {path: /usr/local/lib/plainkube/firewall, entry_point: plugins/module_utils/_host/firewall_table.py}
     - {template: etc/systemd/system/plainkube-firewall.service.j2, mode: "0600"}
   units:
     - name: plainkube-firewall.service

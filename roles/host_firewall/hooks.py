@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import WITH_PORTS
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import WITH_PORTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each, together
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory, group_variables
 

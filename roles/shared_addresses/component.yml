@@ -9,7 +9,7 @@ shared-addresses:
   validators:
     contract: plugins.module_utils._contract.shared_addresses.faults
   preflight:
-    inspect: plugins.module_utils._preflight.neighbours_io.inspect
+    inspect: plugins.module_utils._preflight.address_conflicts.inspect
     check: roles.shared_addresses.hooks.unusable
   drain:
     before: _before_drain

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The cases in annotation-cases.yml: what each ingress-nginx annotation does, and what Traefik does instead.
 
-Unit tests check them against the audit; tests/integration/tenancy/test_annotations.py runs them on real controllers.
+Unit tests check them against the audit; tests/integration/api/ingress_audit/test_annotations.py runs them on real
+controllers.
 """
 
 from __future__ import annotations

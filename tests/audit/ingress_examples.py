@@ -8,9 +8,9 @@ from datetime import datetime, timezone
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import ingresses
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import Audit
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import NGINX, Found
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import Audit
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit import ingresses
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import NGINX, Found
 from audit_examples import ROOT
 
 NOW = datetime(2026, 6, 15, 12, tzinfo=timezone.utc)

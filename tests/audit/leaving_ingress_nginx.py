@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The Ingresses in old-ingresses.yml as objects, the requests sent to them, and helpers to compare responses.
 
-Shared by the cluster drill (tests/faults) and the test that uses local processes (tests/integration/tenancy).
+Shared by the cluster drill (tests/faults) and the test that uses local processes (tests/integration/api).
 """
 
 from __future__ import annotations

@@ -22,19 +22,14 @@ from pathlib import Path
 from typing import Any
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [
-    str(CHECKOUT / path) for path in ("collections", "tools", "tests/integration", "tests/integration/tenancy")
-]
+sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tools", "tests/integration", "tests/integration/api")]
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (  # noqa: E402
     Api,
     path_of,
     resource_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import (  # noqa: E402
-    report_template,
-    shipped_rules,
-)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import report_template, shipped_rules  # noqa: E402
 from api_servers import ApiServer  # noqa: E402
 
 RUNS = 3

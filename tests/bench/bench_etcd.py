@@ -31,7 +31,7 @@ ENVIRONMENT = {**os.environ, "PYTHONPATH": str(CHECKOUT / "collections"), "ETCDC
 MODULES = "ansible_collections.plainkube.cluster.plugins"
 IMPORTS = f"import sys; from {MODULES}.module_utils._etcd"
 # Arguments: endpoint, etcdctl and folder.
-TAKE = f"""{IMPORTS}.snapshot_io import Connection, SnapshotOptions, take_snapshot
+TAKE = f"""{IMPORTS}_backup.snapshots_io import Connection, SnapshotOptions, take_snapshot
 connection = Connection(endpoints=(sys.argv[1],), etcdctl=sys.argv[2])
 assert take_snapshot(connection, SnapshotOptions(sys.argv[3], name="ours.db")).changed
 """

@@ -21,7 +21,7 @@ sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "roles/load_bal
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (  # noqa: E402
     drain,
     drain_io,
-    sparing,
+    redundancy,
     workloads,
     workloads_io,
 )
@@ -91,8 +91,8 @@ def hosts(size: int) -> Job:
     nodes = {f"n{number}": ready for number in range(size)}
 
     def plan() -> object:
-        duties = [sparing.of_workers(nodes, nodes)]
-        return [sparing.refusals([name], duties) for name in drain.drainable(nodes, nodes)]
+        duties = [redundancy.of_workers(nodes, nodes)]
+        return [redundancy.refusals([name], duties) for name in drain.drainable(nodes, nodes)]
 
     return plan
 

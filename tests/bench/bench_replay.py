@@ -34,7 +34,7 @@ from peak_memory import peak_of
 CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [
     str(CHECKOUT / path)
-    for path in ("collections", "tools", "tests/bench", "tests/integration", "tests/integration/tenancy")
+    for path in ("collections", "tools", "tests/bench", "tests/integration", "tests/integration/api")
 ]
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import workload  # noqa: E402

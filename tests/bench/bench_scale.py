@@ -26,10 +26,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab")]
 
 import hollow_nodes  # noqa: E402
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (  # noqa: E402
-    Histogram,
-    read_metrics,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.metrics import Histogram, read_metrics  # noqa: E402
 from bench import measured_in_a_lab, play  # noqa: E402
 from bench_services import Cluster, listed  # noqa: E402
 from plainkube_lab.access import installing, ssh_command  # noqa: E402

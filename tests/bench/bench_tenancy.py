@@ -25,12 +25,10 @@ from typing import Any
 import compare
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [
-    str(CHECKOUT / path) for path in ("collections", "tools", "tests/integration", "tests/integration/tenancy")
-]
+sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tools", "tests/integration", "tests/integration/api")]
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenant_objects import objects  # noqa: E402
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.tenants import document_of, members  # noqa: E402
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenant_objects import objects  # noqa: E402
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import document_of, members  # noqa: E402
 from api_servers import ApiServer  # noqa: E402
 from module_processes import SHIPPED  # noqa: E402
 

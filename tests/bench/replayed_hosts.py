@@ -111,29 +111,29 @@ class Host:
         temporary.replace(path)
 
     def answer(self, function: str, arguments: Sequence[Any]) -> Any:
-        """Return what a function of module_utils, such as facts_io.gather, would return on this host."""
+        """Return what a function of module_utils, such as host_facts.gather, would return on this host."""
         functions: dict[str, Callable[..., Any]] = {
             "preflight_io.inspect": self._preflight_facts,
             "record_io.inspect": lambda *_kinds: self._of_cluster(),
             "record_io.write": self._write_record,
             "record_io.keep_settings": self._keep_settings,
-            "versions_io.versions": lambda _control_plane: VERSIONS,
-            "runs_io.latest": dict,
-            "runs_io.enter": lambda _run: None,
-            "optional_io.find": self._components,
-            "facts_io.gather": self._look,
-            "switch_io.prepare": self._prepare,
-            "switch_io.switch": lambda *orders: [unit for order in orders for unit in self._switch(order)],
-            "replaced_io.retire": lambda _items: None,
-            "units_run.all_pass": lambda _definitions: False,
+            "installed_versions.versions": lambda _control_plane: VERSIONS,
+            "run_lock.latest": dict,
+            "run_lock.enter": lambda _run: None,
+            "optional_components.find": self._components,
+            "host_facts.gather": self._look,
+            "transaction.prepare": self._prepare,
+            "transaction.switch": lambda *orders: [unit for order in orders for unit in self._switch(order)],
+            "replaced_units.retire": lambda _items: None,
+            "restarts.all_pass": lambda _definitions: False,
             "certificates_io.inspect": lambda item: self._certificate(item["certificate"]),
             "certificates_io.make_key": self._make_key,
             "certificates_io.install": self._install_certificate,
             "certificates_io.create_missing_keys": self._create_missing_keys,
-            "installed_io.machine": lambda: MACHINE,
-            "installed_io.inspect": lambda _root, items: [_artifact(item) for item in items],
-            "health_io.flaws": lambda _definitions, _deadline: {"failed": {}, "warnings": {}},
-            "health_io.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
+            "installed_artifacts.machine": lambda: MACHINE,
+            "installed_artifacts.inspect": lambda _root, items: [_artifact(item) for item in items],
+            "health.flaws": lambda _definitions, _deadline: {"failed": {}, "warnings": {}},
+            "health.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
         }
         if function not in functions:
             raise KeyError(f"replayed hosts have no answer to {function}: add it to {Path(__file__).name}")
@@ -304,7 +304,7 @@ def _artifact(item: dict[str, Any]) -> Answer:
 
 
 def _file_facts(found: files.Found) -> Answer:
-    """Return the facts that facts_io reports for a path."""
+    """Return the facts that host_facts reports for a path."""
     facts = {**vars(found), "leftover": False}
     del facts["content"]
     return facts

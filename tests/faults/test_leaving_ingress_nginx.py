@@ -18,7 +18,7 @@ from typing import Any
 
 import leaving_ingress_nginx as leaving
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingress_objects import NGINX
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import NGINX
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from faults_lab import FOLDER, Lab, program, wait_for
 from ingress_changes import NAME, REPLICAS, STEADY_SECONDS, Authority, load, status_of

@@ -9,7 +9,7 @@ import json
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.rotation_api import rewrite_secrets
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.rotation_api import rewrite_secrets
 from faults_lab import api_at, fetch_kubernetes, wait_for
 from life import (
     STATE,

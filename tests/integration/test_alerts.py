@@ -18,7 +18,7 @@ import pytest
 import yaml
 from alert_metrics import INCIDENT_METRICS, names, selectors
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences_io import silence
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences import silence
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, notifying
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import readable
 from etcd_servers import alertmanager, promtool

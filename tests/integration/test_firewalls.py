@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import firewall_view
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table_io import difference, restore
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table import difference, restore
 from network_namespaces import MARK, inside, ip, namespaces
 from role_templates import rendered
 from test_node_routes import in_network

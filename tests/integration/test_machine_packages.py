@@ -11,11 +11,11 @@ import threading
 from pathlib import Path
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.availability import not_offered
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import (
     missing_packages,
     pending_updates,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.offers_io import not_offered
 
 TOOL = runpy.run_path(str(Path(__file__).resolve().parents[2] / "tools/cluster"))
 PRESENT = {

@@ -23,7 +23,7 @@ ASKED |= {"control_plane": True, "allow_network_overlap": False, "node_dns_addre
 ASK = f"""
 import json, sys
 sys.path.insert(0, {str(COLLECTIONS)!r})
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.routes_io import routing
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.netlink import routing
 print(json.dumps(routing({ASKED!r}, has_pods=False)))
 """
 

@@ -20,7 +20,7 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.filter._text_for import text_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import parse_environment
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import parse_environment
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of, flag_value
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import systemd_text, yaml_text
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable import Unwritable

@@ -28,14 +28,17 @@ NOTICED_AT_LEAST = 0.9
 # Files under plugins, each with the unit tests under tests/unit/plugins that should kill its mutants.
 GUARDS = {
     "module_utils/_checks/etcd.py": ["module_utils/_checks/test_etcd.py"],
-    "module_utils/_etcd/cluster.py": ["module_utils/_etcd/test_cluster.py", "module_utils/_etcd/test_quorum.py"],
-    "module_utils/_etcd/first_start.py": ["module_utils/_etcd/test_first_start.py"],
-    "module_utils/_etcd/members.py": ["module_utils/_etcd/test_members.py"],
-    "module_utils/_etcd/quorum.py": ["module_utils/_etcd/test_quorum.py"],
+    "module_utils/_etcd/cluster.py": [
+        "module_utils/_etcd/test_cluster.py",
+        "module_utils/_etcd_members/test_quorum.py",
+    ],
+    "module_utils/_etcd_members/first_start.py": ["module_utils/_etcd_members/test_first_start.py"],
+    "module_utils/_etcd_members/members.py": ["module_utils/_etcd_members/test_members.py"],
+    "module_utils/_etcd_members/quorum.py": ["module_utils/_etcd_members/test_quorum.py"],
     "module_utils/_host/units.py": ["module_utils/_host/test_units.py", "modules/test_units_module.py"],
-    "plugin_utils/_run/turns.py": ["plugin_utils/_run/test_turns.py"],
-    "module_utils/_etcd/restore.py": ["module_utils/_etcd/test_restore.py"],
-    "module_utils/_etcd/snapshots.py": ["module_utils/_etcd/test_snapshots.py"],
+    "plugin_utils/_run/rolling_locks.py": ["plugin_utils/_run/test_rolling_locks.py"],
+    "module_utils/_etcd_restore/restore.py": ["module_utils/_etcd_restore/test_restore.py"],
+    "module_utils/_etcd_backup/snapshots.py": ["module_utils/_etcd_backup/test_snapshots.py"],
     "module_utils/_reset/reset.py": ["module_utils/_reset/test_reset.py"],
     "plugin_utils/_components/reset_permission.py": ["plugin_utils/_components/test_reset_permission.py"],
     "plugin_utils/_pki/cluster_identity.py": ["plugin_utils/_pki/test_cluster_identity.py"],
@@ -44,8 +47,8 @@ GUARDS = {
 }
 # In these files, only the functions whose names end with these patterns are guards.
 FUNCTIONS = {
-    "module_utils/_etcd/restore.py": ["_faults", "_steps", "must_stage", "may_finish"],
-    "module_utils/_etcd/snapshots.py": ["_faults", "superfluous", "good_enough"],
+    "module_utils/_etcd_restore/restore.py": ["_faults", "_steps", "must_stage", "may_finish"],
+    "module_utils/_etcd_backup/snapshots.py": ["_faults", "superfluous", "good_enough"],
     "module_utils/_reset/reset.py": ["faults", "mounts_to_undo", "is_below"],
     "plugin_utils/_components/reset_permission.py": ["_fault*", "_healthy"],
     "plugin_utils/_pki/cluster_identity.py": ["_Comparer*"],

@@ -6,7 +6,7 @@ import ast
 import re
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_steps
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import state_machine
 
 ROOT = Path(__file__).resolve().parents[2]
 WITH_ROLE = re.compile(r"(?:plainkube\.cluster\.)?(\w+ : .+)")
@@ -18,7 +18,7 @@ def task_names():
     for path in [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/**/*.yml")]:
         role = f"{path.parents[1].name} : " if path.parent.name == "tasks" else ""
         yield from (role + name for name in re.findall(r'- name: "?(.+)', path.read_text()))
-    yield from (step.title for step in vars(restore_steps).values() if isinstance(step, restore_steps.Command))
+    yield from (step.title for step in vars(state_machine).values() if isinstance(step, state_machine.Command))
 
 
 def awaited(path):

@@ -21,7 +21,7 @@ DNS = "53"
 EXCEPTIONS = {
     "playbooks/migrate_etcd.yml": "etcd's standard port, for a cluster that this collection did not install",
     "plugins/module_utils/_etcd/client.py": "etcd's standard port, as the modules document it",
-    "plugins/module_utils/_etcd/restore.py": "an example in a message",
+    "plugins/module_utils/_etcd_restore/restore.py": "an example in a message",
 }
 
 

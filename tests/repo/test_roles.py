@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import all_ports, expected_on
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults, successors
 from jsonschema import Draft202012Validator

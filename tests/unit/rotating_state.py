@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
     StateMaker,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
 
 ENCRYPTION = jinja2.Template(
     (ROLES / "control_plane/templates/etc/kubernetes/encryption.yml.j2").read_text(), trim_blocks=True

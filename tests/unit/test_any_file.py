@@ -14,13 +14,13 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import recorded_checksum
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses_io import certificate_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, documents
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses_io import certificate_in
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import tenant_objects, tenants
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import DIRECT, Api, secrets_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy import tenant_objects, tenants
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import manifests, objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import pair_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document

@@ -13,38 +13,38 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit import audits
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audit_io import (
-    read_baseline,
-    require_replaceable,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.baselines import compare, known_rules, only_warn
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.scopes import Scope
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_artifacts
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import formats
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import (
-    backup,
-    data_io,
-    restore_io,
-    snapshot_io,
-    stored,
-)
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.folder_io import Folder
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_io import Workshop
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import parse_journal
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup, snapshots_io, stored
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import Folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import member_data, restore_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import parse_journal
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import audits
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits_io import (
+    read_baseline,
+    require_replaceable,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.baselines import (
+    compare,
+    known_rules,
+    only_warn,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import Cluster
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.transfer import Workshop
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity, undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf, differences
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kubeconfig import Kubeconfig
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
     Doomed,
     identity_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import shipped_rules
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import cluster_identity, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
     AdminSpec,
@@ -55,8 +55,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
 from stored_samples import FIRST, LATER, RELEASES, ROTATING, Samples
 
@@ -205,10 +204,10 @@ def test_a_certificate_on_a_host_is_not_issued_again(samples: Samples) -> None:
 
 @every_release
 def test_the_files_of_etcd_are_read_back(samples: Samples) -> None:
-    unit, members = samples.on_host(data_io.ETCD_UNIT), samples.on_host(data_io.MEMBERS_FILE)
+    unit, members = samples.on_host(member_data.ETCD_UNIT), samples.on_host(member_data.MEMBERS_FILE)
     assert all(has_header(text.encode()) for text in (unit, members, samples.on_host(identity.ENCRYPTION)))
-    assert (data_io.member_name(unit), data_io.data_directory(unit)) == ("node1", "/var/lib/etcd")
-    assert data_io.recorded_peer_url(members) == "https://192.0.2.11:2380"
+    assert (member_data.member_name(unit), member_data.data_directory(unit)) == ("node1", "/var/lib/etcd")
+    assert member_data.recorded_peer_url(members) == "https://192.0.2.11:2380"
     settings = backup.configuration_from(samples.json("host/etc/plainkube/etcd-backup/config.json"), "config.json")
     assert (settings.cluster, settings.endpoints) == ("sample", ("https://192.0.2.11:2379",))
 
@@ -218,7 +217,7 @@ def test_an_installed_artifact_is_recognised(samples: Samples) -> None:
     root = samples.path / "host/opt/plainkube"
     (root / "sample/1.0.0/file").chmod(0o755)
     item = {"name": "sample", "version": "1.0.0", "reference": "", "links": ""}
-    (found,) = installed_io.inspect(str(root), [item])
+    (found,) = installed_artifacts.inspect(str(root), [item])
     assert (list(found["manifest"]["files"]), found["damaged"]) == (["file"], {})
 
 
@@ -258,7 +257,7 @@ def test_a_host_of_a_newer_release_is_neither_changed_nor_reset(samples: Samples
 @every_release
 def test_a_snapshot_matches_its_manifest(samples: Samples) -> None:
     path = str(samples.path / "snapshot/etcd.db")
-    proof, manifest = snapshot_io.prove_with_manifest(path)
+    proof, manifest = snapshots_io.prove_with_manifest(path)
     assert manifest == restore_io.read_manifest(path) == samples.json("snapshot/etcd.db.json")
     assert proof.digest == manifest["sha256"]
     with open_database(path) as database:
@@ -268,7 +267,7 @@ def test_a_snapshot_matches_its_manifest(samples: Samples) -> None:
 @every_release
 def test_a_snapshot_with_a_newer_manifest_is_neither_restored_nor_removed(samples: Samples) -> None:
     path = samples.change("snapshot/etcd.db.json", format=99).removesuffix(".json")
-    for read, place in ((restore_io.read_manifest, path), (snapshot_io.read_folder, str(Path(path).parent))):
+    for read, place in ((restore_io.read_manifest, path), (snapshots_io.read_folder, str(Path(path).parent))):
         with pytest.raises(PlainkubeError, match=NEWER):
             read(place)
 
@@ -300,7 +299,7 @@ def test_a_local_backup_is_restored_and_a_newer_one_is_left_alone(samples: Sampl
     folder = Folder(backup.Configuration("sample", "node1", (), str(samples.unpacked("local-backups"))))
     (own,) = folder.path.iterdir()
     folder.restore(stored.chosen(folder.snapshots()), str(samples.path))
-    assert snapshot_io.prove_with_manifest(str(samples.path / "etcd.db"))[0].key_count == 2
+    assert snapshots_io.prove_with_manifest(str(samples.path / "etcd.db"))[0].key_count == 2
     newer = shutil.copytree(own, own.with_name("newer"))
     samples.change(str(newer / "stored.json"), id="f" * 64, tags=["format=99", *folder.snapshots()[0].tags])
     samples.change(str(newer / "etcd.db.json"), format=99)
@@ -325,9 +324,9 @@ def test_an_unfinished_restore_is_known(samples: Samples) -> None:
     journal = parse_journal((samples.path / name).read_text(), name)
     assert {**samples.json(name), "format": 1}.items() <= json.loads(journal.text()).items()
     data = str(samples.path / "host/var/lib/etcd")
-    assert data_io.open_restore(data).startswith("The restore restore-sample has not finished (swapped)")
+    assert member_data.open_restore(data).startswith("The restore restore-sample has not finished (swapped)")
     samples.change(name, format=99)
-    assert "has restore journal format 99" in data_io.open_restore(data)
+    assert "has restore journal format 99" in member_data.open_restore(data)
 
 
 @every_release

@@ -16,8 +16,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     load,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import hash_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
 from mirror.fill import CACHE, HOST_ARCH, Mirror, alone, fill, out_of_reach
 from mirror.pins import as_yaml, checksums

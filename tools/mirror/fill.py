@@ -30,8 +30,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.downl
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import download as download_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import recorded_checksum
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import hash_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import hash_file
 
 from mirror import oci, recipes
 from mirror.forecast import forecast

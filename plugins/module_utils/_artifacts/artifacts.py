@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Comparing the artifacts on a host with the desired ones: pure functions on plain data.
 
-An item describes one artifact for a host (catalogue.describe); a state is what the host has of it (installed_io.look).
+An item describes one artifact for a host (catalogue.describe); a state is what the host has of it
+(installed_artifacts.look).
 """
 
 from __future__ import annotations

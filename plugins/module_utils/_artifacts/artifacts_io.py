@@ -32,21 +32,21 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.downl
     download,
     probe,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_artifacts import (
     artifact_lock,
     ctr,
     inspect,
     leftovers,
     loaded_images,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     hash_file,
     locked_within,
     replace_link,
     sync_folder,
     write_atomically,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
 
 AT_ONCE = 4

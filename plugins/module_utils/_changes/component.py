@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Comparing a component's record with a host, and planning what its units need. Pure functions on plain data.
 
-facts_io reads the host, switch_io changes it.
+host_facts reads the host, transaction changes it.
 """
 
 from __future__ import annotations

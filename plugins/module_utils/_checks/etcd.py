@@ -44,8 +44,8 @@ def attempt_etcd_members(definition: Definition) -> Result:
     A member is healthy if it has a leader and can commit.
     """
     from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.addresses import stale_peer_urls
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.addresses import stale_peer_urls
 
     connection = connection_of(definition)
     own = str(definition.get("own") or "").rstrip("/")
@@ -68,8 +68,8 @@ def judge_restart(view: View, own: str, endpoints: Sequence[str]) -> tuple[str, 
 
     endpoints: those of the members in the inventory.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.addresses import has_host
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum import restart_refusal
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.addresses import has_host
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import restart_refusal
 
     # After a change of its address, a member has its old endpoint until this restart.
     alone = len(view.members) == 1 and urlsplit(view.members[0].endpoint).hostname == LOOPBACK
@@ -93,7 +93,10 @@ def judge_all(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
 
 def judge_gone(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
     """Return which members are down and no longer in the inventory, and how to remove them from etcd."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum import left_behind, removal_advice
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import (
+        left_behind,
+        removal_advice,
+    )
 
     gone = left_behind(view, endpoints)
     if not gone:
@@ -105,7 +108,7 @@ def attempt_etcd_rollback(definition: Definition) -> Result:
     """Check that the member at `own`, which has failed its checks after a change, can restart once more."""
     from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.quorum import rollback_refusal
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import rollback_refusal
 
     connection, own = connection_of(definition), str(definition["own"]).rstrip("/")
     expected = f"another restart of {own} costs no quorum"
@@ -177,7 +180,7 @@ def attempt_etcd_metrics(definition: Definition) -> Result:
     """
     from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import http_get
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (
+    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.metrics import (
         read_metrics,
         summary,
         warnings_of,

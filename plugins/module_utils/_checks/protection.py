@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results 
 
 def attempt_firewall(_definition: Definition) -> Result:
     """Check that the kernel has the rules of the host firewall, and no others in their table."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table_io import FILE, difference
+    from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table import FILE, difference
 
     try:
         found = difference()

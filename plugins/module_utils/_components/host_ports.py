@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS, PLACES, kinds_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS, PLACES, kinds_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes, records
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT, WANTED
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.switches import components_of_switches

@@ -22,6 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addres
     dual_stack_faults,
     network_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
     INVENTORY,
     Fault,
@@ -43,7 +44,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specif
     spelling_faults,
     without_secret,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.twin import twin_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS, split_port
 

@@ -14,6 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract import
     shared_addresses,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import address_in
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Variables
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING, group_variables
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.networks import UNITS, network_traits
@@ -24,7 +25,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topolo
     topology,
     with_hosts,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 
 LOOPBACK = ("localhost", "127.0.0.0/8", "::1")
 

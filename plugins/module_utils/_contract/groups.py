@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
     INVENTORY,
     Fault,
@@ -16,7 +17,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
     shown,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_dns_name
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
 
 GROUP_VARIABLES = {
     "etcd": "plainkube_etcd_group",

@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import FALSE, TRUE
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
     INVENTORY,
     PREFIX,
@@ -21,7 +22,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults
     shown,
     together,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import FALSE, TRUE
 
 # Variables whose values must not appear in messages.
 SECRET_VARIABLES = frozenset(

@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
     number_of,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import kinds_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import kinds_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Counts, counts_in_words
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import BUILT_IN_CHAINS
 

@@ -14,8 +14,8 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 
 FILE = "plainkube-certificates.prom"
 # What openssl calls each end of a certificate's lifetime -> the metric, and its description.

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     TEMPORARY_SUFFIX,
     sync_folder,
     write_atomically,

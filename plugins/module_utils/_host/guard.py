@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import undo
 

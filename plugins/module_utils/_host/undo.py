@@ -18,7 +18,7 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     replace_link,
     sync_folder,
     write_atomically,

@@ -15,8 +15,9 @@ from functools import partial
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import distributions, firewall
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_FOLDER, OWN_NETWORK
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages import distributions
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import clocks, resources, routes
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.findings import Facts, Finding, Words
 

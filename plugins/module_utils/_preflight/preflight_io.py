@@ -17,38 +17,41 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_artifacts
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import condition_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.data_io import etcd_data, stopped_by_restore
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members import member_condition
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.member_data import (
+    etcd_data,
+    stopped_by_restore,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
+    distribution_habits,
     firewall,
-    habits_io,
     identity,
-    packages_io,
-    routes_io,
-    sshd_io,
+    netlink,
+    sshd_config,
     sysctls,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listeners_io import listeners
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.offers_io import not_offered
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import too_old
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.system_io import (
-    control_groups,
-    kernel_module_states,
-    system_facts,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.versions_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.installed_versions import (
     api_server_argument,
     version_behind,
     versions,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.listening import listeners
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.operating_system import (
+    control_groups,
+    kernel_module_states,
+    system_facts,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages import package_database
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.availability import not_offered
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import too_old
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import trial_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import record_io
 
@@ -260,13 +263,15 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "mounts": unusable_mounts(host),
         "sysctls": {"overridden": sysctls.contradictions(host["sysctls"]), "locked": sysctls.locked(host["sysctls"])},
         "foreign_files": [path for path in host_facts.SHARED_PATHS if text_of(path) and not is_ours(Path(path))],
-        "routing": routes_io.routing(host, has_pods="pod_cidr" in network),
+        "routing": netlink.routing(host, has_pods="pod_cidr" in network),
         "resolver_file": resolver,
         "name_servers": host["dns_servers"] or host_facts.name_servers(text_of(resolver)),
         "node_dns_is_ours": is_ours(Path(host_facts.CACHE_UNIT)),
         **versions(host["control_plane"]),
         "etcd_data": data,
-        "etcd_peers": condition_io.connected_members(order["etcd_ports"]["peer"], own_member) if host["etcd"] else [],
+        "etcd_peers": member_condition.connected_members(order["etcd_ports"]["peer"], own_member)
+        if host["etcd"]
+        else [],
         "cluster_nodes": {name: "control_plane" in node["roles"] for name, node in cluster["nodes"].items()},
         "_cluster": cluster,
         "stopped_by_restore": host["control_plane"] and stopped_by_restore(host["etcd_data_dir"]),
@@ -282,10 +287,10 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     facts["_old_packages"] = too_old(order["packages"], order.get("oldest", {}))
     facts |= of_components({**facts, "asked": host}, order.get("hooks", ()))
     known = _for_later_roles(facts, order)
-    absent = set(packages_io.names_for(known["os_family"], order["packages"])) - set(known["installed_packages"])
+    absent = set(package_database.names_for(known["os_family"], order["packages"])) - set(known["installed_packages"])
     facts["_not_offered"] = not_offered(facts["family"], sorted(absent), check_mode)
     # The action plugin compares them with the catalogue.
-    artifacts = installed_io.inspect(ROOT, order["artifacts"])
+    artifacts = installed_artifacts.inspect(ROOT, order["artifacts"])
     return {"facts": facts, "inspected": known, "artifacts": artifacts, "began": began, "ended": time.time()}
 
 
@@ -300,7 +305,7 @@ def of_components(facts: dict[str, Any], hooks: Iterable[Any]) -> dict[str, Any]
 def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, Any]:
     """Return what later roles need, so that they do not have to gather facts."""
     host = order["host"]
-    family = packages_io.FAMILIES.get(facts["family"], facts["family"])
+    family = package_database.FAMILIES.get(facts["family"], facts["family"])
     return {
         "hostname": facts["hostname"],
         "os_family": family,
@@ -308,23 +313,25 @@ def _for_later_roles(facts: dict[str, Any], order: dict[str, Any]) -> dict[str, 
         "etcd_installed_version": version_behind("/usr/local/bin/etcd"),
         "etcd_has_data": facts["etcd_data"]["log"],
         "etcd_peer_url": facts["etcd_data"]["peer_url"],
-        "etcd_certificate_expired": facts["etcd_data"]["log"] and condition_io.has_expired_certificate(),
-        "_etcd_authority_expired": facts["etcd_data"]["log"] and condition_io.has_expired_authority(),
-        "etcd_is_full": facts["etcd_data"]["log"] and condition_io.is_full(order["etcd_ports"]["metrics"]),
+        "etcd_certificate_expired": facts["etcd_data"]["log"] and member_condition.has_expired_certificate(),
+        "_etcd_authority_expired": facts["etcd_data"]["log"] and member_condition.has_expired_authority(),
+        "etcd_is_full": facts["etcd_data"]["log"] and member_condition.is_full(order["etcd_ports"]["metrics"]),
         "etcd_inspected_folder": host["etcd_data_dir"] if host["etcd"] else "",
         "resolver_file": facts["resolver_file"],
         "name_servers": facts["name_servers"],
         "_interface": facts["link"].get("name", ""),
-        "_ssh_ports": sshd_io.ports(),
-        "_habits": habits_io.habits(),
+        "_ssh_ports": sshd_config.ports(),
+        "_habits": distribution_habits.habits(),
         "_is_new_node": (host["control_plane"] or host["worker"])
         and not (facts["versions"]["containerd"] or facts["kubernetes_version"]),
         "_is_new": not (facts["kubernetes_version"] or facts["etcd_data"]["own_unit"] or is_ours(Path(UNDO_UNIT))),
         "_components": {
-            **optional_io.find(order["traces"]),
+            **optional_components.find(order["traces"]),
             **(components_in_api(order["found_at"]) if facts["cluster_nodes"] else {}),
         },
         "client_authorities": api_server_argument("client-ca-file") if host["control_plane"] else "",
-        "installed_packages": packages_io.installed(facts["family"], packages_io.names_for(family, order["packages"])),
+        "installed_packages": package_database.installed(
+            facts["family"], package_database.names_for(family, order["packages"])
+        ),
         "existing_users": [line.partition(":")[0] for line in text_of("/etc/passwd").splitlines()],
     }

@@ -14,15 +14,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     TEMPORARY_SUFFIX,
     hash_file,
     write_atomically,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import condition_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members import member_condition
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import OPTIONS, SETTINGS
 
@@ -76,7 +76,7 @@ def shown(etcd_endpoint: str, has_api_server: bool) -> dict[str, Any]:
             if any(Path(path).is_file() and words in text_of(path) for path, words in option.traces)
         ],
         "nodes": nodes() if has_api_server else {},
-        "members": condition_io.listed_members(etcd_endpoint) if etcd_endpoint else [],
+        "members": member_condition.listed_members(etcd_endpoint) if etcd_endpoint else [],
     }
 
 

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible import constants as C
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     DIRECT,

@@ -18,9 +18,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
     query_of,
     unwanted_files,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import gather
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import flaws
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import flaws
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed

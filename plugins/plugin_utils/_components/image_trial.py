@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.images_io import Image, try_images
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.image_pulls import Image, try_images
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction

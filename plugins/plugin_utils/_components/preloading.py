@@ -35,7 +35,7 @@ WITH_PLUGINS = f"({{}} | {COLLECTION}.without_empty | length) is number and '' i
 OF_EVERY_NODE = ("cluster", "preflight", "host", *NODE_ROLES)
 FILTER = re.compile(rf"(?:\||filter) ({COLLECTION}\.\w+)")
 # With what they import, these are the files of module_utils that every host is sent.
-CALLED = ("_host.runs_io", "_changes.switch_io", "_changes.facts_io", "_checks.health_io", "_preflight.preflight_io")
+CALLED = ("_host.run_lock", "_changes.transaction", "_changes.host_facts", "_checks.health", "_preflight.preflight_io")
 
 
 def preload() -> None:

@@ -21,8 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import function_at
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, purposes
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import numbers
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import names_for
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import numbers
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import names_for
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.own_templates import loaded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import TEMPORARY_SUFFIX
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import TEMPORARY_SUFFIX
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
@@ -28,7 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     shown,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import ARRIVING, FILES, FOLDERS, LAST
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     CLUSTER_RECORD,
     StateFolder,

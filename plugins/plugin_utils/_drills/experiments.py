@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import OF_UNITS, DrillError
-from ansible_collections.plainkube.cluster.plugins.module_utils._tenancy.document_shape import checked, with_lines
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import checked, with_lines
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import OF_UNITS, DrillError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA, document
 
 Experiment = Mapping[str, Any]

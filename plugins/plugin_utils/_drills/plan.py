@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import SERVERS
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import CA, OF_UNITS, DrillError
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import CA, OF_UNITS, DrillError
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import Object
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import Experiment
@@ -141,7 +141,7 @@ def endpoint(text: str) -> tuple[str, int] | None:
 
 
 def fault(experiment: Experiment, cluster: Cluster, hit: Sequence[str], host: str) -> dict[str, Any]:
-    """Return the fault of one host, as fault_io.begin() takes it."""
+    """Return the fault of one host, as injection.begin() takes it."""
     action = experiment["action"]
     if "drain" in action:
         return {"uncordon": host, "api": cluster.facts["api_endpoint"]} if host in cluster.nodes else {}

@@ -36,7 +36,7 @@ class Outage(NamedTuple):
 class Course:
     """What has happened in a drill.
 
-    notes: of each host with a fault, see fault_io. stuck: why a host's rollback is not confirmed. problems: what kept
+    notes: of each host with a fault, see injection. stuck: why a host's rollback is not confirmed. problems: what kept
     the drill from running as planned. objections: what refutes the hypothesis, besides the samples. unhealthy: health
     checks that fail afterwards.
     """

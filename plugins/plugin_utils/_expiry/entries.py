@@ -10,11 +10,11 @@ from typing import Any
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import in_file, in_text
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import in_file, in_text
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import AUTHORITIES, SIGNER
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ADMIN_KUBECONFIG,
     FORMER,
     StateFolder,
@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folde
 from cryptography.x509 import Certificate, DNSName, ExtensionNotFound, SubjectAlternativeName
 
 Entry = dict[str, Any]
-# What the functions of certificate_survey_io return.
+# What the functions of certificate_survey return.
 Found = Mapping[str, Any]
 # The sources of entries.
 HOST, FILE, PORT, TEXT, STATE, API = "host", "file", "port", "text", "state", "api"

@@ -16,7 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity i
     TRUSTED_CLIENTS as TRUSTED_ON_HOSTS,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import FILE, STATE, Entry
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import FORMER, TRUSTED_CLIENTS
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import FORMER, TRUSTED_CLIENTS
 
 Line = dict[str, Any]
 OK, RENEWS, UNUSED, IGNORED, EXPIRES, EXPIRED, FUTURE, UNKNOWN = (

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import MIRRORS, REGISTRIES, SERVERS
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import in_file, in_text
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import in_file, in_text
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.tls_ports import TlsPort
 
 # Returns a variable of the host, or the default that follows its name.

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 import tomllib
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import keepable
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import (

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import sync_folder, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder, write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, one_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
@@ -34,7 +34,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes impo
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.parent import forget_request, signed_by_parent
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     FORMAT,

@@ -30,7 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signer
     Report,
     compare_signers,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     SERVICE_ACCOUNT_KEY,

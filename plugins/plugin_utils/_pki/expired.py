@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
     StateMaker,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     StateFolder,
     authority_certificate,
     authority_of,

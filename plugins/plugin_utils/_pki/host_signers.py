@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import PROOF, PROOF_LINE
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ACCEPTED_SIGNERS,
     FORMER,
     TRUSTED_CLIENTS,

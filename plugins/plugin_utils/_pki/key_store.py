@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
     AUTHORITIES,
@@ -29,7 +29,11 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import RETIRED_SUFFIX, place_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import USAGES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import FORMER, StateFolder, files_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    FORMER,
+    StateFolder,
+    files_of,
+)
 from cryptography.x509 import Certificate
 
 

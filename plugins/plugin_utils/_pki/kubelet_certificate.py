@@ -8,7 +8,7 @@ from datetime import datetime, timezone
 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer, is_locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 
 
 def locked_out(pem: str, state_dir: str) -> bool:

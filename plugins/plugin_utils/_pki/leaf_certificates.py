@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
     validity,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     StateFolder,
     authority_certificate,
 )

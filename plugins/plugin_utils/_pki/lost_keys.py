@@ -25,7 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     listed,
     shown,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     StateFolder,
     authority_key,

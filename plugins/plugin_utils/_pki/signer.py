@@ -37,7 +37,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signer
     place_of,
     with_proofs,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     FORMER,
     TRUSTED_CLIENTS,
     authority_certificate,

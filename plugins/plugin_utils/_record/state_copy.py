@@ -16,11 +16,11 @@ from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.founding import Keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import DamagedRecord, Record, parse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import read_kubeconfig
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ADMIN_KUBECONFIG,
     CLUSTER_RECORD,
     StateFolder,

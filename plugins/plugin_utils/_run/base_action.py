@@ -14,7 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.truth import is_true
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import DUE_AT, OVERDUE_AT
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import idle_plays
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError, packed, sources_of

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.runs_io import enter
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import enter
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 

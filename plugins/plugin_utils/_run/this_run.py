@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 
 
 def _note(folder: str, kind: str, host: str) -> Path:
@@ -25,7 +25,7 @@ def has_seen(folder: str, host: str, claim: Mapping[str, Any]) -> None:
 
 
 def identity(folder: str, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the run for runs_io.enter().
+    """Return the run for run_lock.enter().
 
     folder: a folder that only this run uses, the same for all its workers.
     """

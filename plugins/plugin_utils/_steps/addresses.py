@@ -9,10 +9,10 @@ from functools import partial
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.shared_addresses import VARIABLES
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import shared_addresses_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import shared_addresses
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.sparing import address_refusals
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.redundancy import address_refusals
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 # As roles/load_balancer/files writes them.
@@ -23,7 +23,7 @@ def hand_over(task: Task, *, host_stops: bool, accept_risks: list[str]) -> Resul
     """Let other nodes take the addresses. host_stops: fail if none of those that should take one does."""
     if task.check_mode:
         return {"changed": False}
-    [left] = task.call(partial(shared_addresses_io.move_away))
+    [left] = task.call(partial(shared_addresses.move_away))
     refusals = address_refusals(task.host, left, task.variable("cluster_facts")["_shares"], accept_risks)
     if host_stops and refusals:
         raise PlainkubeError(" ".join([f"The run ends before it interrupts {task.host}.", *refusals]))
@@ -32,7 +32,7 @@ def hand_over(task: Task, *, host_stops: bool, accept_risks: list[str]) -> Resul
 
 def take_back(task: Task) -> Result:
     """Let this node hold the addresses that it can serve."""
-    return {"changed": not task.check_mode and task.call(partial(shared_addresses_io.come_back))[0]}
+    return {"changed": not task.check_mode and task.call(partial(shared_addresses.come_back))[0]}
 
 
 def withdraw(task: Task) -> Result:

@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting im
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, path_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
 

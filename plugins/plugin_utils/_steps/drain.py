@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Literal
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 

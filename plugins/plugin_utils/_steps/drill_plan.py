@@ -12,11 +12,11 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, sparing
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, redundancy
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import how_to_confirm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import experiments, plan
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
 
 
@@ -65,7 +65,7 @@ def run(
         hit = plan.targets(experiment, cluster, target)
         refusals = plan.refusals(experiment, cluster, hit) + plan.input_refusals(experiment, cluster, seconds)
         takes_hosts = draining or experiment["action"].get("drop") == "cluster"
-        outages = sparing.outages_without(hit, duties.observe(task, api, "") if takes_hosts else [])
+        outages = redundancy.outages_without(hit, redundant_services.observe(task, api, "") if takes_hosts else [])
         if draining:
             refusals += drain_io.refusals(api, hit, discard, accept_risks)
             refusals += drain_io.webhook_refusals(api, accept_risks)

@@ -16,14 +16,14 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable, shortened
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills import fault_io, probes_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.host_io import PROGRAM, REASON, DrillError
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills import injection, probing
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import PROGRAM, REASON, DrillError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, workloads_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import verdict
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
@@ -61,7 +61,7 @@ class Drill:
 
     def _poll(self) -> tuple[list[Any], float]:
         """Return all samples so far, and the observer's time."""
-        [(now, news)] = self.task.call(partial(probes_io.samples, self.claim, len(self.found["samples"])))
+        [(now, news)] = self.task.call(partial(probing.samples, self.claim, len(self.found["samples"])))
         self.found.update(samples=self.found["samples"] + news, now=now)
         return self.found["samples"], now
 
@@ -71,9 +71,9 @@ class Drill:
     def probe(self, accept_risks: list[str]) -> None:
         seconds = self.plan["seconds"] + self.recovery + SPARE_SECONDS
         order = {"run": self.claim, "probes": self.plan["probes"], "seconds": seconds}
-        self.task.call(partial(probes_io.start, program("probes_io"), order))
+        self.task.call(partial(probing.start, program("probing"), order))
         if failing := self._unsteady_after(STEADY_SECONDS):
-            self.task.call(partial(probes_io.stop, self.claim))
+            self.task.call(partial(probing.stop, self.claim))
             raise DrillError(
                 f"These probes fail from {self.plan['observer']} even without a fault: {'; '.join(failing)}. "
                 "No fault was injected. Fix that, and run the drill again."
@@ -87,7 +87,7 @@ class Drill:
             raise DrillError("it is no longer etcd's leader")
         fault = self.plan["faults"][self.task.host]
         order = {**fault, "run": self.claim, "seconds": self.plan["seconds"]}
-        [note] = self.task.call(partial(fault_io.begin, program("fault_io"), order))
+        [note] = self.task.call(partial(injection.begin, program("injection"), order))
         self.found.update(changed=True, note=note)
 
     def watch(self, injections: Registered, discard: list[str]) -> None:
@@ -140,7 +140,7 @@ class Drill:
         del self.found["objection"]
 
     def undo(self) -> None:
-        [note] = self.task.call(partial(fault_io.end, self.claim))
+        [note] = self.task.call(partial(injection.end, self.claim))
         self.found.update(changed=bool(note), note=note)
 
     def _failed(self, checks: list[str], seconds: int) -> list[str]:
@@ -164,7 +164,7 @@ class Drill:
 
     def finish(self, rollbacks: Registered) -> None:
         self._unsteady_after(self._recovery_left(rollbacks))
-        self.task.call(partial(probes_io.stop, self.claim))
+        self.task.call(partial(probing.stop, self.claim))
 
 
 def probe(task: Task, *, plan: dict[str, Any], claim: str, accept_risks: list[str]) -> Result:

@@ -9,9 +9,12 @@ from pathlib import Path
 from typing import Any, Literal
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_choice import choose_backup, choose_file
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import prove_with_manifest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import prove_with_manifest
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.source_choice import (
+    choose_backup,
+    choose_file,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 

@@ -19,11 +19,11 @@ from urllib.parse import quote
 
 from ansible import constants as C
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.files_io import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.host_io import collect
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.host_evidence import collect
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
     redacted,
@@ -32,8 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redact
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import verdict
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, removal
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import component_removal, host_states
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence import (
     archive,
@@ -45,10 +44,11 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence import
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.archive import CLUSTER, Section
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import Finding, Rank
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries, listing, reports
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.collection import release
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 CERTIFICATE_DAYS = 14
@@ -106,7 +106,7 @@ class Evidence:
         }
 
     def of_host(self) -> Section:
-        [components] = self.task.call(partial(optional_io.find, removal.traces()))
+        [components] = self.task.call(partial(optional_components.find, component_removal.traces()))
         states = host_states.of_optional(self.renderer, components)
         wanted, log = plan.of_host(self.renderer, [name for name, state in states.items() if state == KEPT])
         host, api = self.task.host, json.loads((self.spool / "api").read_text())

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_io import find
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.removal import traces
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_components import find
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_config
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_removal import traces
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
 def run(task: Task) -> Result:
     """Return the files of each and whether it runs, and the ports of sshd."""
-    components, ssh_ports = task.call(partial(find, traces()), partial(sshd_io.ports))
+    components, ssh_ports = task.call(partial(find, traces()), partial(sshd_config.ports))
     return {"changed": False, "components": components, "ssh_ports": ssh_ports}

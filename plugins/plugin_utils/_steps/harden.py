@@ -9,18 +9,18 @@ from functools import partial
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import hardening_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import hardening
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.survey_io import COMPONENT, survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.packages_io import FAMILIES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.host_survey import COMPONENT, survey
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import install
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import FAMILIES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import growing_turn
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.turns import growing_turn
 
 
 def run(
@@ -52,7 +52,7 @@ def run(
     has_work = bool(found["changes"] or found["needs_switch"])
     if has_work and not (look or task.check_mode):
         units = _change(task, order, found, confirm_within)
-        [found["findings"]] = task.claimed_call(partial(hardening_io.finish, order))
+        [found["findings"]] = task.claimed_call(partial(hardening.finish, order))
     return {
         "changed": bool(found["changes"]) and not look,
         "has_work": has_work,
@@ -89,7 +89,7 @@ def _change(task: Task, order: dict[str, Any], found: dict[str, Any], seconds: i
     with growing_turn(C.DEFAULT_LOCAL_TMP, COMPONENT, task.id, host, most):
         steps: list[partial[Any]] = [
             partial(install, [dict.fromkeys(FAMILIES.values(), found["packages"])], False),
-            partial(hardening_io.switch, order, run, seconds),
+            partial(hardening.switch, order, run, seconds),
         ]
         units: list[Any] = task.claimed_call(*steps)[-1]
         confirm(task.connection, task.call, COMPONENT, run, seconds)

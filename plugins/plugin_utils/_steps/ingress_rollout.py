@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, sparing
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, redundancy
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import rendered
@@ -32,13 +32,13 @@ def run(
         if api is None:
             return {"changed": False}
         live = {one["metadata"]["name"]: one for one in api.list(RESOURCES["DaemonSet"].path(namespace))}
-        found = sparing.of_ingress(instances, api.list(RESOURCES["Pod"].path(namespace)))
+        found = redundancy.of_ingress(instances, api.list(RESOURCES["Pod"].path(namespace)))
         former = [found[name] for name, one in live.items() if name in found and objects.is_part_of(one, replaces)]
         nodes, refusals = drain_io.read_nodes(api), []
         for instance in instances:
             name = instance["name"]
             working = found[name].working if name in live else {host for one in former for host in one.working}
-            lines = sparing.rollout_refusals(instance["host_names"], working, nodes, accept_risks)
+            lines = redundancy.rollout_refusals(instance["host_names"], working, nodes, accept_risks)
             if lines and (name not in live or _replaces_pods(task, api, controller, live[name])):
                 refusals += [f"The run ends before it replaces the pods of the ingress controller {name}.", *lines]
     if refusals:

@@ -10,18 +10,18 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import address_units
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
     drain_io,
-    services_io,
-    sparing,
+    host_services,
+    redundancy,
     workloads_io,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
@@ -33,7 +33,7 @@ def serves(task: Task, *, host: str) -> Result:
     """Return whether the edge host to which this task is delegated could take all clients. A silent one cannot."""
     definitions = named_definitions(None, ["edge-proxy"], task.templar, task.variables)
     try:
-        health, idle = task.call(partial(report, definitions, 0, True), partial(services_io.stopped, address_units()))
+        health, idle = task.call(partial(report, definitions, 0, True), partial(host_services.stopped, address_units()))
     except (AnsibleError, HostError):
         return {"changed": False, "host": host, "serves": False}
     return {"changed": False, "host": host, "serves": health["healthy"] and not idle}
@@ -62,9 +62,9 @@ def before(
         # The pods of these hosts may be waiting for the end of a drain that a killed run has begun.
         if not set(workloads_io.noted(api)[0]) <= set(hosts):
             _await_workloads(api, accept_risks, drain_seconds)
-        observed = duties.observe(task, api, preflight, edges, going=hosts)
-        found = [one for one in observed if one.kind in (only or sparing.OUTAGES)]
-        if refusals := sparing.refusals(hosts, found, accept_risks, for_good):
+        observed = redundant_services.observe(task, api, preflight, edges, going=hosts)
+        found = [one for one in observed if one.kind in (only or redundancy.OUTAGES)]
+        if refusals := redundancy.refusals(hosts, found, accept_risks, for_good):
             raise PlainkubeError(" ".join([f"The run ends before it interrupts {', '.join(hosts)}.", *refusals]))
         if "replicas" in accept_risks:
             workloads_io.forget(api)

@@ -12,17 +12,17 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.present im
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_cluster
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import keys_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import presented_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import BOTH
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.rotation_api import going_key_ids
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import lost_keys, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.rotation_api import going_key_ids
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 PAUSE_SECONDS = 3
@@ -45,7 +45,7 @@ def faults_of(folder: StateFolder, found: Mapping[str, Any], authorities: Mappin
 def secrets(task: Task) -> Result:
     """Return the key files of a control-plane host. The task needs no_log."""
     with silenced(task.connection):
-        return {"changed": False, "files": task.call(partial(keys_io.texts, lost_keys.PATHS))[0]}
+        return {"changed": False, "files": task.call(partial(presented_keys.texts, lost_keys.PATHS))[0]}
 
 
 def census(task: Task, *, connection: dict[str, Any]) -> Result:
@@ -70,7 +70,9 @@ def proof(task: Task, *, state_dir: str, deadline: int = 180) -> Result:
     going = sorted(going_key_ids(rotation)) if rotation.since in BOTH or rotation.issues_new else []
     faults, stale = [], []
     for _last in attempts(deadline, PAUSE_SECONDS):
-        found, stale = task.call(partial(keys_io.presented, places), partial(keys_io.stale_pods, wanted, going))
+        found, stale = task.call(
+            partial(presented_keys.presented, places), partial(presented_keys.stale_pods, wanted, going)
+        )
         faults = list(faults_of(folder, found, {name: kind for name, (kind, *_place) in listening.items()}))
         if not faults and not stale:
             break

@@ -12,10 +12,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle impor
     drain_io,
     maintenance,
     obstacles,
-    sparing,
+    redundancy,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 KURED = "kured reboots the nodes of this cluster, and would not wait for this run. Remove its DaemonSet first."
@@ -51,17 +51,17 @@ def run(
         }
         order = maintenance.order(hosts, facts["needed_hosts"], etcd["leader"])
         drained = drain.drainable(order, nodes)
-        shared = [sparing.of_etcd(etcd["members"]), *duties.observe(task, api, preflight, edges)]
+        shared = [redundancy.of_etcd(etcd["members"]), *redundant_services.observe(task, api, preflight, edges)]
         refusals = drain_io.refusals(api, drained, discard, accept_risks)
         refusals += drain_io.webhook_refusals(api, accept_risks) if drained else []
         refusals += [KURED] if any(map(maintenance.is_kured, api.list(RESOURCES["DaemonSet"].path()))) else []
     # These come first in the order, and work again when the others have their turn.
-    expected = sparing.with_help(shared, [name for name in order if hosts[name].unsettled])
-    refusals += [line for name in order for line in sparing.refusals([name], expected, accept_risks)]
+    expected = redundancy.with_help(shared, [name for name in order if hosts[name].unsettled])
+    refusals += [line for name in order for line in redundancy.refusals([name], expected, accept_risks)]
     refusals += obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"]))
     refusals += obstacles.unready_nodes(nodes, found.keys() & nodes.keys() - marked)
     refuse("The maintenance", refusals if order else [])
-    lines = [maintenance.line(name, hosts[name], name in drained, sparing.outages(name, shared)) for name in order]
+    lines = [maintenance.line(name, hosts[name], name in drained, redundancy.outages(name, shared)) for name in order]
     return {
         "changed": False,
         "lines": lines or ["No host has updates, outdated services, or a reason to reboot."],

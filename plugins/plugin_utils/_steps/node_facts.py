@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import flaws
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import flaws
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_io import facts
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 # A pod that has just started has no rules yet.

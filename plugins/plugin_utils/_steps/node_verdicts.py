@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.present im
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import report, verdict
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_io import in_time
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
 
 # The client alone would wait for minutes for an API server whose etcd has no quorum.

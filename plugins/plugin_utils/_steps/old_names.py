@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 

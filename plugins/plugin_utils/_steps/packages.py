@@ -12,12 +12,12 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import ahead_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import install
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.package_versions_io import REMEDY, too_old
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import prefetch
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import install
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import REMEDY, too_old
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import fetched_by_host
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import oldest_packages
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
@@ -58,5 +58,5 @@ def _fetching(
         # The task that needs an artifact reports what is wrong with it.
         with contextlib.suppress(PlainkubeError):
             items = fetched_by_host(task.action, task.variables, list(artifacts), ARCHITECTURES[machine])
-            return [partial(ahead_io.start, ROOT, items, ARCHITECTURES[machine], pulls)]
+            return [partial(prefetch.start, ROOT, items, ARCHITECTURES[machine], pulls)]
     return []

@@ -13,11 +13,11 @@ from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import founding, record_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import DamagedRecord, Record, parse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     StateFolder,
     authority_certificate,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import state_copy
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._record.run import Run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults

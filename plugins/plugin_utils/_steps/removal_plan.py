@@ -10,18 +10,18 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
     drain,
     drain_io,
+    host_removal,
     obstacles,
-    removal,
-    sparing,
+    redundancy,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
     doomed,
     how_to_confirm,
     identity_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 
@@ -51,22 +51,26 @@ def run(
         nodes = drain_io.read_nodes(api)
         hosts = [_leaving(name, facts["_leaving"], "facts" in found[name], lost, nodes, members) for name in names]
         living = [host.name for host in hosts if host.answers]
-        refusals = removal.refusals(hosts, members) + _pod_refusals(api, names, living, discard, accept_risks)
-        refusals += sparing.refusals(living, duties.observe(task, api, preflight, edges), accept_risks, for_good=True)
+        refusals = host_removal.refusals(hosts, members) + _pod_refusals(api, names, living, discard, accept_risks)
+        refusals += redundancy.refusals(
+            living, redundant_services.observe(task, api, preflight, edges), accept_risks, for_good=True
+        )
     folder = StateFolder(state_dir)
     refusals += identity_faults(folder, cluster, [doomed(name, found[name]["facts"]) for name in living], advise=False)
     refuse("The removal", refusals)
-    stages = [stage for stage in removal.STAGES if any(stage in removal.stages(host) for host in hosts)]
+    stages = [stage for stage in host_removal.STAGES if any(stage in host_removal.stages(host) for host in hosts)]
     title, checking = ", ".join(names), task.check_mode
     if confirm != cluster and not checking:
         advice = how_to_confirm(cluster, confirm, "awx_job_id" in task.variables)
-        steps = "; ".join(removal.STAGES[stage] for stage in stages)
+        steps = "; ".join(host_removal.STAGES[stage] for stage in stages)
         return {"failed": True, "msg": f"This removes {title} from the cluster {cluster}: {steps}. {advice}"}
     going = [host.member for host in hosts if host.member]
-    outcome = removal.outcome(hosts, [one for one in members if one not in going])
+    outcome = host_removal.outcome(hosts, [one for one in members if one not in going])
     return {
         "changed": False,
-        "lines": [f"{host.name}: {removal.STAGES[stage]}" for host in hosts for stage in removal.stages(host)],
+        "lines": [
+            f"{host.name}: {host_removal.STAGES[stage]}" for host in hosts for stage in host_removal.stages(host)
+        ],
         "stages": [] if checking else stages,
         "members": [member["peer_urls"] for member in going],
         "outcome": f"Nothing stands in the way of removing {title}. Nothing was changed." if checking else outcome,
@@ -75,12 +79,12 @@ def run(
 
 def _leaving(
     name: str, known: dict[str, Any], answers: bool, lost: bool, nodes: dict[str, Any], members: list[dict[str, Any]]
-) -> removal.Leaving:
+) -> host_removal.Leaving:
     """Return what is known about a host. known: what the validation has found out about the hosts that leave."""
     url = f"//{known['addresses'][name]}:"
     member = next((one for one in members if one["name"] == name or url in " ".join(one["peer_urls"])), {})
     is_ready, is_edge = obstacles.is_ready(nodes.get(name, {})), "edge" in known["facts"]["topology"]["kinds"][name]
-    return removal.Leaving(name, answers, lost, name in nodes, is_ready, member, is_edge)
+    return host_removal.Leaving(name, answers, lost, name in nodes, is_ready, member, is_edge)
 
 
 def _pod_refusals(

@@ -8,10 +8,10 @@ from datetime import datetime, timezone
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import BACKDATE, moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import rotation_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import rotation_api
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 DEADLINE = 180

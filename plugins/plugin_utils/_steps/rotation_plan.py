@@ -20,11 +20,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     stages_done,
     stages_left,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, lost_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 

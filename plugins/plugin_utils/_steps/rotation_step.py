@@ -23,12 +23,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     Rotation,
     RotationError,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import rotation_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import specs_from
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import rotation_api
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result

@@ -7,8 +7,8 @@ from __future__ import annotations
 from functools import partial
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import address_units, lasting_units
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import services_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_services
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
@@ -19,17 +19,17 @@ def in_check_mode(task: Task) -> Result:
 
 def restart(task: Task) -> Result:
     """Restart our services that still use files that an update has replaced."""
-    [units] = task.call(partial(services_io.restart_outdated, lasting_units()))
+    [units] = task.call(partial(host_services.restart_outdated, lasting_units()))
     return {"changed": bool(units), "units": units}
 
 
 def hand_over(task: Task) -> Result:
     """Let the other hosts take the shared addresses."""
-    [units] = task.call(partial(services_io.hand_over, address_units()))
+    [units] = task.call(partial(host_services.hand_over, address_units()))
     return {"changed": bool(units)}
 
 
 def take_back(task: Task) -> Result:
     """Let this host hold shared addresses again."""
-    [units] = task.call(partial(services_io.take_back))
+    [units] = task.call(partial(host_services.take_back))
     return {"changed": bool(units)}

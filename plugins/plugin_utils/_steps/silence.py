@@ -9,8 +9,8 @@ from functools import partial
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences_io import silence
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences import silence
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.host_io import soak
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.host_checks import soak
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 

@@ -11,18 +11,18 @@ from typing import Any, Literal
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration, number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.stored import SNAPSHOT_ID
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import SNAPSHOT_ID
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
-from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     StateFolder,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.silence import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import outlook, plan, portable, procedures, record
@@ -76,7 +76,7 @@ def run(
         keys = given.pop("keys") or _keys_of(of, state_dir)
         if step == "check":
             return {"changed": False}
-        backup = _silent_call(task, partial(source_io.chosen, given, known.uid))
+        backup = _silent_call(task, partial(source_backups.chosen, given, known.uid))
         age = time.time() - backup["timestamp"]
         origin = Record(of=of, backup=backup["id"][:8], time=backup["time"])
         result: dict[str, Any] = {"changed": origin.backup != known.backup or known.state != record.HELD}
@@ -84,7 +84,7 @@ def run(
             result["warnings"] = [f"The backup is {duration(age)} old. Does {origin.of} still store backups there?"]
         if task.check_mode:
             return {**result, "report": [f"{cluster_name} would become a copy of {origin.words}."]}
-        source = source_io.unpacked(_silent_call(task, partial(source_io.read, given, backup, keys)))
+        source = source_backups.unpacked(_silent_call(task, partial(source_backups.read, given, backup, keys)))
         new = Record(record.HELD, origin.of, plan.uid_among(source["things"]), origin.backup, origin.time)
         return {**result, **_copy(api, source, known, new, snapshot, exclude, running_namespaces)}
 
@@ -101,7 +101,9 @@ def _silent_call(task: Task, call: partial[Any]) -> Any:
 def _keys_of(cluster: str, path: str) -> dict[str, str]:
     folder = StateFolder(path)
     if not folder.exists(ENCRYPTION_KEY) or folder.read(CLUSTER_NAME).decode().strip() != cluster:
-        refuse("The refresh", [f"{folder.path} has no keys for the Secrets of {cluster}. {source_io.KEYS_ADVICE}."])
+        refuse(
+            "The refresh", [f"{folder.path} has no keys for the Secrets of {cluster}. {source_backups.KEYS_ADVICE}."]
+        )
     return folder.encryption_keys(trusted=False)
 
 

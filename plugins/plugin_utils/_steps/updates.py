@@ -8,10 +8,10 @@ from functools import partial
 from typing import Any, Literal
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import lasting_units
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.installing_io import pending_updates, update
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import services_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.host_io import reboot_due
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_services
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.host_checks import reboot_due
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import pending_updates, update
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
@@ -22,8 +22,8 @@ def run(task: Task, *, state: Literal["listed", "installed"]) -> Result:
     calls: dict[str, partial[Any]] = {
         "packages": first,
         "reboot": partial(reboot_due),
-        "outdated": partial(services_io.outdated, lasting_units()),
-        "handed_over": partial(services_io.has_handed_over),
+        "outdated": partial(host_services.outdated, lasting_units()),
+        "handed_over": partial(host_services.has_handed_over),
     }
     found = dict(zip(calls, task.call(*calls.values()), strict=True))
     return {"changed": installs and bool(found["packages"]), **found}

@@ -15,17 +15,17 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     describe,
     resolve,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_io import inspect
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_artifacts import inspect
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_checks
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import (
     Release,
     minor,
     minors_between,
     release_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
@@ -71,13 +71,13 @@ class Candidate:
 
     def inspect(self, snapshots: str, api_endpoint: str) -> Result:
         calls: dict[str, partial[Any]] = {
-            "free_mib": partial(host_io.free_mib, ROOT),
-            "free_for_snapshots_mib": partial(host_io.free_mib, snapshots),
-            "snapshot": partial(host_io.newest_snapshot, snapshots),
+            "free_mib": partial(host_checks.free_mib, ROOT),
+            "free_for_snapshots_mib": partial(host_checks.free_mib, snapshots),
+            "snapshot": partial(host_checks.newest_snapshot, snapshots),
         }
         if self._release.control_plane:
-            calls["replaced"] = partial(host_io.replaced_version, "kube-apiserver")
-            calls["api"] = partial(host_io.api_server, api_endpoint)
+            calls["replaced"] = partial(host_checks.replaced_version, "kube-apiserver")
+            calls["api"] = partial(host_checks.api_server, api_endpoint)
         found = dict(zip(calls, self.task.call(*calls.values()), strict=True))
         try:
             refusals = self._refusals(found["free_mib"]) if self._release.node and self._version else []
@@ -154,7 +154,7 @@ class Candidate:
         ]
         missing = self._missing(sorted({str(trial["program"]).partition("/")[0] for trial in trials}))
         items = artifact_supply.requests(self.task.action, *map(list, zip(*missing, strict=True))) if missing else []
-        [complaints] = self.task.call(partial(host_io.try_programs, items, self._architecture, trials))
+        [complaints] = self.task.call(partial(host_checks.try_programs, items, self._architecture, trials))
         return [f"{complaint.rstrip('.')}. Correct the variable that sets this." for complaint in complaints]
 
     def _unit(self, name: str, release: Release) -> str:

@@ -14,13 +14,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle impor
     drain,
     drain_io,
     obstacles,
-    sparing,
+    redundancy,
     upgrade,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import minor, newest, release_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import duties
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import catalogue_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
@@ -90,16 +90,24 @@ class Planner:
                 moving = [name for name in self._plan(nodes, "nodes").nodes if self._needs_drain(name, plan, nodes)]
                 drained = drain.drainable(moving, nodes)
                 refusals += self._api_refusals(api, plan, nodes, drained)
-                shared = [one for one in duties.observe(self.task, api, self._preflight) if one.kind in INTERRUPTED]
+                shared = [
+                    one
+                    for one in redundant_services.observe(self.task, api, self._preflight)
+                    if one.kind in INTERRUPTED
+                ]
         except PlainkubeError as error:
             refuse("The upgrade", [*refusals, str(error)])
         # These come first in the order, and work again when the others have their turn.
-        shared = sparing.with_help(shared, [name for name in moving if name in nodes and drain.is_marked(nodes[name])])
-        refusals += [line for name in moving for line in sparing.refusals([name], shared, self._settings.accept_risks)]
+        shared = redundancy.with_help(
+            shared, [name for name in moving if name in nodes and drain.is_marked(nodes[name])]
+        )
+        refusals += [
+            line for name in moving for line in redundancy.refusals([name], shared, self._settings.accept_risks)
+        ]
         refuse("The upgrade", refusals)
         canary = plan.stages["canary"].hosts if "canary" in plan.stages else []
-        others = sparing.batch_sizes(
-            plan.nodes[len(canary) :], batch_size, lambda batch: not sparing.refusals({*batch} & {*moving}, shared)
+        others = redundancy.batch_sizes(
+            plan.nodes[len(canary) :], batch_size, lambda batch: not redundancy.refusals({*batch} & {*moving}, shared)
         )
         return self._result(plan, moving, drained, [1] * len(canary) + others)
 

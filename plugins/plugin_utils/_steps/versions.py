@@ -7,8 +7,8 @@ from __future__ import annotations
 from functools import partial
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import versions_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import installed_versions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.record import inspection
@@ -21,7 +21,7 @@ def read(task: Task, *, host: str, kinds: list[str]) -> Result:
     """
     asked = {"etcd": "etcd" in kinds, "control_plane": "control_plane" in kinds, "worker": "workers" in kinds}
     try:
-        found, facts = task.call(partial(versions_io.versions, asked["control_plane"]), inspection(kinds))
+        found, facts = task.call(partial(installed_versions.versions, asked["control_plane"]), inspection(kinds))
     except (AnsibleError, HostError):
         return {"changed": False, "host": host, "versions": {}, "facts": {}}
     return {"changed": False, "host": host, "versions": {**found, "asked": asked}, "facts": facts}
@@ -30,5 +30,5 @@ def read(task: Task, *, host: str, kinds: list[str]) -> Result:
 def note(task: Task, *, target: str) -> Result:
     """Note that an upgrade to this patch release has begun, or with an empty target, that none is under way."""
     if not task.check_mode:
-        task.call(partial(versions_io.note_patch_upgrade, target))
+        task.call(partial(installed_versions.note_patch_upgrade, target))
     return {"changed": False}

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text
     number_of,
     paragraph,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import PLACES
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import PLACES
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.firewall_view import TABLE
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_views import SOMEBODY_ELSE, place_of
 

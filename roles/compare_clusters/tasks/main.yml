@@ -4,7 +4,7 @@
 
 - name: Read both clusters
   plainkube.cluster._step:
-    do: comparison
+    do: compare_clusters
     kubeconfigs: ["{{ compare_clusters_kubeconfig }}", "{{ compare_clusters_other_kubeconfig }}"]
     ignore: "{{ compare_clusters_ignore }}"
     strict: "{{ compare_clusters_strict }}"

@@ -1,6 +1,6 @@
 ---
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
   register: __drill_claim
 
 - name: Inject the fault and roll it back

@@ -14,7 +14,7 @@
       when: __etcd_number == 0
 
     - name: Check that no later run has started
-      plainkube.cluster._step: {do: claim.take}
+      plainkube.cluster._step: {do: run_lock.take}
       register: __etcd_claim
 
     - name: "Add as a learner: {{ __etcd_newcomer }}"

@@ -19,10 +19,10 @@
   when: inventory_hostname == etcd_replace_member
 
 - name: Read which run has claimed the host
-  plainkube.cluster._step: {do: claim.read}
+  plainkube.cluster._step: {do: run_lock.read}
 
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
   register: __etcd_claim
 
 - name: Replace the member in etcd's member list, unless it is healthy

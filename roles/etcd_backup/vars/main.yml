@@ -9,7 +9,7 @@ __etcd_backup_repositories: "{{ __etcd_backup_found.results | map(attribute='std
 __etcd_backup_replaced: "{{ ['--replaced'] if etcd_backup_new_repository | bool else [] }}"
 
 __etcd_backup_program_files:
-  - {path: "{{ __etcd_backup_program }}", entry_point: plugins/module_utils/_etcd/backup_command.py}
+  - {path: "{{ __etcd_backup_program }}", entry_point: plugins/module_utils/_etcd_backup/command.py}
 
 __etcd_backup_configuration_files:
   - {path: /etc/plainkube, state: directory, mode: "0755"}

@@ -2,7 +2,7 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-# plugins/module_utils/_etcd/restore_steps.py defines the order of the steps, and the rollback after a failure.
+# plugins/module_utils/_etcd_restore/state_machine.py defines the order of the steps, and the rollback after a failure.
 - name: Restore etcd, step by step
   module_defaults:
     plainkube.cluster.etcd_restore_info: "{{ __etcd_restore_connection }}"

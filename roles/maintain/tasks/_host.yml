@@ -26,7 +26,7 @@
 - name: Maintain the host in one drain
   block:
     - name: Check that no later run has started
-      plainkube.cluster._step: {do: claim.take}
+      plainkube.cluster._step: {do: run_lock.take}
 
     - name: Silence the host's alerts
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
@@ -63,7 +63,7 @@
           when: __maintain_gates | length > 0
 
         - name: Check that no later run has started
-          plainkube.cluster._step: {do: claim.take}
+          plainkube.cluster._step: {do: run_lock.take}
 
         - name: Hand the shared addresses over to the other edge hosts
           plainkube.cluster._step: {do: services.hand_over}

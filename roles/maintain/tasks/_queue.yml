@@ -1,7 +1,7 @@
 ---
 # A scheduled run with nothing to do must not stop another run.
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
   when: __maintain_plan.hosts | length > 0
 
 - name: Queue the hosts

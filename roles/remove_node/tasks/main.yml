@@ -1,5 +1,5 @@
 ---
-# plugins/module_utils/_lifecycle/removal.py decides which stages are left.
+# plugins/module_utils/_lifecycle/host_removal.py decides which stages are left.
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
@@ -55,7 +55,7 @@
   run_once: true
 
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
   when: not __remove_node_leaves
   register: __remove_node_claim
 

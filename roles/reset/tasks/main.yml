@@ -26,10 +26,10 @@
   run_once: true
 
 - name: Read which run has claimed the host
-  plainkube.cluster._step: {do: claim.read}
+  plainkube.cluster._step: {do: run_lock.read}
 
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
   register: __reset_claim
 
 # They may be the only backups.

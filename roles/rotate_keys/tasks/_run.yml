@@ -1,7 +1,7 @@
 ---
 # plugins/module_utils/_lifecycle/rotation.py decides which stages are left, and which may follow which.
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
   when: __rotate_keys_plan.stages | length > 0
 
 - name: Create the new keys

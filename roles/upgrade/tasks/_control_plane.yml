@@ -1,7 +1,7 @@
 ---
 # The stages before the nodes. plugins/module_utils/_lifecycle/upgrade.py decides which of them are left.
 - name: Claim the host, so that earlier runs stop
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
 
 - name: Note an upgrade to a patch release, so that other playbooks keep its pauses
   plainkube.cluster._step: {do: versions.note, target: "{{ __upgrade_plan.patch }}"}

@@ -18,7 +18,7 @@
     __upgrade_batch: "{{ ansible_play_batch }}"
 
 - name: Check that no later run has started
-  plainkube.cluster._step: {do: claim.take}
+  plainkube.cluster._step: {do: run_lock.take}
 
 - name: Check that the cluster can do without these nodes
   plainkube.cluster._step:

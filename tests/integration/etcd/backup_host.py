@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import repository_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import repository_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
 from etcd_servers import CHECKOUT, EtcdServers, binaries
@@ -25,7 +25,7 @@ NAME = "east"
 
 def laid_out(folder: Path) -> Path:
     """Install the program into a folder with the role's layout, independent of the checkout, and return its path."""
-    for file in files_of(f"{PROGRAMS}etcd-backup", "plugins/module_utils/_etcd/backup_command.py"):
+    for file in files_of(f"{PROGRAMS}etcd-backup", "plugins/module_utils/_etcd_backup/command.py"):
         path = folder / file["path"].removeprefix(PROGRAMS)
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(file["content"], encoding="utf-8")

@@ -12,8 +12,8 @@ import signal
 import sys
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as etcd_restore_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_io import Workshop
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as etcd_restore_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.transfer import Workshop
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_migrate
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import LOCK_NAME
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import LOCK_NAME
 from etcd_servers import EtcdServers
 from run_module import run_module
 

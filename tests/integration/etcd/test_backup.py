@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.repository_io import lease_id
-from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import lease_id
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
 from backup_host import NAME, PASSWORD, Host, another, laid_out
 from backup_places import Watcher, damage_packs, deletion_status, listens, moment_text, storage
 from etcd_servers import V3_7, EtcdServers, binaries, cluster, free_ports, wait_until
@@ -593,7 +593,7 @@ def test_sftp_takes_backups_and_refuses_a_server_that_is_not_known(
     # A twin has the same files only in memory.
     source = {name: Path(path).read_text() for name, path in sftp["settings"].items()}
     source |= {"of": "east", "password": host.password, "environment": {}, "directory": "", "snapshot": "newest"}
-    assert source_io.chosen({**source, "repository": sftp["repository"]}, "")["proven"]
+    assert source_backups.chosen({**source, "repository": sftp["repository"]}, "")["proven"]
     Path(host.settings["sftp_known_hosts"]).write_text("")
     host.bad("backup")
     assert host.metrics("backup")["last_run_ok"] == 0

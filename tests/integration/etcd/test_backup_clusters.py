@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.repository_io import NAMESPACE_KEY
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import NAMESPACE_KEY
 from backup_host import ROLE, Host, laid_out
 from etcd_servers import V3_7, EtcdServers, cluster
 from quick_python import quick_python

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
 from etcd_servers import V3_4, V3_7, EtcdServers, Member, cluster, wait_until
 
 

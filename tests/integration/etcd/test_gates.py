@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health_io import report
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
 from etcd_servers import V3_7, EtcdServers, Pki, cluster
 
 

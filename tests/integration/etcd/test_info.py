@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import connection_from
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.facts import cluster_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.facts import cluster_facts
 from etcd_servers import V3_3, V3_4, V3_5, V3_5_OLD, V3_6, V3_7, EtcdServers, Member, Pki, binaries, cluster, wait_until
 from run_module import run_module
 

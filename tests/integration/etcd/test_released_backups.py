@@ -7,9 +7,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import backup_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import Configuration
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import Configuration
 from etcd_servers import V3_6, binaries
 from stored_samples import RELEASES, Samples
 

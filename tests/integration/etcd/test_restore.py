@@ -362,7 +362,7 @@ def test_members_restored_in_different_ways_are_found(
 # Runs the module and kills it before its Nth file system change, counting from 0.
 KILLER = """
 import os, runpy, signal, sys
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_io as io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as io
 
 left = int(sys.argv.pop())
 

@@ -15,9 +15,13 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step import ARGUMENTS as DECISION_ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step import Decision
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import data_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import ORDER, START_MEMBERS, SWAP
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import member_data
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.state_machine import (
+    ORDER,
+    START_MEMBERS,
+    SWAP,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore, etcd_restore_info
@@ -222,7 +226,7 @@ def test_a_copied_inventory_and_a_changed_data_folder_are_refused(
 
     used = tmp_path / "used"
     (used / "member/wal").mkdir(parents=True)
-    monkeypatch.setattr(data_io, "our_text", lambda _path: f"ExecStart=/usr/local/bin/etcd --data-dir={used}")
+    monkeypatch.setattr(member_data, "our_text", lambda _path: f"ExecStart=/usr/local/bin/etcd --data-dir={used}")
     end = one.run(snapshot)
     assert end["failed"]
     assert f"this member's data is in {used}, not in " in end["msg"]

@@ -18,16 +18,19 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import snapshot_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshot_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import snapshots_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
+    SnapshotOptions,
+    UnsoundSnapshot,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
     LOCK_NAME,
     WORK_PREFIX,
     take_snapshot,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import SnapshotOptions, UnsoundSnapshot
 from etcd_servers import V3_6, V3_7, EtcdServers, binaries, cluster, wait_until
 from module_processes import start_module
 from run_module import run_module
@@ -273,7 +276,7 @@ def test_of_200_files_that_change_while_they_are_proven_none_is_kept(
     copying.write_text(f'#!/bin/sh\nfor last; do :; done\ncp {whole} "$last"\n')
     copying.chmod(0o755)
     dest, connection = tmp_path / "snapshots", Connection(tuple(filled.endpoints), etcdctl=str(copying))
-    run_command, manifest_of = snapshot_io.run_command, snapshot_io.plan.manifest_of
+    run_command, manifest_of = snapshots_io.run_command, snapshots_io.plan.manifest_of
 
     def save(command: list[str], *rest: Any) -> Any:
         finished = run_command(command, *rest)
@@ -285,8 +288,8 @@ def test_of_200_files_that_change_while_they_are_proven_none_is_kept(
         change.join()
         return manifest_of(*words)
 
-    monkeypatch.setattr(snapshot_io, "run_command", save)
-    monkeypatch.setattr(snapshot_io.plan, "manifest_of", describe)
+    monkeypatch.setattr(snapshots_io, "run_command", save)
+    monkeypatch.setattr(snapshots_io.plan, "manifest_of", describe)
     for number in range(200):
         change = threading.Timer(number / 5000, flip)
         with pytest.raises((DamagedDatabase, UnsoundSnapshot)):

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import system_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import operating_system
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import MODULE_OPTIONS
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import CGROUP_CONTROLLERS
 
@@ -33,8 +33,8 @@ class Kernel:
 
 def inspect() -> Kernel:
     """Return the state of this machine's kernel."""
-    modules = system_io.kernel_module_states(MODULE_OPTIONS)
-    return Kernel(system_io.system_facts()["swap"], modules, **system_io.control_groups())
+    modules = operating_system.kernel_module_states(MODULE_OPTIONS)
+    return Kernel(operating_system.system_facts()["swap"], modules, **operating_system.control_groups())
 
 
 def obstacles(kernel: Kernel, lab: Lab) -> Iterator[str]:

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import query_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import gather
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ITEM_ARGUMENTS
@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comp
     Subject,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import packed
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from replayed_hosts import Host, answers
@@ -76,7 +76,7 @@ def plan(folder: Path, state: Path, name: str) -> ComponentChange:
         "replaces": [],
     }
     order = query_of({**record, "certificates": [{"certificate": leaf.certificate, "key": leaf.key}]})
-    facts = ask(folder, name, "facts_io.gather", {name: getattr(order, name) for name in order.__dataclass_fields__})
+    facts = ask(folder, name, "host_facts.gather", {name: getattr(order, name) for name in order.__dataclass_fields__})
     about = Subject("proxy", name, str(state), check_mode=False)
     return ComponentChange(record, [leaf], facts, about)
 
@@ -90,13 +90,13 @@ def installed(tmp_path: Path, state: Path) -> Path:
         Host(name, address).save(folder / f"{address}.json")
         change = plan(folder, state, name)
         assert [found["what"] for found in change.changes()] == ["certificate proxy", "/etc/proxy.yml"]
-        keys = ask(folder, name, "switch_io.prepare", {"artifacts": [], "keys": change.certificates.key_requests()})
+        keys = ask(folder, name, "transaction.prepare", {"artifacts": [], "keys": change.certificates.key_requests()})
         order = {
             "files": [found.item for found in change.files],
             "certificates": change.certificates.signed(keys),
             "units": change.units,
         }
-        assert [unit["action"] for unit in ask(folder, name, "switch_io.switch", order)] == ["start"]
+        assert [unit["action"] for unit in ask(folder, name, "transaction.switch", order)] == ["start"]
     return folder
 
 
@@ -147,4 +147,4 @@ def test_a_missing_answer_is_named(installed: Path) -> None:
 def test_calls_are_read_from_the_program_that_ansible_sends() -> None:
     payload = packed([partial(gather, {"files": []})])
     program = f'import sys\nARGUMENTS = r"""{{"calls": "{payload}"}}"""\n'
-    assert calls_in(program.encode()) == [("facts_io.gather", [{"files": []}])]
+    assert calls_in(program.encode()) == [("host_facts.gather", [{"files": []}])]

@@ -12,12 +12,12 @@ from ansible.module_utils.common.text.formatters import human_to_bytes
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.plainkube.cluster.plugins.filter._compute import compute
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.members import replacement_refusal
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.snapshots import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
     SnapshotOptions,
     needed_bytes,
     space_fault,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import replacement_refusal
 from jinja2 import Environment, StrictUndefined
 
 ROLE = Path(__file__).resolve().parents[3] / "roles" / "etcd"

@@ -11,7 +11,7 @@ from __future__ import annotations
 from copy import deepcopy
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases, removal, upgrade
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_removal, releases, upgrade
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import (
     Release,
     minor,
@@ -255,11 +255,11 @@ class Removal(Cluster):
         member = next((one for one in members if one["name"] == name), {})
         is_ready = machine.node and machine.kubelet and name not in self.dead
         # The operator says that a host is lost whenever it does not answer.
-        host = removal.Leaving(name, name not in self.silent | self.dead, True, machine.node, is_ready, member)
-        if refusals := removal.refusals([host], members):
+        host = host_removal.Leaving(name, name not in self.silent | self.dead, True, machine.node, is_ready, member)
+        if refusals := host_removal.refusals([host], members):
             raise Failure(refusals[0])
         claim = self.take_claim()
-        stages = removal.stages(host)
+        stages = host_removal.stages(host)
         for stage in stages:
             try:
                 self.carry_out(claim, stage)
@@ -270,7 +270,9 @@ class Removal(Cluster):
             if "drain" in stages and stage == "node":
                 self.release(name)
             yield Step(stage)
-        return End(True, removal.outcome([host], []), ["it is still there"] if machine.node or machine.member else [])
+        return End(
+            True, host_removal.outcome([host], []), ["it is still there"] if machine.node or machine.member else []
+        )
 
     def carry_out(self, claim, stage):
         name, machine = self.leaving, self.machines[self.leaving]

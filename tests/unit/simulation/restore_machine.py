@@ -16,9 +16,12 @@ from typing import Any, ClassVar
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import restore_host_io, restore_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import RestoreError, layout
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import host_control, restore_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore as plan
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
+    RestoreError,
+    layout,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit, UnitError
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore, etcd_restore_info
@@ -205,7 +208,7 @@ def simulate_hosts(patch: pytest.MonkeyPatch) -> None:
             **dict.fromkeys(("sync_folder", "find_owner", "_hand_over", "read_copy"), lambda *_arguments: None),
         },
         plan: {"copy_faults": lambda *_arguments: []},
-        restore_host_io: {**files, "ask": on_host("ask")},
+        host_control: {**files, "ask": on_host("ask")},
         units_io: {
             "show": lambda names: {name: UNITS[name in Machine.here.running] for name in names},
             "systemctl": on_host("systemctl"),

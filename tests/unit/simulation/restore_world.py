@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.action import etcd_restore_step
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     FINISHED,
     OPEN,
     UNDO,

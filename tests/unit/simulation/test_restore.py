@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import combinations_with_replacement
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     FINISHED,
     PHASES,
     STAGED,
@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_jo
     SWAPPING,
     Journal,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_steps import ORDER, steps_ahead
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.state_machine import ORDER, steps_ahead
 from simulation.frame import End, Run, Simulation, simulate
 from simulation.restore_machine import API, ETCD, LIVE, Data, Machine
 from simulation.restore_world import JOURNAL, OLD, ON_HOSTS, SNAPSHOT, Cluster, simulate_cluster

@@ -14,11 +14,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io, units_run
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import restarts, transaction
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import checks
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import cluster_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files_io, runs_io, undo, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import files_io, run_lock, undo, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Change, Clock, Moment, Unit
 from simulation.frame import PowerCut, Step
 
@@ -107,12 +107,12 @@ class Host:
 
     @contextlib.contextmanager
     def at_work(self, call=None):
-        former = now.host, now.call, os.environ[runs_io.PLACE_VARIABLE]
-        now.host, now.call, os.environ[runs_io.PLACE_VARIABLE] = self, call, self.claim
+        former = now.host, now.call, os.environ[run_lock.PLACE_VARIABLE]
+        now.host, now.call, os.environ[run_lock.PLACE_VARIABLE] = self, call, self.claim
         try:
             yield
         finally:
-            now.host, now.call, os.environ[runs_io.PLACE_VARIABLE] = former
+            now.host, now.call, os.environ[run_lock.PLACE_VARIABLE] = former
 
     def boot(self):
         for call in [call for call in self.calls if call is not now.call]:
@@ -227,10 +227,10 @@ def simulate_hosts(monkeypatch):
         (units_io, "kill", _kill),
         (units_io, "daemon_reload", lambda: None),
         (units_io, "journal", lambda _unit: []),
-        (units_run, "time", SimpleNamespace(monotonic=lambda: now.host.world.time / SECOND, sleep=_sleep)),
-        (units_run, "wait_for", _wait_for),
+        (restarts, "time", SimpleNamespace(monotonic=lambda: now.host.world.time / SECOND, sleep=_sleep)),
+        (restarts, "wait_for", _wait_for),
         (cluster_io, "survey", lambda _connection, **_options: now.host.world.view(now.host)),
-        (switch_io, "undo", _Undo()),
+        (transaction, "undo", _Undo()),
         (files_io, "put", _writing(files_io.put, lambda change: change.wanted.path)),
         (artifacts_io, "replace_link", _writing(artifacts_io.replace_link, first)),
         (undo, "replace_link", _writing(undo.replace_link, first)),

@@ -12,15 +12,15 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import transaction
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
     file_changes,
     query_of,
     unit_plans,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.facts_io import _file, _units
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import _file, _units
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import runs_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import run_lock
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
@@ -120,7 +120,7 @@ class Members(World):
         try:
             for host in self.answering():
                 with host.at_work():
-                    this_run.has_seen(str(folder), host.name, runs_io.latest())
+                    this_run.has_seen(str(folder), host.name, run_lock.latest())
             yield Step("preflight")
             # Ansible's workers reach the hosts in any order.
             for host in self.answering(backwards=number % 2):
@@ -149,7 +149,7 @@ class Members(World):
         # Of two runs with one number, the id decides. A real one depends on the name of the folder.
         run = {**this_run.identity(str(folder), host.name, {"awx_job_id": number}), "id": f"{number % 3}-{number}"}
         with host.at_work():
-            runs_io.enter(run)
+            run_lock.enter(run)
         this_run.has_entered(str(folder), host.name)
         return run
 
@@ -160,7 +160,7 @@ class Members(World):
         if not order:
             return None
         host.proven = host.proven if host.unfinished else host.files
-        before, call = host.files, Call(host, lambda: switch_io.Switch(order).run())
+        before, call = host.files, Call(host, lambda: transaction.Switch(order).run())
         faults = self.outages()
         try:
             while step := call.advance():

@@ -17,7 +17,7 @@ PLAIN_NAMES = {
     "drain:released": "uncordon",
     "addresses:hand_over": "addresses:move_away",
     "addresses:take_back": "addresses:come_back",
-    "claim:take": "claim",
+    "run_lock:take": "claim",
     "role:verify/_back": "back",
 }
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import removal
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_removal
 from simulation.frame import Simulation
 from simulation.lifecycle_world import Removal
 from task_order.controller import FAILED, SILENT
@@ -24,8 +24,13 @@ STAGES = {
 
 
 def remove(play, faults=None, lost=False):
-    host = removal.Leaving("a", not lost, lost, True, not lost, {"name": "a"})
-    plan = {"lines": [], "stages": removal.stages(host), "members": [PEER_URLS], "outcome": removal.outcome([host], [])}
+    host = host_removal.Leaving("a", not lost, lost, True, not lost, {"name": "a"})
+    plan = {
+        "lines": [],
+        "stages": host_removal.stages(host),
+        "members": [PEER_URLS],
+        "outcome": host_removal.outcome([host], []),
+    }
     answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_facts": SILENT if lost else {}}
     answers["validate_contract"] = validation("abc", leaving="a")
     return play("remove_node", "abc", answers, faults, fails=bool(faults), host="a", confirm="lab")
@@ -76,8 +81,8 @@ def test_two_lost_hosts_are_removed_together(play):
 
 
 def test_an_edge_host_hands_over_its_addresses_before_its_reset(play):
-    host = removal.Leaving("e", True, False, False, False, {}, is_edge=True)
-    plan = {"lines": [], "stages": removal.stages(host), "members": [], "outcome": ""}
+    host = host_removal.Leaving("e", True, False, False, False, {}, is_edge=True)
+    plan = {"lines": [], "stages": host_removal.stages(host), "members": [], "outcome": ""}
     answers = {"removal_plan": plan, "validate_contract": validation("awef", leaving="e")}
     calls = play("remove_node", "awef", answers, host="e", confirm="lab").calls
     calls.require_order("interruption:serves f", "removal_plan", "services:hand_over e", "role:reset e")

@@ -16,10 +16,10 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.audits import evaluate
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.rules import rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.subjects import Cluster
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.audit_data import shipped_rules
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import evaluate
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import rules_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import Cluster
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import shipped_rules
 
 CHECKOUT = Path(__file__).resolve().parents[3]
 SPEC = importlib.util.spec_from_loader("cluster", SourceFileLoader("cluster", str(CHECKOUT / "tools/cluster")))

@@ -10,7 +10,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step import ARGUMENTS, Decision
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import SWAPPING, Journal, layout
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
+    SWAPPING,
+    Journal,
+    layout,
+)
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore_info
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.migration_states import MigrationError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.states import MigrationError
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_migrate
 
 MEMBER = {

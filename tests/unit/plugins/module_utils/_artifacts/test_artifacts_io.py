@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io, installed_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io, installed_artifacts
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import MANIFEST, compare, is_change
 
 Item = dict[str, Any]
@@ -59,7 +59,7 @@ class Host:
         self.folder = Path(self.root, "tool", "1")
 
     def plan(self) -> dict[str, Any]:
-        [state] = installed_io.inspect(self.root, [self.item])
+        [state] = installed_artifacts.inspect(self.root, [self.item])
         return compare(self.root, self.item, state, "amd64")
 
     def act(self, **changes: Any) -> list[str]:
@@ -238,7 +238,7 @@ def test_an_image_is_kept_and_loaded_when_containerd_answers(tmp_path: Path, mon
     program = tmp_path / "ctr"
     program.write_text(FAKE_CTR.format(base=tmp_path, reference="example.com/pause:1"))
     program.chmod(0o755)
-    monkeypatch.setattr(installed_io.commands, "PATH", f"{tmp_path}:/usr/bin:/bin")
+    monkeypatch.setattr(installed_artifacts.commands, "PATH", f"{tmp_path}:/usr/bin:/bin")
     image = tmp_path / "pause-1-linux-amd64.tar"
     image.write_bytes(b"image")
     item: Item = {
@@ -262,7 +262,7 @@ def test_an_image_is_kept_and_loaded_when_containerd_answers(tmp_path: Path, mon
     assert "ctr: no socket" in fault
     (tmp_path / "down").unlink()
     assert artifacts_io.act(root, [item], "amd64") == []
-    assert installed_io.inspect(root, [item])[0]["image"] is True
+    assert installed_artifacts.inspect(root, [item])[0]["image"] is True
     assert (tmp_path / "labelled").read_text() == "example.com/pause:1 io.cri-containerd.pinned=pinned\n"
     [fault] = artifacts_io.act(root, [{**item, "reference": "example.com/other:1"}], "amd64")
     assert "has no image example.com/other:1" in fault

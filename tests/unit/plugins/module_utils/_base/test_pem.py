@@ -14,9 +14,9 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.plainkube.cluster.plugins.filter.edge_certificates import edge_certificates
 from ansible_collections.plainkube.cluster.plugins.lookup._pem import LookupModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.ingresses_io import certificate_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses_io import certificate_in
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import pair_faults
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import component, facts_io, replaced_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import component, host_facts, replaced_units
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit
@@ -20,7 +20,7 @@ OURS = "# Managed by plainkube.cluster.\n"
 def changes(tmp_path: Path, path: str, there: str, wanted: str = OURS) -> list[component.FileChange]:
     """Return the changes for a host that has this text at the path."""
     (tmp_path / "file").write_text(there)
-    [found] = facts_io.gather(
+    [found] = host_facts.gather(
         {"artifacts": [], "certificates": [], "units": [], "files": [{"path": str(tmp_path / "file"), "state": "file"}]}
     )["files"].values()
     items = files.completed([{"path": path, "content": wanted + "new", "mode": "0644"}])
@@ -65,7 +65,7 @@ def test_the_unit_of_an_earlier_release_goes_only_if_it_is_ours(
     (tmp_path / "edited").write_text("theirs")
     (tmp_path / "certificates").mkdir()
     also = [str(tmp_path / name) for name in ("edited", "certificates", "missing")]
-    replaced_io.retire([{"path": str(tmp_path / "unit"), "unit": "haproxy.service", "also": also}])
+    replaced_units.retire([{"path": str(tmp_path / "unit"), "unit": "haproxy.service", "also": also}])
     assert said == verbs
     assert {path.name for path in tmp_path.iterdir()} == ({"edited"} if verbs else {"edited", "certificates", "unit"})
 

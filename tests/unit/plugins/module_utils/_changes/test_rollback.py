@@ -10,10 +10,10 @@ from functools import partial
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io, units_run
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import restarts, transaction
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import checks
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import runs_io, undo, units_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._host import run_lock, undo, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     Change,
@@ -103,8 +103,8 @@ class Host:
     def change(self, *arguments, **options):
         """Return the message of a change, empty if it succeeded."""
         try:
-            switch_io.Switch(self.order(*arguments, **options)).run()
-        except (switch_io.SwitchError, UnitError, runs_io.FollowedError) as error:
+            transaction.Switch(self.order(*arguments, **options)).run()
+        except (transaction.SwitchError, UnitError, run_lock.FollowedError) as error:
             return str(error)
         return ""
 
@@ -126,17 +126,17 @@ def host(monkeypatch, tmp_path):
         (units_io, "daemon_reload", lambda: host.calls.append("daemon-reload")),
         (units_io, "kill", lambda _names: host.calls.append(f"kill {host.link.readlink().parent.name}")),
         (units_io, "journal", lambda _unit: journal),
-        (units_run, "time", SimpleNamespace(monotonic=lambda: host.time / SECOND, sleep=host.sleep)),
-        (units_run, "wait_for", lambda chosen, _seconds: {name: host.attempt(one) for name, one in chosen.items()}),
+        (restarts, "time", SimpleNamespace(monotonic=lambda: host.time / SECOND, sleep=host.sleep)),
+        (restarts, "wait_for", lambda chosen, _seconds: {name: host.attempt(one) for name, one in chosen.items()}),
         (
-            switch_io,
+            transaction,
             "undo",
             SimpleNamespace(**{name: partial(getattr(undo, name), folder=host.undo) for name in functions}),
         ),
     ):
         monkeypatch.setattr(module, attribute, value)
-    monkeypatch.setenv(runs_io.PLACE_VARIABLE, str(tmp_path / "claim"))
-    runs_io.enter(RUN)
+    monkeypatch.setenv(run_lock.PLACE_VARIABLE, str(tmp_path / "claim"))
+    run_lock.enter(RUN)
     return host
 
 
@@ -192,7 +192,7 @@ def test_a_process_without_a_gate_restarts_so_that_the_next_run_has_nothing_to_d
         host.changed(str(host.conf))
         raise OSError(30, "Read-only file system")
 
-    monkeypatch.setattr(switch_io.artifacts_io, "set_links", fail)
+    monkeypatch.setattr(transaction.artifacts_io, "set_links", fail)
     assert HEALTHY in host.change("better")
     assert host.calls == ["daemon-reload", "restart web"]
 
@@ -297,11 +297,11 @@ def test_a_rollback_that_fails_says_so_and_keeps_its_journal(host, monkeypatch):
     def full(*_arguments):
         raise OSError(28, "No space left on device")
 
-    monkeypatch.setattr(switch_io.undo, "restore", full)
+    monkeypatch.setattr(transaction.undo, "restore", full)
     message = host.change("bad")
     assert "The rollback failed too" in message and "No space left" in message and "was rolled back" not in message
     assert host.left == ("bad", ["web"])
-    monkeypatch.setattr(checks, "undo", SimpleNamespace(**vars(switch_io.undo), FOLDER="/undo"))
+    monkeypatch.setattr(checks, "undo", SimpleNamespace(**vars(transaction.undo), FOLDER="/undo"))
     found = checks.attempt({"type": "changes_finished"})
     assert (found.ok, found.seen) == (False, "unfinished: web") and found.advice.endswith("rm -r /undo/web")
 
@@ -333,7 +333,7 @@ def test_a_node_that_was_ready_has_to_be_ready_again(host):
 
 
 def test_a_run_that_was_followed_at_the_gate_changes_nothing(host):
-    host.passing["gate"] = lambda _host: runs_io.enter({**RUN, "id": "later", "who": "Somebody"}) is None
+    host.passing["gate"] = lambda _host: run_lock.enter({**RUN, "id": "later", "who": "Somebody"}) is None
     assert host.change("better", before_restart=["gate"]).startswith("Somebody has started another run")
     assert (host.left, host.calls) == (("good", []), [])
 
@@ -345,7 +345,7 @@ def test_after_a_reboot_only_units_without_a_gate_restart(host):
 
 
 def test_a_command_line_that_the_program_refuses_stops_nothing(host, monkeypatch):
-    monkeypatch.setattr(switch_io.trial_io, "refusal", lambda *_arguments: "Error: unknown flag: --x")
+    monkeypatch.setattr(transaction.command_trial, "refusal", lambda *_arguments: "Error: unknown flag: --x")
     assert host.change("better", trial=["--version"]).startswith("web.service: Error: unknown flag: --x\n")
     assert (host.left, host.calls) == (("good", []), [])
 
@@ -372,10 +372,10 @@ def together(host, monkeypatch, third):
         host.passing.setdefault(unit, lambda host, unit=unit: host.read[unit] != "bad")
         order = host.order(content, name=unit, ready=[unit], inputs=[str(conf)])
         order["files"][0]["path"] = str(conf)
-        switches.append(switch_io.Switch({**order, "component": conf.name, "interrupts": {unit: ["conf changes"]}}))
+        switches.append(transaction.Switch({**order, "component": conf.name, "interrupts": {unit: ["conf changes"]}}))
     try:
-        switch_io.transaction(switches)
-    except switch_io.SwitchError as error:
+        transaction.transaction(switches)
+    except transaction.SwitchError as error:
         return str(error), [host.read[unit] for unit in confs]
     return "", [host.read[unit] for unit in confs]
 
@@ -383,7 +383,7 @@ def together(host, monkeypatch, third):
 def test_components_restart_in_order_and_share_the_time_that_proves_them(host, monkeypatch):
     assert together(host, monkeypatch, "better") == ("", ["better"] * 3)
     assert (host.calls, undo.unfinished(host.undo)) == (["restart first", "restart second", "restart third"], [])
-    assert host.time - host.units["first.service"].main_start.realtime < 2 * units_run.STAY_SECONDS * SECOND
+    assert host.time - host.units["first.service"].main_start.realtime < 2 * restarts.STAY_SECONDS * SECOND
 
 
 def test_a_broken_third_component_restores_the_first_two(host, monkeypatch):

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import switch_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import transaction
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Clock, Unit
 
@@ -29,7 +29,7 @@ def change(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Change:
     monkeypatch.setattr(units_io, "journal", lambda unit: [])
     monkeypatch.setattr(units_io, "daemon_reload", lambda: said.append("daemon-reload"))
     monkeypatch.setattr(units_io, "systemctl", lambda verb, names, timeout=0, wait=True: said.append(verb))
-    monkeypatch.setattr(switch_io, "OWN_FILES", f"{tmp_path}/units/")
+    monkeypatch.setattr(transaction, "OWN_FILES", f"{tmp_path}/units/")
     (tmp_path / "units").mkdir()
 
     def run(file: str, **more: Any) -> list[str]:
@@ -46,7 +46,7 @@ def change(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Change:
         order: dict[str, Any] = {"component": "backup", "files": [item], "units": [unit], "links": {}, "interrupts": {}}
         order |= {"certificates": [], "attributes": [], "definitions": {}, "deadline": 0, "wait": False, **more}
         order["run"] = None
-        switch_io.Switch(order).run()
+        transaction.Switch(order).run()
         return said
 
     return run
@@ -67,5 +67,5 @@ def test_systemd_reads_the_changed_service_of_a_timer(change: Change, file: str,
 
 def test_only_a_change_that_waits_needs_the_unit_to_be_ready(change: Change) -> None:
     assert change("backup.conf", wait=False) == ["start"]
-    with pytest.raises(switch_io.SwitchError, match=r"^backup\.timer did not become ready"):
+    with pytest.raises(transaction.SwitchError, match=r"^backup\.timer did not become ready"):
         change("other.conf", wait=True)

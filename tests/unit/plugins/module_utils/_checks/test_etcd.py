@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import cli
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import cluster_io as etcd_cluster_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash, View
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.member_metrics import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.metrics import (
     DISK_LIMITS,
     LEADER_CHANGES,
     QUOTA,

@@ -13,8 +13,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contra
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import preflight_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_removal import traces
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import drain_tasks
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.removal import traces
 from preflight_hosts import host
 
 

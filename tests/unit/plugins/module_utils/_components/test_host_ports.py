@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._components import host_ports, places, records
+from ansible_collections.plainkube.cluster.plugins.module_utils._components import host_kinds, host_ports, records
 
 HOSTS = {name: {"name": name, "address": f"192.0.2.{number}"} for number, name in enumerate("abcde", start=1)}
 CLUSTER: dict[str, Any] = {
@@ -149,7 +149,7 @@ def test_every_port_of_a_host_is_kept_free_at_its_address_for_its_process() -> N
 
 def test_every_row_speaks_of_known_places_and_conditions() -> None:
     for opening in host_ports.all_ports():
-        assert {opening.hosts, *opening.sources} <= set(places.PLACES)
+        assert {opening.hosts, *opening.sources} <= set(host_kinds.PLACES)
         assert opening.only in host_ports.CONDITIONS
 
 
@@ -163,7 +163,7 @@ def test_the_page_has_every_row() -> None:
     page = "\n".join(host_ports.page_tables(DEFAULT_PORTS))
     assert all(opening.purpose in page for opening in host_ports.all_ports())
     # Monitoring hosts only listen on loopback.
-    assert [place for place in places.GROUPS if f"## To {places.PLACES[place]}" not in page] == ["monitoring"]
+    assert [place for place in host_kinds.GROUPS if f"## To {host_kinds.PLACES[place]}" not in page] == ["monitoring"]
     assert "{" not in page
 
 

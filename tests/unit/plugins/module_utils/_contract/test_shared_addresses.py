@@ -11,7 +11,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.shared
     routers,
     shares,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.sparing import address_refusals
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.redundancy import address_refusals
 
 API, INGRESS, POOL = VARIABLES.values()
 A, B, C = ({"name": name, "address": f"192.0.2.{number}"} for number, name in enumerate("abc", start=1))

@@ -33,7 +33,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster im
     problems,
     revision_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.facts import cluster_facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.facts import cluster_facts
 from etcd_views import changed, cluster, seen
 
 # --- Server responses -------------------------------------------------------------------------------------------------

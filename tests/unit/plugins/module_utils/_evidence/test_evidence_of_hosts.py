@@ -11,7 +11,7 @@ import time
 from urllib.parse import quote
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence import container_logs_io, host_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._evidence import container_logs, host_evidence
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import CUT, Collector, LeftOut
 from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
     redacted,
@@ -88,7 +88,11 @@ def test_a_log_cannot_stall_the_filter(piece):
 
 def test_parts_that_fail_or_hang_do_not_stop_the_others():
     collector, never = Collector(), threading.Event()
-    jobs = {"hangs": never.wait, "fails": lambda: 1 / 0, "missing": lambda: host_io.printed(["no-such-program"], 1)}
+    jobs = {
+        "hangs": never.wait,
+        "fails": lambda: 1 / 0,
+        "missing": lambda: host_evidence.printed(["no-such-program"], 1),
+    }
     assert collector.gather({**jobs, "works": lambda: "text"}, 0.5) == {"works": "text"}
     never.set()
     assert [line[:2] for line in collector.log] == [("failed", "hangs"), ("failed", "fails"), ("left out", "missing")]
@@ -113,10 +117,10 @@ def test_keys_kubeconfigs_and_links_are_not_read(tmp_path):
     for name, text in texts.items():
         (tmp_path / name).write_text(text)
     (tmp_path / "link").symlink_to("unit")
-    assert host_io.configuration(str(tmp_path / "unit")) == texts["unit"]
+    assert host_evidence.configuration(str(tmp_path / "unit")) == texts["unit"]
     for name in ("key", "kubeconfig", "link"):
         with pytest.raises(LeftOut):
-            host_io.configuration(str(tmp_path / name))
+            host_evidence.configuration(str(tmp_path / name))
 
 
 @pytest.fixture
@@ -152,9 +156,9 @@ def log_of(tmp_path, monkeypatch):
             inspected = {"status": status, "info": {"runtimeSpec": {"process": processes.get(name)}}}
             return {"containers": listed} if verb == "ps" else inspected
 
-        monkeypatch.setattr(container_logs_io, "_crictl", crictl)
+        monkeypatch.setattr(container_logs, "_crictl", crictl)
         collector = Collector()
-        logs = container_logs_io.container_logs(collector, [], applications, 30)
+        logs = container_logs.container_logs(collector, [], applications, 30)
         return logs.get(f"pods/{namespace}//app.0.log") or ": ".join(collector.log[0][::2])
 
     return collect
@@ -204,9 +208,9 @@ def test_only_logs_of_the_cluster_and_of_pods_in_trouble_are_chosen():
         container("a", "slow"),
     ]
     own = ["pods/kube-system/dns/c.0.log"]
-    assert list(container_logs_io.chosen(containers, ["slow"], True)) == [
+    assert list(container_logs.chosen(containers, ["slow"], True)) == [
         "pods/a/slow/c.0.log",
         "pods/a/again/c.2.log",
         *own,
     ]
-    assert list(container_logs_io.chosen(containers, ["slow"], False)) == own
+    assert list(container_logs.chosen(containers, ["slow"], False)) == own

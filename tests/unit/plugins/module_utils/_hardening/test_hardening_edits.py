@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, modes_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, file_modes
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
 from hypothesis import given
 from hypothesis import strategies as st
@@ -76,11 +76,11 @@ def test_permissions_are_only_taken_away_and_never_through_a_link(tmp_path):
     (tmp_path / "folder").mkdir(mode=0o755)
     (tmp_path / "link").symlink_to(tmp_path / "elsewhere")
     entries = [{"at_most": "0640", "paths": [f"{tmp_path}/*"], "except": ["*/wtmp", "*/elsewhere"]}]
-    found = modes_io.too_open(entries)
+    found = file_modes.too_open(entries)
     assert found == {f"{tmp_path}/open": (0o4666, 0o640)}
-    assert modes_io.restrict(found) == []
-    assert (mode_of(tmp_path / "open"), modes_io.too_open(entries)) == (0o640, {})
-    [failure] = modes_io.restrict({f"{tmp_path}/link": (0o644, 0o600)})
+    assert file_modes.restrict(found) == []
+    assert (mode_of(tmp_path / "open"), file_modes.too_open(entries)) == (0o640, {})
+    [failure] = file_modes.restrict({f"{tmp_path}/link": (0o644, 0o600)})
     assert "keeps its mode" in failure
     assert mode_of(tmp_path / "elsewhere") == 0o644
 
@@ -89,6 +89,6 @@ def test_permissions_are_only_taken_away_and_never_through_a_link(tmp_path):
     ("other_owner", "shell", "counts"), [(0, "bash", True), (1, "bash", False), (0, "nologin", False)]
 )
 def test_a_home_counts_if_a_person_owns_it(tmp_path, monkeypatch, other_owner, shell, counts):
-    monkeypatch.setattr(modes_io, "PEOPLE", range(2**32))
+    monkeypatch.setattr(file_modes, "PEOPLE", range(2**32))
     passwd = f"+\nada:x:{os.getuid() + other_owner}:1::{tmp_path}:/bin/{shell}\nlost:x:1001:1::/nowhere:/bin/sh\n"
-    assert modes_io.homes(passwd) == ([str(tmp_path)] if counts else [])
+    assert file_modes.homes(passwd) == ([str(tmp_path)] if counts else [])

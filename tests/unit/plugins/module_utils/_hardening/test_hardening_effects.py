@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import SYSCTLS, needs_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.effects_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.effects import (
     kernel_differences,
     set_in_kernel,
 )

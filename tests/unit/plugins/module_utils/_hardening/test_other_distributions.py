@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import survey_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import host_survey
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import needs_of, turned_on
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
 
@@ -20,9 +20,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardenin
     ],
 )
 def test_only_debian_has_the_benchmark_and_sshd_gets_what_it_knows(release, algorithms, expected, monkeypatch):
-    monkeypatch.setattr(survey_io, "text_of", lambda _path: release)
-    monkeypatch.setattr(survey_io.sshd_io, "effective", lambda: {"kexalgorithms": algorithms})
-    assert survey_io._system() == expected
+    monkeypatch.setattr(host_survey, "text_of", lambda _path: release)
+    monkeypatch.setattr(host_survey.sshd_config, "effective", lambda: {"kexalgorithms": algorithms})
+    assert host_survey._system() == expected
 
 
 def test_the_rhel_family_needs_no_file_or_tool_of_debian():

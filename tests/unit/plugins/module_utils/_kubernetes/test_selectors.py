@@ -7,7 +7,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import update_stops_service
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.predicates import update_stops_service
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import selectors
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import outlook

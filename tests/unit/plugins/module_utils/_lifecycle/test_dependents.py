@@ -9,7 +9,7 @@ import json
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import counted
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents, keys_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents, presented_keys
 
 EARLY, BOTH_CAS, LATE = (f"2026-01-01T0{hour}:00:00Z" for hour in (1, 2, 3))
 TOKEN = [{"projected": {"sources": [{"serviceAccountToken": {}}]}}]
@@ -74,7 +74,7 @@ def test_a_pod_is_stale_until_its_files_have_both_cas_and_a_new_token(tmp_path):
         folder.mkdir(parents=True)
         for name, text in files.items():
             (folder / name).write_text(text)
-    assert keys_io.stale_pods(["OLD", "NEW"], ["old"], str(tmp_path)) == ["one-ca", "own-token"]
+    assert presented_keys.stale_pods(["OLD", "NEW"], ["old"], str(tmp_path)) == ["one-ca", "own-token"]
 
 
 def test_secrets_are_counted_by_the_name_of_their_key():

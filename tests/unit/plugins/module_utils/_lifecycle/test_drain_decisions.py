@@ -5,7 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, maintenance, obstacles, removal
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
+    drain,
+    host_removal,
+    maintenance,
+    obstacles,
+)
 
 
 def pod(name, node="a", owner="ReplicaSet", ready=True, reason="", **spec):
@@ -148,15 +153,15 @@ def member(name, healthy=True):
     ],
 )
 def test_refusals_of_a_removal(answers, lost, members, words):
-    found = removal.refusals([removal.Leaving("a", answers, lost, True, False, members[0])], members)
+    found = host_removal.refusals([host_removal.Leaving("a", answers, lost, True, False, members[0])], members)
     assert [words in refusal for refusal in found] == [True] * bool(words)
 
 
 def test_only_lost_hosts_are_removed_together():
     members = [member("a", False), member("b", False), *map(member, "cde")]
-    hosts = [removal.Leaving(one["name"], one["healthy"], True, True, one["healthy"], one) for one in members]
-    assert removal.refusals(hosts[:2], members) == []
-    assert "Remove c in a run of its own" in removal.refusals(hosts[:3], members)[0]
+    hosts = [host_removal.Leaving(one["name"], one["healthy"], True, True, one["healthy"], one) for one in members]
+    assert host_removal.refusals(hosts[:2], members) == []
+    assert "Remove c in a run of its own" in host_removal.refusals(hosts[:3], members)[0]
 
 
 @pytest.mark.parametrize(

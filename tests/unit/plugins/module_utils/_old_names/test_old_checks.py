@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import checks
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.predicates import PREDICATES
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.checks import attempt_etcd_first_start
 from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names

@@ -8,8 +8,8 @@ from functools import partial
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.restore_journal import layout
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import layout
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import (
     clear_policies,
     plan_iptables,

@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
     removal_fault,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from rotating_state import State, host_with
 
 NOW = datetime.now(timezone.utc)

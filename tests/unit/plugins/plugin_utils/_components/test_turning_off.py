@@ -11,10 +11,10 @@ import pytest
 from ansible.template import Templar
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import query_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components import host_ports, states
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.places import GROUPS
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import (
     authority_files,
     cleanups,
@@ -30,7 +30,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.stat
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, removal, site_roles
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
+    component_removal,
+    host_states,
+    site_roles,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import certificate_paths, role_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
@@ -45,12 +49,12 @@ class Host:
 
     def __init__(self, root, monkeypatch):
         self.root, self.running = root, set()
-        monkeypatch.setattr(optional_io, "OWN_FILES", self.at(OWN_FILES))
-        monkeypatch.setattr(optional_io, "_tables", lambda _names: [])
-        monkeypatch.setattr(optional_io, "_runs", lambda units: bool(self.running & set(units)))
-        monkeypatch.setattr(optional_io.undo, "unfinished", list)
-        monkeypatch.setattr(optional_io.units_io, "daemon_reload", lambda: None)
-        monkeypatch.setattr(optional_io.units_io, "systemctl", self.systemctl)
+        monkeypatch.setattr(optional_components, "OWN_FILES", self.at(OWN_FILES))
+        monkeypatch.setattr(optional_components, "_tables", lambda _names: [])
+        monkeypatch.setattr(optional_components, "_runs", lambda units: bool(self.running & set(units)))
+        monkeypatch.setattr(optional_components.undo, "unfinished", list)
+        monkeypatch.setattr(optional_components.units_io, "daemon_reload", lambda: None)
+        monkeypatch.setattr(optional_components.units_io, "systemctl", self.systemctl)
 
     def systemctl(self, verb, units):
         self.running -= set(units if verb == "stop" else ())
@@ -78,14 +82,16 @@ class Host:
         self.running |= {unit["name"] for unit in query.units}
 
     def found(self):
-        traces = {name: {**own, "files": [*map(self.at, own["files"])]} for name, own in removal.traces().items()}
-        return optional_io.find(traces)
+        traces = {
+            name: {**own, "files": [*map(self.at, own["files"])]} for name, own in component_removal.traces().items()
+        }
+        return optional_components.find(traces)
 
     def turn_off(self, name, staying):
         if name in self.found():
-            plan = removal.plan([name], staying)
+            plan = component_removal.plan([name], staying)
             here = {key: [*map(self.at, plan[key])] for key in ("paths", "links")}
-            optional_io.remove(optional_io.existing({**plan, **here, "replaces": []}), "")
+            optional_components.remove(optional_components.existing({**plan, **here, "replaces": []}), "")
 
     def state(self):
         return {f"/{path.relative_to(self.root)}" for path in self.root.rglob("*") if path.is_file()} | self.running
@@ -123,14 +129,14 @@ def test_on_and_then_off_equals_never_on_but_for_its_data(host, name, with_optio
 @pytest.mark.parametrize("name", ON_HOSTS)
 def test_the_next_run_finishes_a_removal_that_was_killed_anywhere(host, name, monkeypatch):
     host.install(name)
-    delete, deleted = optional_io._delete, []
+    delete, deleted = optional_components._delete, []
 
     def killed_after_one(path):
         delete(path)
         deleted.append(path)
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(optional_io, "_delete", killed_after_one)
+    monkeypatch.setattr(optional_components, "_delete", killed_after_one)
     while name in host.found():
         with pytest.raises(KeyboardInterrupt):
             host.turn_off(name, [])
@@ -146,7 +152,7 @@ def test_a_unit_of_somebody_else_with_the_same_name_stays(host):
 
 
 def test_what_required_components_use_stays_even_on_a_host_that_the_inventory_does_not_know():
-    plan = removal.plan(["kube-router"], [])
+    plan = component_removal.plan(["kube-router"], [])
     assert [path for path in plan["paths"] if "kube-router" not in path] == []
     assert (plan["tables"], plan["links"]) == ([], ["/usr/local/bin/kube-router"])
 
@@ -155,8 +161,8 @@ def test_what_required_components_use_stays_even_on_a_host_that_the_inventory_do
 def test_a_record_names_all_that_its_removal_needs(name):
     record = records()[name]
     assert [key for key in ("files", "units", "certificates", "artifacts") if isinstance(record.get(key), str)] == []
-    assert "{{" not in str(removal.plan([name], [])), "a removal does not render paths"
-    assert "*" not in str(removal.plan([name], [])), "nor does it expand patterns"
+    assert "{{" not in str(component_removal.plan([name], [])), "a removal does not render paths"
+    assert "*" not in str(component_removal.plan([name], [])), "nor does it expand patterns"
     # The objects of the record ingress are in the set of the chosen controller.
     if name != "ingress":
         assert ("objects" in record) == ("object_set" in record)
@@ -189,7 +195,7 @@ def test_what_release_1_0_0_left_running_is_named_and_only_removed_on_request(na
 
 
 def test_keepalived_of_this_release_goes_with_its_address():
-    found = {"files": removal.traces()["keepalived"]["files"], "runs": True}
+    found = {"files": component_removal.traces()["keepalived"]["files"], "runs": True}
     assert states.state_when_off(records()["keepalived"], found, asked=False) == LEAVING
 
 

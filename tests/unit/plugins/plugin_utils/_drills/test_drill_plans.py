@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills import fault_io, packets
+from ansible_collections.plainkube.cluster.plugins.module_utils._drills import injection, packets
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import chaos_toolkit, plan
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import load, shipped
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
@@ -147,8 +147,8 @@ def test_an_unknown_experiment(name, words):
 def test_the_records_know_what_a_drill_stops_and_leaves():
     units = {unit["name"] for record in records().values() for unit in record.get("units", ())}
     stoppable = document("drills.schema.json")["$defs"]["units"]["items"]["enum"]
-    assert {fault_io.UNIT, *(f"{name}.service" for name in stoppable)} <= units
-    assert cleanups()["plainkube-drill"] == {"folders": [str(fault_io.FOLDER)], "tables": [packets.TABLE]}
+    assert {injection.UNIT, *(f"{name}.service" for name in stoppable)} <= units
+    assert cleanups()["plainkube-drill"] == {"folders": [str(injection.FOLDER)], "tables": [packets.TABLE]}
 
 
 @pytest.mark.parametrize("code", [0, 2])

@@ -7,7 +7,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey_io import in_files, in_text
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import in_files, in_text
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import of_certificates
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries, listing, reports
 from tls_servers import made, pem, with_key

@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities as a
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import state_folder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import state_directory
 
 NOW = datetime.now(timezone.utc)
 YEARS = timedelta(days=3650)
@@ -33,7 +33,7 @@ def admin(
 def make(
     path: Path, now: datetime = NOW, check_mode: bool = False, spec: a.AdminSpec | None = None, cluster: str = "lab"
 ) -> a.StateMaker:
-    maker = a.StateMaker(state_folder.StateFolder(str(path)), now, check_mode)
+    maker = a.StateMaker(state_directory.StateFolder(str(path)), now, check_mode)
     maker.make_folder()
     maker.name_cluster(cluster)
     maker.make_parts()
@@ -270,7 +270,7 @@ def test_an_authority_near_its_end_warns(state: Path) -> None:
 
 def test_a_root_that_signed_another_authority_keeps_its_key_and_leaves_and_signs_no_more(tmp_path: Path) -> None:
     """Start with a CA as version 0.3.0 created it. The intermediate CA that it signed must become unusable."""
-    folder = state_folder.StateFolder(str(tmp_path / "state"))
+    folder = state_directory.StateFolder(str(tmp_path / "state"))
     maker = a.StateMaker(folder, NOW, False)
     maker.make_folder()
     maker.make_parts()
@@ -285,8 +285,8 @@ def test_a_root_that_signed_another_authority_keeps_its_key_and_leaves_and_signs
 
 
 def test_a_second_run_waits_and_then_says_who_is_in_the_way(state: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(state_folder, "LOCK_SECONDS", 0)
-    folder = state_folder.StateFolder(str(state))
+    monkeypatch.setattr(state_directory, "LOCK_SECONDS", 0)
+    folder = state_directory.StateFolder(str(state))
     with folder.lock(), pytest.raises(CertificateError, match="another run"), folder.lock():
         pass
     with folder.lock():
@@ -302,4 +302,4 @@ def test_a_folder_that_git_would_commit_warns(state: Path) -> None:
 
 def test_a_relative_folder_is_refused() -> None:
     with pytest.raises(CertificateError, match="is not an absolute path"):
-        state_folder.StateFolder("state")
+        state_directory.StateFolder("state")

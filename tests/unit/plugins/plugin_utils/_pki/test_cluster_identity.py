@@ -16,7 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, cluster_identity, signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison, Host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 
 NOW = datetime.now(timezone.utc)
 YEARS = timedelta(days=3650)

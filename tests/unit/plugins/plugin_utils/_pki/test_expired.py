@@ -8,7 +8,7 @@ from unittest.mock import MagicMock
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import validity_faults
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.condition_io import (
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.member_condition import (
     has_expired_authority,
     has_expired_certificate,
 )
@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, key_store, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import AuthoritySpec, StateMaker
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import renewed_ca
 
 NOW = datetime.now(timezone.utc).replace(microsecond=0)

@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, host_signers, signer, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import compare_soundly, read_host
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.kubelet_certificate import locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
 from cryptography.hazmat.primitives.asymmetric import ec
 
 NOW = datetime.now(timezone.utc)

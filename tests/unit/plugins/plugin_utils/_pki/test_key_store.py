@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import of_state
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import GENERATIONS, files_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import GENERATIONS, files_of
 from rotating_state import State, host_with, now
 
 

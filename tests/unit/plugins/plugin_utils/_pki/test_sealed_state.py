@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_stat
     takes_place,
     unseal,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 
 WORD, FORMER, OTHER = "a passphrase", "the one before", "another"
 KEYS = {"cluster-name": "lab\n", "pki/etcd.key": "one\ntwo\n"}

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, Leaf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, signer, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
 from cryptography.x509 import Certificate
 
 NOW = datetime.now(timezone.utc)

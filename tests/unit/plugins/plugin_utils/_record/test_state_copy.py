@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import Record
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import state_copy
 from tls_servers import made, pem, serving, tls, with_key
 

@@ -16,7 +16,7 @@ from inspect import getsource
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import FOLDER, PACKAGE, sources_of
 
-MODULES = [f"{PACKAGE}.{path.parent.name}.{path.stem}" for path in sorted(FOLDER.glob("*/[a-z]*.py"))]
+MODULES = [".".join([PACKAGE, *path.relative_to(FOLDER).with_suffix("").parts]) for path in FOLDER.rglob("[a-z]*.py")]
 ERRORS = f"{PACKAGE}._base.errors"
 
 
@@ -54,7 +54,7 @@ def test_the_packages_above_a_module_are_empty() -> None:
     assert sources == {".".join(parts[: number + 1]): b"" for number in range(len(parts))}
 
 
-@pytest.mark.parametrize("module", ["_preflight.preflight_io", "_changes.facts_io"])
+@pytest.mark.parametrize("module", ["_preflight.preflight_io", "_changes.host_facts"])
 def test_looking_at_a_worker_loads_no_etcd_client(module: str) -> None:
     """Every host would compile it in every run."""
     program = f"import sys, {PACKAGE}.{module}; sys.exit('{PACKAGE}._etcd.client' in sys.modules)"

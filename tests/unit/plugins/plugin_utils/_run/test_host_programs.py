@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_progra
 @pytest.mark.parametrize(
     "entry_point",
     [
-        "plugins/module_utils/_etcd/backup_command.py",
+        "plugins/module_utils/_etcd_backup/command.py",
         "plugins/module_utils/_host/undo.py",
         "plugins/module_utils/_host/certificate_metrics.py",
         "roles/network/files/node_routes.py",

@@ -7,7 +7,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_folder import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.rotation_plan import _refusals
 from recorded_cluster import cluster, installed
 

@@ -14,7 +14,7 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.action._step import ActionModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.procedure import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import function_named, specification
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
@@ -149,9 +149,9 @@ def answer(arguments, check_mode=False, **variables):
     [
         ({}, "There is no step"),
         ({"do": "unknown"}, "There is no step 'unknown'"),
-        ({"do": "claim.partial"}, "There is no step"),
+        ({"do": "run_lock.partial"}, "There is no step"),
         ({"do": "rotation_step._folder"}, "There is no step"),
-        ({"do": "claim.take", "colour": 1}, "colour"),
+        ({"do": "run_lock.take", "colour": 1}, "colour"),
         ({"do": "updates"}, "missing required arguments: state"),
         ({"do": "updates", "state": "gone"}, "one of: listed, installed"),
         ({"do": "rotation_step.end", "number": "many"}, "convert to int"),

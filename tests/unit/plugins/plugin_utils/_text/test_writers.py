@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.filter._text_for import WRITERS, text_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.backup import parse_environment
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import parse_environment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_text import command
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable import Unwritable
 

@@ -1,0 +1,408 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The work of etcd-backup: takes verified snapshots, stores them in a restic repository, and rehearses the restore.
+
+It keeps no important state on the host: the repository tells whether a backup is due, and a lease in etcd makes sure
+that only one host works at a time. The lease writes no key and expires when its host dies. Without a quorum there is no
+lease; members back up anyway, and at worst two hosts store the same data.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import hashlib
+import os
+import shutil
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any, Union
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof, digest_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup as plan
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import stored as etcd_stored
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import (
+    Configuration,
+    RepositoryMissing,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import Folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import (
+    SPARE_BYTES,
+    Restic,
+    find_repository,
+    open_repository,
+    read_cluster,
+    read_record,
+    say,
+    turn,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
+    SnapshotOptions,
+    UnsoundSnapshot,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
+    prove_with_manifest,
+    rehearse,
+    take_snapshot,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import (
+    BackupError,
+    Cluster,
+    Lineage,
+    Stored,
+    moment_text,
+)
+
+# Where backups are stored. Both classes have the same methods.
+Store = Union[Restic, Folder]
+
+
+# Some changes (users, member lists) do not raise the revision, so an unchanged revision is stored again after this
+# time.
+UNCHANGED = timedelta(hours=24)
+
+# Enough for the largest database over a slow network.
+SNAPSHOT_SECONDS = 1200.0
+# Snapshots kept on the host leave 1/FREE_PART of the disk free, since etcd itself may use it.
+FREE_PART = 20
+
+
+# --- Commands ---------------------------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The result of a run. fault: what failed after the main work was done. changed: whether anything was done.
+
+    as_of: the time up to which data is backed up, in seconds since 1970, if not now.
+    """
+
+    text: str
+    stored: Stored | None = None
+    fault: str = ""
+    changed: bool = True
+    as_of: float = 0.0
+
+
+class Unproven(BackupError):
+    """A snapshot that failed verification."""
+
+
+def back_up(configuration: Configuration, since: datetime) -> Outcome:
+    """Take a snapshot and store it, unless a snapshot taken after `since` or of the same revision is stored already.
+
+    Raises Unproven, BackupError, EtcdError, OSError.
+    """
+    store = open_repository(configuration)
+    connection = connection_of(configuration)
+    with turn(configuration, connection) as alone:
+        if alone:
+            say(alone)
+        cluster = read_cluster(connection)
+        if not cluster.quorum:
+            say("the cluster has no quorum or does not answer; backing up what this member has")
+        stored, moment = store.snapshots(etcd_stored.SNAPSHOT_TAG), datetime.now(timezone.utc)
+        for item in etcd_stored.from_the_future(stored, moment):
+            when = moment_text(item.time)
+            say(
+                f"snapshot {item.short_id} of {item.tag('node')} is dated {when}, in the future; check the clock of "
+                "that host"
+            )
+        line = etcd_stored.own_lineage(stored, cluster)
+        name = line.name if line else etcd_stored.new_lineage(cluster, moment)
+        notes, old_files = store_files(configuration, store, name)
+        line = etcd_stored.of_quorum(line, cluster) if line else None
+        needless = reason_to_skip(line, cluster, moment, since) if line else None
+        if needless:
+            return replace(needless, text=needless.text + notes, changed=bool(notes))
+        with scratch(configuration, "stage") as folder:
+            manifest = take(configuration, connection, folder, cluster.quorum)
+            tags = etcd_stored.snapshot_tags(manifest, configuration.host, name, cluster)
+            stored_now = stored_safely(store, tags, folder, manifest)
+        text = (
+            f"stored snapshot {stored_now.short_id}: revision {manifest['revision']}, {manifest['key_count']} keys, "
+            f"{manifest['size']} bytes, verified, taken from {manifest.get('endpoint', 'a member')}"
+        )
+        # A member that is cut off does not know what the others have stored.
+        fault = forget(configuration, store, [*stored, stored_now], name, old_files) if cluster.quorum else ""
+        return Outcome(text + notes, stored_now, fault)
+
+
+def reason_to_skip(line: Lineage, cluster: Cluster, moment: datetime, since: datetime) -> Outcome | None:
+    """Return the result of a run that needs no new snapshot because the newest one is good enough, None otherwise."""
+    young = etcd_stored.fresh(line, moment, since)
+    if young:
+        text = f"nothing to do: {_title(young, moment)}, is recent enough"
+        return Outcome(text, young, as_of=young.time.timestamp())
+    newest = line.newest
+    if newest.revision > cluster.revision:
+        text = f"nothing newer: {_title(newest, moment)}, has revision {newest.revision}, and this member is behind"
+        return Outcome(text, newest, as_of=newest.time.timestamp())
+    recent = etcd_stored.fresh(line, moment, moment - UNCHANGED)
+    if recent and (recent.tag("cluster-id"), recent.revision) == (cluster.id, cluster.revision):
+        return Outcome(f"nothing new: {_title(recent, moment)}, has the current revision {recent.revision}", recent)
+    return None
+
+
+def stored_safely(store: Store, tags: Sequence[str], folder: str, manifest: dict[str, Any]) -> Stored:
+    """Store a verified snapshot and its manifest, and return it. Raises Unproven if the file changed meanwhile."""
+    stored = store.store(tags, folder, [plan.SNAPSHOT_NAME, plan.MANIFEST_NAME])
+    found = digest_of(str(Path(folder, plan.SNAPSHOT_NAME))).file
+    if found == manifest["sha256"]:
+        return stored
+    try:
+        store.forget([stored])
+        end = "it was removed from the repository"
+    except BackupError as error:
+        end = f"this host could not remove it from the repository ({error}): remove snapshot {stored.short_id} yourself"
+    raise Unproven(
+        f"the snapshot changed after it was verified: its SHA-256 was {manifest['sha256']} and is now {found}; {end}; "
+        "check this host for disk errors"
+    )
+
+
+def take(configuration: Configuration, connection: Connection, folder: str, quorum: bool) -> dict[str, Any]:
+    """Take a verified snapshot into a folder and return its manifest. Raises Unproven, EtcdError."""
+    disk, stays = os.statvfs(folder), not configuration.environment_file
+    asked = SnapshotOptions(
+        dest=folder,
+        name=plan.SNAPSHOT_NAME,
+        verify=configuration.verify,
+        min_free=disk.f_blocks * disk.f_frsize // FREE_PART if stays else 0,
+        without_quorum=not quorum,
+        deadline=SNAPSHOT_SECONDS,
+        etcd=configuration.etcd,
+    )
+    try:
+        return take_snapshot(connection, asked).manifest
+    except (DamagedDatabase, UnsoundSnapshot) as error:
+        raise Unproven(f"the snapshot was discarded: {error}") from error
+
+
+def _title(stored: Stored, moment: datetime) -> str:
+    minutes = max(0, round((moment - stored.time).total_seconds() / 60))
+    return f"snapshot {stored.short_id}, stored by {stored.tag('node')} {minutes} minutes ago"
+
+
+def forget(
+    configuration: Configuration, store: Store, stored: Sequence[Stored], lineage: str, files: Sequence[Stored]
+) -> str:
+    """Apply the retention rules to the cluster's own snapshots, and remove old versions of this host's files.
+
+    Returns what failed, empty if nothing did.
+    """
+    if not any(configuration.keep.values()):
+        return ""
+    (line,) = (line for line in etcd_stored.lineages(stored) if line.name == lineage)
+    gone = etcd_stored.to_forget(line, configuration.keep)
+    if configuration.keep_bytes:
+        gone += etcd_stored.beyond([item for item in stored if item not in gone], configuration.keep_bytes)
+    try:
+        store.forget([*gone, *files])
+    except (BackupError, OSError) as error:
+        return f"the backup is stored, but old snapshots could not be removed: {error}"
+    return ""
+
+
+def store_files(configuration: Configuration, store: Store, lineage: str) -> tuple[str, list[Stored]]:
+    """Store this host's own files if they changed since they were last stored.
+
+    Returns a note for the log, and the old versions that retention no longer keeps.
+    """
+    paths = [path for path in configuration.include if os.path.lexists(path)]
+    for path in sorted(set(configuration.include) - set(paths)):
+        say(f"{path} is configured for backup but does not exist on this host")
+    if not paths:
+        return "", []
+    digest = digest_of_files(paths)
+    tags = [etcd_stored.FILES_TAG, f"node={configuration.host}"]
+    # Another cluster may have had a host of this name.
+    there = [item for item in store.snapshots(*tags) if item.lineage == lineage and not item.unreadable]
+    if there and there[-1].tag("digest") == digest:
+        return "", []
+    stored = store.store([*tags, etcd_stored.FORMAT_TAG, f"digest={digest}", f"lineage={lineage}"], "/", paths)
+    old = etcd_stored.files_to_forget([*there, stored])
+    return f"; stored this host's files ({', '.join(paths)}) as {stored.short_id}", old
+
+
+def digest_of_files(paths: Sequence[str]) -> str:
+    """Return a digest of the names, modes and contents of files and of everything in folders. Raises OSError."""
+    digest = hashlib.sha256()
+    for top in paths:
+        found = [Path(top)]
+        if Path(top).is_dir() and not Path(top).is_symlink():
+            found += sorted(Path(top).rglob("*"))
+        for path in found:
+            status = path.lstat()
+            content = b""
+            if path.is_symlink():
+                content = str(path.readlink()).encode()
+            elif path.is_file():
+                content = path.read_bytes()
+            word = f"{path} {status.st_mode:o} {status.st_uid} {status.st_gid} {len(content)}\n"
+            digest.update(word.encode("utf-8", "surrogateescape") + content)
+    return digest.hexdigest()[:32]
+
+
+def check(configuration: Configuration) -> Outcome:
+    """Check the stored backups; in a repository, also read part of the data. Raises BackupError."""
+    return Outcome(open_repository(configuration).check())
+
+
+def try_restore(configuration: Configuration) -> Outcome:
+    """Restore the cluster's newest snapshot into a scratch server and compare the data. Raises BackupError, OSError."""
+    store = open_repository(configuration)
+    listed, cluster = store.snapshots(etcd_stored.SNAPSHOT_TAG), known(configuration)
+    line = etcd_stored.own_lineage(listed, cluster) if cluster else None
+    if not line:
+        raise BackupError("the repository has no verified snapshot of this cluster")
+    stored = line.newest
+    with scratch(configuration, "rehearsal") as folder:
+        # The restored copy needs as much space again.
+        proof, manifest = bring(store, stored, folder, copies=2)
+        path = str(Path(folder, plan.SNAPSHOT_NAME))
+        recorded = Hash(**manifest["hash_kv"]) if manifest.get("hash_kv") else None
+        try:
+            found = rehearse(
+                connection_of(configuration), configuration.etcd, path, proof, recorded, folder, serve=True
+            )
+        except EtcdError as error:
+            raise Unproven(f"snapshot {stored.short_id} cannot be restored: {error}") from error
+    text = (
+        f"restored snapshot {stored.short_id} of {moment_text(stored.time)} into a scratch server: revision "
+        f"{proof.revision}, {proof.key_count} keys, HashKV {found.value}"
+    )
+    return Outcome(text + (", as recorded" if recorded else "; none was recorded to compare with"), stored)
+
+
+def known(configuration: Configuration) -> Cluster | None:
+    """Return what the members say about the cluster, or else what this host recorded at its last backup."""
+    with contextlib.suppress(EtcdError):
+        return read_cluster(connection_of(configuration))
+    last = read_record(configuration, "backup").snapshot
+    if not last:
+        return None
+    return Cluster(last["cluster_id"], last["revision"], last.get("kube_system_uid", ""), quorum=False)
+
+
+def find(configuration: Configuration, store: Store, wanted: str, cluster_id: str) -> Stored:
+    """Return the stored snapshot that matches. Raises BackupError that lists the choices."""
+    stored = store.snapshots(etcd_stored.SNAPSHOT_TAG)
+    # Only repositories have backups from before the UID was in the tags.
+    uid_of = store.uid_of if isinstance(store, Restic) else None
+    return etcd_stored.chosen(stored, wanted, known(configuration), cluster_id, uid_of)
+
+
+def fetch(configuration: Configuration, wanted: str, cluster_id: str, target: str) -> Outcome:
+    """Write a stored snapshot to a file, with its manifest next to it. Raises BackupError, OSError."""
+    store = open_repository(configuration)
+    stored = find(configuration, store, wanted, cluster_id)
+    title = f"snapshot {stored.short_id} of {moment_text(stored.time)}, revision {stored.revision}"
+    if Path(target).is_file() and digest_of(target).file == stored.tag("sha256") and Path(target + ".json").is_file():
+        return Outcome(f"{target} is already {title}", stored, changed=False)
+    Path(target).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with scratch(configuration, "fetch", beside=target) as folder:
+        bring(store, stored, folder)
+        # The manifest comes last: a snapshot without one is an unfinished copy.
+        Path(target + ".json").unlink(missing_ok=True)
+        for name, path in ((plan.SNAPSHOT_NAME, target), (plan.MANIFEST_NAME, target + ".json")):
+            with Path(folder, name).open("rb") as stream:
+                os.fsync(stream.fileno())
+            Path(folder, name).rename(path)
+        sync_folder(str(Path(target).parent))
+    return Outcome(f"fetched {title} to {target}", stored)
+
+
+def bring(store: Store, stored: Stored, folder: str, copies: int = 1) -> tuple[SnapshotProof, dict[str, Any]]:
+    """Restore a stored snapshot into a folder, verify it, and return the proof and its manifest.
+
+    Raises Unproven, BackupError, OSError.
+    """
+    statistics = os.statvfs(folder)
+    free, wanted = statistics.f_bavail * statistics.f_frsize, stored.number("size") * copies + SPARE_BYTES
+    if free < wanted:
+        raise BackupError(f"{folder}: snapshot {stored.short_id} needs {wanted} bytes, but only {free} are free")
+    try:
+        store.restore(stored, folder)
+    except BackupError as error:
+        raise Unproven(f"snapshot {stored.short_id} cannot be read back: {error}") from error
+    path = str(Path(folder, plan.SNAPSHOT_NAME))
+    try:
+        proof, manifest = prove_with_manifest(path)
+    except (EtcdError, OSError) as error:
+        raise Unproven(f"snapshot {stored.short_id} differs from what was stored: {error}") from error
+    if not manifest or proof.digest != stored.tag("sha256"):
+        raise Unproven(
+            f"snapshot {stored.short_id} differs from what was stored: its SHA-256 is {proof.digest}, but its tag "
+            f"in the repository says {stored.tag('sha256')}" + ("" if manifest else "; it has no manifest")
+        )
+    return proof, manifest
+
+
+@contextlib.contextmanager
+def scratch(configuration: Configuration, name: str, beside: str = "") -> Iterator[str]:
+    """Yield an empty folder that only root may read. Removes it afterwards, and first whatever a killed run left there.
+
+    beside: a file on whose file system the folder must be. Only one run at a time on this host can use a name.
+    """
+    own = Path(configuration.folder)
+    folder = Path(beside).parent / f".{name}.plainkube-new" if beside else own / name
+    own.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with (own / f".{name}.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(mode=0o700, parents=True)
+        try:
+            yield str(folder)
+        finally:
+            shutil.rmtree(folder, ignore_errors=True)
+
+
+def initialize(configuration: Configuration, replaced: bool) -> Outcome:
+    """Create the repository if there is none. Raises BackupError."""
+    restic = Restic(configuration)
+    address = plan.shown_repository(restic.repository)
+    with turn(configuration, connection_of(configuration)):
+        if find_repository(configuration, restic, replaced).id:
+            return Outcome(f"the repository {address} exists", changed=False)
+        restic.run("init")
+        find_repository(configuration, restic, replaced=True)
+    return Outcome(f"created the repository {address}")
+
+
+def repository(configuration: Configuration, replaced: bool, required: bool) -> Outcome:
+    """Return the ID of the repository, or an empty text if there is none and none is required. Raises BackupError."""
+    restic = Restic(configuration)
+    found = find_repository(configuration, restic, replaced)
+    if required and not found.id:
+        raise RepositoryMissing(
+            f"repository {found.address}: it does not exist on this host, but on other etcd hosts it does. A folder "
+            "must be on a file system that all etcd hosts share. Is it mounted here?"
+        )
+    return Outcome(found.id, changed=False)
+
+
+# --- Records of runs --------------------------------------------------------------------------------------------------
+
+
+# --- Command line -----------------------------------------------------------------------------------------------------
+
+
+def connection_of(configuration: Configuration) -> Connection:
+    """Return the connection to etcd that the configuration describes."""
+    return Connection(
+        endpoints=configuration.endpoints,
+        ca_cert=configuration.ca_cert,
+        client_cert=configuration.client_cert,
+        client_key=configuration.client_key,
+        timeout=configuration.timeout,
+        etcdctl=configuration.etcdctl,
+        etcdutl=configuration.etcdutl,
+    )

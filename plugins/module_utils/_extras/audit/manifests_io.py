@@ -1,0 +1,71 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads the manifests for an audit from files and folders."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FAULTS_SHOWN
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import read_bytes
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifest_shapes import NAMESPACE
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifests import Manifests
+
+# Documented by the fragment audit_manifests.
+ARGUMENTS: dict[str, dict[str, Any]] = {
+    "manifests": {"type": "list", "elements": "path", "default": []},
+    "manifests_namespace": {"type": "str", "default": "default"},
+}
+ENDINGS = (".yaml", ".yml", ".json")
+# Files that mark a folder of templates or patches, and the command that turns it into manifests.
+UNRENDERED = {
+    "Chart.yaml": "helm template",
+    **dict.fromkeys(("kustomization.yaml", "kustomization.yml", "Kustomization"), "kubectl kustomize"),
+}
+
+
+def read_manifests(paths: Sequence[str], kinds: Collection[str], namespace: str) -> Manifests:
+    """Return the objects of some kinds in files and folders. Raises PlainkubeError."""
+    if not namespace or not NAMESPACE.accepts(namespace):
+        raise AuditError(f"manifests_namespace: must be {NAMESPACE.wanted}, not {namespace!r}")
+    found = Manifests(kinds, namespace)
+    for given in paths:
+        if not given.strip():
+            raise AuditError("manifests: a path is empty; name a file or a folder")
+        # Ansible splits "a, b" at the comma and keeps the space.
+        path = given if os.path.lexists(given) else given.strip()
+        is_folder = os.path.isdir(path)  # noqa: PTH112 - Path.is_dir() raises for folders that may not be read
+        files = _files_in(Path(path), set()) if is_folder else [Path(path)]
+        count = sum(found.read(read_bytes(file), str(file), may_be_other=is_folder) for file in files)
+        if not count and not found.faults:
+            advice = f"Only files that end in {', '.join(ENDINGS)} are read" if is_folder else "Check what wrote it"
+            raise AuditError(f"nothing was audited: {path} has no Kubernetes objects. {advice}.")
+    if found.faults:
+        raise AuditError("\n".join(found.faults[:FAULTS_SHOWN]))
+    return found
+
+
+def _files_in(folder: Path, seen: set[Path]) -> Iterator[Path]:
+    """Yield the manifests in and below a folder, without hidden ones. seen: the folders that links led to before."""
+    if folder.resolve() in seen:
+        return
+    seen.add(folder.resolve())
+    try:
+        entries = [(path, path.is_dir()) for path in sorted(folder.iterdir()) if not path.name.startswith(".")]
+    except OSError as error:
+        raise AuditError(f"{folder}: cannot read the folder: {error.strerror}") from error
+    for path, _is_folder in entries:
+        if path.name in UNRENDERED:
+            raise AuditError(
+                f"{folder} has a {path.name}, so its files are not what a cluster gets. Save the output of "
+                f"{UNRENDERED[path.name]} to a file, and audit that."
+            )
+    for path, is_folder in entries:
+        if is_folder:
+            yield from _files_in(path, seen)
+        elif path.suffix.lower() in ENDINGS:
+            yield path

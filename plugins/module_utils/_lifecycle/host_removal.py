@@ -1,0 +1,92 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The stages of removing a host from its cluster, and which of them are left. Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import redundancy
+
+# In their order, with what they do. The role remove_node carries them out, and site.yml the last one.
+STAGES = {
+    "drain": "drain the node, and wait until its pods run elsewhere",
+    "addresses": "hand its shared addresses over to the other edge hosts",
+    "member": "remove it from etcd's member list",
+    "kubelet": "stop its kubelet, which would register again",
+    "node": "delete its Node object",
+    "reset": "remove everything that was installed on it, including any data of etcd",
+    "others": "update the other hosts, as site.yml does",
+}
+
+
+class Leaving(NamedTuple):
+    """What is known about the host to remove.
+
+    answers: the controller reaches it. declared_lost: the operator says that it is off for good. has_node and
+    node_is_ready: according to the API. member: its entry in the result of etcd_info, empty if there is none.
+    """
+
+    name: str
+    answers: bool
+    declared_lost: bool
+    has_node: bool
+    node_is_ready: bool
+    member: Mapping[str, Any]
+    is_edge: bool = False
+
+
+def stages(host: Leaving) -> list[str]:
+    """Return the stages that are left. A reset and site.yml change nothing where they are done."""
+    needed = {
+        "drain": host.answers and host.has_node,
+        "addresses": host.answers and host.is_edge,
+        "member": bool(host.member),
+        "kubelet": host.answers and host.has_node,
+        "node": host.has_node,
+        "reset": host.answers,
+        "others": True,
+    }
+    return [name for name in STAGES if needed[name]]
+
+
+def refusals(hosts: Sequence[Leaving], members: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return why these hosts must not be removed now. members: all of etcd's, as etcd_info returns them."""
+    found = [refusal for host in hosts for refusal in _doubts(host)]
+    if len(hosts) > 1 and (living := [host.name for host in hosts if host.answers]):
+        found.append(f"Only lost hosts can be removed together. Remove {' and '.join(living)} in a run of its own.")
+    names = [host.member["name"] for host in hosts if host.member]
+    return found + redundancy.refusals(names, [redundancy.of_etcd(members)], for_good=True)
+
+
+def _doubts(host: Leaving) -> list[str]:
+    """Return why a host that does not answer may still be at work."""
+    found = []
+    signs = [
+        *(["its Node is Ready"] if host.node_is_ready else []),
+        *(["its etcd member answers"] if host.member.get("answers") else []),
+    ]
+    if not host.answers and signs:
+        found.append(
+            f"{host.name} does not answer the controller, but {' and '.join(signs)}. Repair the connection, or power "
+            "the host off and wait a minute."
+        )
+    elif not host.answers and not host.declared_lost:
+        found.append(
+            f"{host.name} does not answer. If it is powered off for good, add -e remove_node_lost=true. Its pods then "
+            "start elsewhere, with their volumes."
+        )
+    return found
+
+
+def outcome(hosts: Sequence[Leaving], left: Sequence[Mapping[str, Any]]) -> str:
+    """Return what a run says at its end. left: the other members of etcd."""
+    words = []
+    for host in hosts:
+        words.append(f"{host.name} is no longer part of the cluster.")
+        words.append("Delete it from the inventory, or site.yml adds it again.")
+        words += [] if host.answers else ["It still has its keys and data: erase its disks before it starts again."]
+    if len(left) % 2 == 0:
+        words.append(f"etcd has {len(left)} members now: add a host, or remove another one.")
+    return " ".join(words)

@@ -1,0 +1,69 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Finding packages that none of a host's sources offers, with simulated installations."""
+
+from __future__ import annotations
+
+import re
+import tempfile
+from collections.abc import Sequence
+from pathlib import Path
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import missing_packages
+from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import DNF_LACKS
+
+SECONDS = 120
+# With these settings, apt writes no cache or log, and an update runs none of the host's hooks.
+APT_SETTINGS = """\
+#clear APT::Update;
+Dir::Cache::pkgcache "";
+Dir::Cache::srcpkgcache "";
+Dir::Log::Planner "";
+Acquire::Retries "0";
+"""
+APT_LACKS = r"(?m)^E: (?:Unable to locate package (\S+)|Package '(\S+)' has no installation candidate)$"
+
+
+def not_offered(family: str, names: Sequence[str], check_mode: bool) -> list[str]:
+    """Return the packages that the host lacks and cannot get. Only current lists of all its sources prove that."""
+    try:
+        if not (missing := missing_packages(family, names)):
+            return []
+        with tempfile.TemporaryDirectory() as folder:
+            return sorted(
+                _by_apt(missing, Path(folder)) if family == "debian" else _by_dnf(missing, folder, check_mode)
+            )
+    except (PlainkubeError, OSError):  # the installation reports what is wrong
+        return []
+
+
+def _by_apt(names: Sequence[str], folder: Path) -> set[str]:
+    def apt(*words: str) -> commands.Finished:
+        return commands.run(["apt-get", "--config-file", str(folder / "apt.conf"), *words], SECONDS)
+
+    def lacking(*options: str) -> set[str]:
+        return set(map("".join, re.findall(APT_LACKS, apt(*options, "--simulate", "install", "--", *names).stderr)))
+
+    (folder / "apt.conf").write_text(APT_SETTINGS, encoding="utf-8")
+    # A new host often has no lists. To fetch them twice would slow down every such installation.
+    if not apt("indextargets", "--format", "$(FILENAME)", "Created-By: Packages").stdout.strip() or not lacking():
+        return set()
+    # apt downloads as a user of its own.
+    folder.chmod(0o755)
+    (folder / "lists/partial").mkdir(parents=True)
+    current = ("-o", f"Dir::State::lists={folder}/lists")
+    return set() if apt(*current, "update", "--error-on=any").rc else lacking(*current)
+
+
+def _by_dnf(names: Sequence[str], folder: str, check_mode: bool) -> set[str]:
+    def errors(*options: str) -> str:
+        own = [f"--setopt=logdir={folder}", f"--setopt=persistdir={folder}", "--setopt=*.skip_if_unavailable=False"]
+        return commands.run(["dnf", "--quiet", "--assumeno", *own, *options, "install", *names], SECONDS).stderr
+
+    if not re.search(f"{DNF_LACKS}|no cache for", errors("--cacheonly")):
+        return set()
+    # A real run fills the cache that the installation is about to use.
+    found = re.search(DNF_LACKS, errors(f"--setopt=cachedir={folder}") if check_mode else errors())
+    return set(found[1].split()) if found else set()

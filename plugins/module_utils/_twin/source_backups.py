@@ -1,0 +1,101 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Reads another cluster's backups on a host of its twin.
+
+Nothing is written to the repository, not even a lock. Its password and the cluster's keys stay in memory.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import shlex
+import sys
+import zlib
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import secret_keys
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import stored as etcd_stored
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import SNAPSHOT_NAME, Configuration
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup_io import bring, scratch
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import Restic
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import Cluster, Stored
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin.scratch_api import contents
+
+# The arguments of the action _twin_refresh.
+Source = Mapping[str, Any]
+KEYS_ADVICE = "Set twin_state_dir to its current state directory, or twin_encryption_keys to its current keys"
+
+
+def chosen(source: Source, uid: str) -> dict[str, Any]:
+    """Return the description of the backup to copy. uid: of kube-system in the cluster that was copied so far."""
+    with _in_memory() as file:
+        restic = _restic(source, file)
+        stored = restic.snapshots(etcd_stored.SNAPSHOT_TAG)
+        known = etcd_stored.own_lineage(stored, Cluster("", sys.maxsize, uid))
+        if known and not etcd_stored.SNAPSHOT_ID.fullmatch(source["snapshot"]):
+            stored = [item for item in stored if item in known.snapshots or item.unreadable]
+        found = etcd_stored.chosen(stored, source["snapshot"], uid_of=restic.uid_of)
+    return {**found.described(), "tags": found.tags}
+
+
+def read(source: Source, backup: Mapping[str, Any], keys: Mapping[str, str]) -> str:
+    """Return the contents of a backup, packed. backup: what chosen() has returned. keys: of its Secrets, by name."""
+    stored = Stored(backup["id"], etcd_stored.parse_moment(backup["time"]), tuple(backup["tags"]))
+    secretbox = {"keys": [{"name": name, "secret": secret} for name, secret in keys.items()]}
+    encryption = {
+        "apiVersion": "apiserver.config.k8s.io/v1",
+        "kind": "EncryptionConfiguration",
+        "resources": [{"resources": ["secrets"], "providers": [{"secretbox": secretbox}, {"identity": {}}]}],
+    }
+    with _in_memory() as file:
+        restic = _restic(source, file)
+        with scratch(restic.configuration, "twin") as folder:
+            bring(restic, stored, folder, copies=2)
+            snapshot = str(Path(folder, SNAPSHOT_NAME))
+            if missing := sorted(set(secret_keys.in_snapshot(snapshot)) - {secret_keys.OTHER, *keys}):
+                raise PlainkubeError(f"the key {missing[0]} of the Secrets of {source['of']} is unknown. {KEYS_ADVICE}")
+            found = contents(snapshot, folder, file(json.dumps(encryption)), source["service_cidrs"])
+    if reason := found["unreadable"].get("Secret"):
+        raise PlainkubeError(f"the Secrets of {source['of']} cannot be decrypted: {reason}. {KEYS_ADVICE}")
+    return base64.b64encode(zlib.compress(json.dumps(found).encode())).decode()
+
+
+def unpacked(text: str) -> Any:
+    """Return what read() has packed."""
+    return json.loads(zlib.decompress(base64.b64decode(text)))
+
+
+def _restic(source: Source, file: Callable[[str], str]) -> Restic:
+    variables = {**source["environment"], "RESTIC_REPOSITORY": source["repository"]}
+    configuration = Configuration(
+        cluster=source["of"],
+        host="",
+        endpoints=(),
+        folder=source["directory"],
+        environment_file=file("".join(f"{name}={shlex.quote(str(value))}\n" for name, value in variables.items())),
+        password_file=file(source["password"]),
+        sftp_key=source["sftp_key"] and file(source["sftp_key"].strip() + "\n"),
+        sftp_known_hosts=file(source["sftp_known_hosts"].strip() + "\n"),
+    )
+    return Restic(configuration, read_only=True)
+
+
+@contextmanager
+def _in_memory() -> Iterator[Callable[[str], str]]:
+    """Yield a function that returns the path of a file with a text. The file is on no disk, and ends with the block."""
+    with ExitStack() as stack:
+
+        def file(text: str) -> str:
+            descriptor = os.memfd_create("twin")
+            stack.callback(os.close, descriptor)
+            os.fchmod(descriptor, 0o600)
+            os.write(descriptor, text.encode())
+            return f"/proc/{os.getpid()}/fd/{descriptor}"
+
+        yield file

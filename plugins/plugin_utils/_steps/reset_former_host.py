@@ -1,0 +1,61 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Removes everything but its data from a host that only belonged to the cluster for its monitoring."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import partial
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_components import find
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import (
+    authority_files,
+    cleanups,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import of_this_host
+from ansible_collections.plainkube.cluster.plugins.module_utils._record import record_io
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_removal import (
+    traces,
+    traces_of_other_kinds,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
+    Host,
+    format_faults,
+    read_host,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+
+def doubt(folder: StateFolder, host: Host, components: Collection[str]) -> str:
+    """Return why a host with these components may be more than a monitoring host of this cluster, if so."""
+    if unreadable := format_faults([host]):
+        return unreadable[0]
+    if others := sorted(traces_of_other_kinds("monitoring").keys() & set(components)):
+        return f"It also has {', '.join(others)}."
+    if "cluster" not in host.authorities:
+        return "It has no CA that shows its cluster."
+    # An earlier release may have left it out of a rotation.
+    known = {*(x509.public_digest(one.public_key()) for one in folder.certificates("cluster", trusted=False))}
+    if x509.public_digest(host.authorities["cluster"].public_key()) not in {*known, *folder.generations.former}:
+        return "It belongs to another cluster."
+    return ""
+
+
+def run(task: Task, *, state_dir: str, keep_settings: bool = False) -> Result:
+    """Reset the host, which preflight has not seen, or warn why it stays as it is.
+
+    keep_settings: keep a copy of them, because only a missing variable has turned the monitoring off.
+    """
+    name, searched = task.host, {**traces(), **traces_of_other_kinds("monitoring")}
+    found, identity = task.call(partial(find, searched), partial(of_this_host, authority_files()))
+    if not found:
+        return {"changed": False, "removed": []}
+    if reason := doubt(StateFolder(state_dir), read_host(name, identity), found):
+        warning = f"Monitoring is turned off, but nothing was removed from {name}. {reason} See docs/options.md."
+        return {"changed": False, "removed": [], "warnings": [warning]}
+    task.claimed_call(*([partial(record_io.keep_settings)] if keep_settings and not task.check_mode else []))
+    arguments = {"leavings": cleanups(with_data=False), "claim": task.claim}
+    return task.action.on_host("reset", arguments, task.variables)
