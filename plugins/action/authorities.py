@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action authorities: creates and renews CAs, secrets and the admin kubeconfig in the controller's state folder."""
+"""Action authorities: creates and renews CAs, secrets and the admin kubeconfig in the controller's state directory."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
     Comparison,
-    Host,
-    compare_soundly,
+    HostIdentity,
+    compare_or_refuse,
     hosts_from,
     is_control_plane,
     is_in,
@@ -36,7 +36,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer impo
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ADMIN_KUBECONFIG,
-    StateFolder,
+    StateDirectory,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
@@ -139,16 +139,16 @@ class ActionModule(BaseAction):
         cluster = argument_or_variable(
             arguments["cluster_name"], "plainkube_cluster_name", "cluster_name", self._templar, task_vars
         )
-        folder = StateFolder(state_dir)
+        directory = StateDirectory(state_dir)
         check_mode = self._task.check_mode
-        maker = StateMaker(folder, datetime.now(timezone.utc), check_mode)
+        maker = StateMaker(directory, datetime.now(timezone.utc), check_mode)
         hosts, unknown = hosts_from(arguments["hosts"] or [], task_vars["hostvars"], arguments["facts"] or "")
         comparison = Comparison()
         if arguments["hosts"] is not None:
-            comparison = compare_soundly(folder, cluster, hosts, unknown)
-        refuse_to_lose(folder, passphrases_of(task_vars, self._templar)[0], task_vars)
-        maker.make_folder()
-        with contextlib.nullcontext() if check_mode else folder.lock():
+            comparison = compare_or_refuse(directory, cluster, hosts, unknown)
+        refuse_to_lose(directory, passphrases_of(task_vars, self._templar)[0], task_vars)
+        maker.make_directory()
+        with contextlib.nullcontext() if check_mode else directory.lock():
             maker.name_cluster(cluster)
             maker.make_parts()
             maker.record_format()
@@ -167,7 +167,7 @@ class ActionModule(BaseAction):
         maker: StateMaker,
         cluster: str,
         arguments: dict[str, Any],
-        hosts: list[Host],
+        hosts: list[HostIdentity],
         control_plane: ControlPlane,
         complete: bool,
     ) -> None:
@@ -184,7 +184,7 @@ class ActionModule(BaseAction):
         admin = arguments["admin_kubeconfig"]
         if admin:
             spec_of_admin = AdminSpec(
-                path=admin["path"] or str(maker.folder.file(ADMIN_KUBECONFIG)),
+                path=admin["path"] or str(maker.directory.file(ADMIN_KUBECONFIG)),
                 server=admin["server"],
                 user=admin["user"],
                 organizations=tuple(admin["organizations"]),

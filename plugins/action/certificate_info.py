@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import Entry
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.in_api import of_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 ENDPOINT = {
@@ -73,7 +73,7 @@ class ActionModule(ApiAction):
         found = [entry for path, one in files.items() for entry in entries.of_bundle(entries.FILE, path, one, host)]
         if asked := [named for endpoint in endpoints for named in entries.with_server_names(endpoint, files)]:
             # The URL of a proxy may have a password.
-            with silenced(self._connection):
+            with without_logging(self._connection):
                 chains = self.call(task_vars, partial(at_endpoints, asked, given["timeout"]))[0]
             for endpoint, chain in zip(asked, chains, strict=True):
                 found += entries.of_endpoint(endpoint, chain, files, host)

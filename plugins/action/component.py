@@ -53,7 +53,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.conf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, idle_plays
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import growing_turn, turn
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import (
+    parallel_rolling_lock,
+    rolling_lock,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     validated,
 )
@@ -199,11 +202,11 @@ class ActionModule(ChangingAction):
             yield
         elif self._arguments["at_once"] == "growing":
             hosts = len(self._task_vars.get("ansible_play_hosts", []))
-            with growing_turn(C.DEFAULT_LOCAL_TMP, lock, self._task._uuid, self._host, max(1, hosts // 4)):
+            with parallel_rolling_lock(C.DEFAULT_LOCAL_TMP, lock, self._task._uuid, self._host, max(1, hosts // 4)):
                 yield
         else:
-            with turn(C.DEFAULT_LOCAL_TMP, lock, self._task._uuid, self._host):
+            with rolling_lock(C.DEFAULT_LOCAL_TMP, lock, self._task._uuid, self._host):
                 yield
 
     def _on_host(self, *calls: partial[Any]) -> list[Any]:
-        return self.claimed_call(self._task_vars, *calls)
+        return self.locked_call(self._task_vars, *calls)

@@ -8,14 +8,14 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
     announcement,
-    doomed,
+    host_to_reset,
     how_to_confirm,
     identity_faults,
     owner_fault,
     quorum_fault,
     removal_fault,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
@@ -37,12 +37,12 @@ class ActionModule(BaseAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = validated(self._task.args, ARGUMENTS)
-        folder = StateFolder(arguments["state_dir"])
+        directory = StateDirectory(arguments["state_dir"])
         playing = sorted(task_vars["ansible_play_hosts_all"])
-        faults = self._faults(arguments, folder, playing, task_vars["hostvars"])
+        faults = self._faults(arguments, directory, playing, task_vars["hostvars"])
         cluster, confirm = arguments["cluster_name"], arguments["confirm"]
         in_job = jobs.is_job(task_vars)
-        said = announcement(cluster, playing, folder, arguments["remove_state"], in_job)
+        said = announcement(cluster, playing, directory, arguments["remove_state"], in_job)
         if faults:
             survey = " In a job, answer the survey instead of adding -e." if in_job else ""
             raise Faults(f"Nothing was changed.{survey}", faults)
@@ -51,19 +51,19 @@ class ActionModule(BaseAction):
         return {"changed": False, "msg": said}
 
     @staticmethod
-    def _faults(arguments: dict[str, Any], folder: StateFolder, playing: list[str], hostvars: Any) -> list[str]:
+    def _faults(arguments: dict[str, Any], directory: StateDirectory, playing: list[str], hostvars: Any) -> list[str]:
         """Return all reasons to refuse the reset."""
         cluster, unverified = arguments["cluster_name"], arguments["unverified_hosts"]
-        hosts = [doomed(name, hostvars[name][arguments["facts"]]["facts"]) for name in playing]
-        faults = identity_faults(folder, cluster, hosts, unverified)
+        hosts = [host_to_reset(name, hostvars[name][arguments["facts"]]["facts"]) for name in playing]
+        faults = identity_faults(directory, cluster, hosts, unverified)
         # If hosts belong to another cluster, the quorum of this one is irrelevant.
         faults = faults or [quorum_fault(arguments["etcd"], hosts, unverified)]
         left = sorted(set(arguments["hosts"]) - set(playing))
         if arguments["remove_state"] and left:
             faults.append(
-                f"reset_remove_state removes the keys in {folder.path}, which {', '.join(left)} would still need. "
+                f"reset_remove_state removes the keys in {directory.path}, which {', '.join(left)} would still need. "
                 "Run this without --limit, or without reset_remove_state."
             )
         if arguments["remove_state"]:
-            faults.append(removal_fault(folder))
-        return [fault for fault in [owner_fault(folder, cluster), *faults] if fault]
+            faults.append(removal_fault(directory))
+        return [fault for fault in [owner_fault(directory, cluster), *faults] if fault]

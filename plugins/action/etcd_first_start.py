@@ -14,7 +14,7 @@ def inspected(variables: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return what the role preflight or etcd has found on a host in this run, empty if neither has looked."""
     preflight: Mapping[str, Any] = variables.get("__preflight_facts", {}).get("inspected", {})
     own: Mapping[str, Any] = variables.get("__etcd_looked", preflight)
-    # The role etcd looks only if preflight has not inspected its folder.
+    # The role etcd looks only if preflight has not inspected its directory.
     return preflight if preflight.get("etcd_inspected_folder") == own.get("etcd_inspected_folder") else own
 
 

@@ -31,7 +31,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.st
     LOOK,
     STAGE,
     TAKEN_OVER,
-    Host,
+    HostState,
     Member,
     Run,
     Step,
@@ -39,8 +39,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.st
     steps_ahead,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import missing_members
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import read_host, stranger_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
+    foreign_host_faults,
+    read_host,
+)
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.this_run import who
@@ -151,7 +154,7 @@ class Decision:
         """Return which hosts belong to another cluster: an inventory may have been copied from that one."""
         answers = {name: answer["identity"] for name, answer in self.answers().items() if "identity" in answer}
         hosts = [read_host(name, identity) for name, identity in answers.items()]
-        return stranger_faults(StateFolder(self.arguments["state_dir"]), self.options.cluster, hosts)
+        return foreign_host_faults(StateDirectory(self.arguments["state_dir"]), self.options.cluster, hosts)
 
     def missing(self) -> list[str]:
         """Return which members would go on with the old data, because the inventory lacks their hosts."""
@@ -191,25 +194,25 @@ class Decision:
 
     def end(self, run: Run, answers: Mapping[str, Mapping[str, Any]]) -> str:
         """Return the message at the end of a restore."""
-        folders = sorted({str(answer["kept"]) for answer in answers.values() if answer.get("kept")})
-        if not folders:
+        directories = sorted({str(answer["kept"]) for answer in answers.values() if answer.get("kept")})
+        if not directories:
             return "The previous data has been restored."
         return (
-            f"{', '.join(folders)} contains the previous data, including all secrets of the cluster. Remove it from "
-            "every etcd host when nobody needs it any more. To restore it: "
+            f"{', '.join(directories)} contains the previous data, including all secrets of the cluster. Remove it "
+            "from every etcd host when nobody needs it any more. To restore it: "
             f"-e etcd_restore_from=kept -e etcd_restore_snapshot={run.token}"
         )
 
-    def hosts(self) -> dict[str, Host | str]:
+    def hosts(self) -> dict[str, HostState | str]:
         """Return the state of each host, or why it is unknown."""
-        found: dict[str, Host | str] = {}
+        found: dict[str, HostState | str] = {}
         for name, answer in self.answers().items():
             if is_bad(answer) or not answer:
                 found[name] = why(answer)
                 continue
             member = Member(**{key: answer[key] for key in OF_MEMBER}) if name in self.options.members else None
             writing = bool(answer["writing"]) if name in self.arguments["control_plane"] else None
-            found[name] = Host(member, writing, answer["run"])
+            found[name] = HostState(member, writing, answer["run"])
         return found
 
     def answers(self) -> dict[str, dict[str, Any]]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_sound
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_valid
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
@@ -25,7 +25,7 @@ class ActionModule(BaseAction):
         arguments = validated(self._task.args, ARGUMENTS)
         known = named_definitions(arguments["definitions"], arguments["checks"], self._templar, task_vars)
         definitions = pick(known, arguments["checks"])
-        require_sound(definitions)
+        require_valid(definitions)
         answer: dict[str, Any]
         [answer] = self.call(task_vars, partial(report, definitions, arguments["deadline"], self._task.check_mode))
         return answer

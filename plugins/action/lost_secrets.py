@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action lost_secrets: recovers secrets that are missing in the controller's state folder from a control-plane host."""
+"""Action lost_secrets: recovers secrets that are missing in the state directory from a control-plane host."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import ide
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    Host,
-    compare_soundly,
+    HostIdentity,
+    compare_or_refuse,
     hosts_from,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import HostSigners, place_of
@@ -21,10 +21,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     ENCRYPTION_KEY,
     FORMER,
     SERVICE_ACCOUNT_KEY,
-    StateFolder,
+    StateDirectory,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,
     validated,
@@ -39,7 +39,7 @@ ARGUMENTS = {
 PLACES = {SERVICE_ACCOUNT_KEY: identity.SERVICE_ACCOUNT_KEY, ENCRYPTION_KEY: identity.ENCRYPTION}
 
 
-def secret_in(name: str, text: str, host: Host) -> str:
+def secret_in(name: str, text: str, host: HostIdentity) -> str:
     """Return the secret in a file of a host. Raises CertificateError if it has changed since the host was checked."""
     if name == ENCRYPTION_KEY:
         keys = identity.encryption_keys(text)
@@ -64,9 +64,9 @@ class ActionModule(BaseAction):
         cluster = argument_or_variable(
             arguments["cluster_name"], "plainkube_cluster_name", "cluster_name", self._templar, task_vars
         )
-        folder = StateFolder(state_dir)
+        directory = StateDirectory(state_dir)
         hosts, unknown = hosts_from(arguments["hosts"], task_vars["hostvars"], arguments["facts"])
-        comparison = compare_soundly(folder, cluster, hosts, unknown)
+        comparison = compare_or_refuse(directory, cluster, hosts, unknown)
         lost = comparison.secrets
         here, playing = task_vars["inventory_hostname"], set(task_vars["ansible_play_hosts_all"])
         # All hosts have the same secrets: the first one provides them.
@@ -76,16 +76,16 @@ class ActionModule(BaseAction):
         if names and not self._task.check_mode:
             host = next(host for host in hosts if host.name == here)
             found = {name: secret_in(name, self._read(PLACES[name], task_vars), host) for name in names}
-            folder.file("secrets").mkdir(mode=0o700, exist_ok=True)
-            with folder.lock():
+            directory.file("secrets").mkdir(mode=0o700, exist_ok=True)
+            with directory.lock():
                 for name, secret in found.items():
-                    write_atomically(str(folder.file(name)), secret.encode(), 0o600)
+                    write_atomically(str(directory.file(name)), secret.encode(), 0o600)
         if [holder for holder in comparison.signers.holders if holder in playing][:1] == [here]:
-            names += self._take_signer(folder, comparison.signers, task_vars)
+            names += self._take_signer(directory, comparison.signers, task_vars)
         return names
 
-    def _take_signer(self, folder: StateFolder, signers: HostSigners, task_vars: dict[str, Any]) -> list[str]:
-        """Recover the key of a signer that is newer than the folder. If that fails, the next task creates a signer."""
+    def _take_signer(self, directory: StateDirectory, signers: HostSigners, task_vars: dict[str, Any]) -> list[str]:
+        """Recover the key of a signer that is newer than the directory. If that fails, the next task creates one."""
         if signers.newer is None:
             return []
         name = f"{place_of(signers.newer)}.key"
@@ -97,13 +97,13 @@ class ActionModule(BaseAction):
             return []
         if not x509.is_key_of(key, signers.newer):
             return []
-        folder.file(FORMER).mkdir(mode=0o700, exist_ok=True)
-        with folder.lock():
-            write_atomically(str(folder.file(name)), x509.key_pem(key), 0o600)
+        directory.file(FORMER).mkdir(mode=0o700, exist_ok=True)
+        with directory.lock():
+            write_atomically(str(directory.file(name)), x509.key_pem(key), 0o600)
         return [name]
 
     def _read(self, path: str, task_vars: dict[str, Any]) -> str:
-        with silenced(self._connection):
+        with without_logging(self._connection):
             answer = self._execute_module(
                 module_name="ansible.legacy.slurp", module_args={"src": path}, task_vars=task_vars
             )

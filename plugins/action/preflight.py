@@ -30,7 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     hosts_from,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.lost_keys import is_lost
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._record.run import Run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Rendered
@@ -139,14 +139,14 @@ class ActionModule(BaseAction):
 
     @staticmethod
     def _state_faults(arguments: dict[str, Any], hostvars: Any, recovers: bool) -> tuple[str, ...]:
-        """Return the differences between the controller's state folder and the cluster that the hosts belong to."""
+        """Return the differences between the controller's state directory and the cluster that the hosts belong to."""
         if arguments["hosts"] is None:
             return ()
         hosts, unknown = hosts_from(arguments["hosts"], hostvars, arguments["facts"])
         try:
-            folder = StateFolder(arguments["state_dir"])
-            if recovers and is_lost(folder):
+            directory = StateDirectory(arguments["state_dir"])
+            if recovers and is_lost(directory):
                 return tuple(format_faults(hosts))
-            return compare(folder, arguments["cluster_name"], hosts, unknown).faults
+            return compare(directory, arguments["cluster_name"], hosts, unknown).faults
         except CertificateError as error:
             return (str(error),)

@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
     users,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import latest
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import read_lock
 from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import names_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
@@ -133,11 +133,11 @@ class ActionModule(BaseAction):
         renderer = Renderer(self._templar, task_vars)
         order = {**arguments, "artifacts": items, "oldest": oldest_packages(renderer), **from_records()}
         order["hooks"] = inspections(renderer)
-        calls = partial(inspect, order, self._task.check_mode), partial(latest)
+        calls = partial(inspect, order, self._task.check_mode), partial(read_lock)
         sent = time.time()
-        found, claim = self.call(task_vars, *calls, modules=[hook[0] for hook in order["hooks"]])
+        found, holder = self.call(task_vars, *calls, modules=[hook[0] for hook in order["hooks"]])
         clock = clock_offset(sent, found["began"], found["ended"], time.time())
-        this_run.has_seen(C.DEFAULT_LOCAL_TMP, task_vars["inventory_hostname"], claim)
+        this_run.note_holder(C.DEFAULT_LOCAL_TMP, task_vars["inventory_hostname"], holder)
         architecture = ARCHITECTURES.get(found["facts"]["architecture"], "")
         installed = [
             {"name": item["name"], "version": item["version"]}

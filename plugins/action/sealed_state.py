@@ -8,13 +8,13 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.sealed_copies import ARGUMENTS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
-    SealedFolder,
+    SealedDirectory,
     SealedStateError,
     passphrases_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
     argument_or_variable,
     validated,
@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_argume
 
 class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Copy the state from the host to the controller's folder, or from the folder to the host."""
+        """Copy the state from the host to the controller's directory, or from the directory to the host."""
         arguments = validated(self._task.args, ARGUMENTS)
         if arguments["state"] == "absent":
             return self._on_host(arguments, task_vars)
@@ -36,23 +36,23 @@ class ActionModule(BaseAction):
             argument_or_variable(arguments[option], f"plainkube_{option}", option, self._templar, task_vars)
             for option in ("state_dir", "cluster_name")
         )
-        folder = SealedFolder(StateFolder(state_dir), cluster, passphrase, former)
+        directory = SealedDirectory(StateDirectory(state_dir), cluster, passphrase, former)
         if arguments["state"] == "opened":
-            folder.finish()
+            directory.finish()
             there = self._on_host(arguments, task_vars)
             if there.get("name"):
                 where = f"{arguments['folder']}/{there['name']}.vault on {task_vars['inventory_hostname']}"
-                # Not a change, not even of an empty folder: jobs of AWX always start with one.
-                folder.take(there.pop("text"), where)
+                # Not a change, not even of an empty directory: jobs of AWX always start with one.
+                directory.take(there.pop("text"), where)
             return there
-        name, text = folder.sealed(self._task.check_mode)
+        name, text = directory.sealed(self._task.check_mode)
         if name == arguments["known"]:
             return {"changed": False, "name": name}
         keep = 0 if former else arguments["keep"]
         return self._on_host({**arguments, "keep": keep, "copy": {"name": name, "text": text}}, task_vars)
 
     def _on_host(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        with silenced(self._connection):
+        with without_logging(self._connection):
             answer = self.on_host("sealed_state", arguments, task_vars)
         answer.pop("invocation", None)
         return answer

@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import turn
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import rolling_lock
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 
 display = Display()
@@ -51,7 +51,7 @@ class ActionModule(BaseAction):
 
         host = task_vars["inventory_hostname"]
         display.v(f"{host} waits for its turn in '{arguments['take_turns']}'")
-        with turn(C.DEFAULT_LOCAL_TMP, arguments["take_turns"], self._task._uuid, host):
+        with rolling_lock(C.DEFAULT_LOCAL_TMP, arguments["take_turns"], self._task._uuid, host):
             answer = self.on_host("units", arguments, task_vars)
             if answer.get("failed") or answer.get("unreachable"):
                 raise _TurnFailed(answer)

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The option with which a module takes part in the claim on a cluster: module_utils/_host/run_lock.py."""
+"""The option with which a module holds the run lock: module_utils/_host/run_lock.py."""
 
 from __future__ import annotations
 

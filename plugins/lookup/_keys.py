@@ -42,23 +42,23 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ENCRYPTION_KEY,
     NOT_YET,
-    StateFolder,
+    StateDirectory,
     files_of,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
 
 
-def value_of(folder: StateFolder, term: str, check_mode: bool) -> Any:
-    """Return what a term stands for. Raises CertificateError if the folder lacks it."""
+def value_of(directory: StateDirectory, term: str, check_mode: bool) -> Any:
+    """Return what a term stands for. Raises CertificateError if the directory lacks it."""
     if term in ("number", "kubelets"):
-        return getattr(folder.generations, term)
+        return getattr(directory.generations, term)
     if term == "encryption_names":
-        return [*folder.encryption_keys(trusted=False)] if folder.exists(ENCRYPTION_KEY) else []
+        return [*directory.encryption_keys(trusted=False)] if directory.exists(ENCRYPTION_KEY) else []
     name = files_of(term)["secret" if term == "encryption" else "public"]
-    if check_mode and not folder.exists(name):
+    if check_mode and not directory.exists(name):
         return {"key1": NOT_YET.strip()} if term == "encryption" else NOT_YET
-    folder.read(name)
-    return folder.encryption_keys() if term == "encryption" else folder.bundle(term)
+    directory.read(name)
+    return directory.encryption_keys() if term == "encryption" else directory.bundle(term)
 
 
 class LookupModule(LookupBase):
@@ -68,9 +68,9 @@ class LookupModule(LookupBase):
         """Return the value of each term."""
         variables = variables or {}
         try:
-            folder = StateFolder(
+            directory = StateDirectory(
                 argument_or_variable(None, "plainkube_state_dir", "state_dir", self._templar, variables)
             )
-            return [value_of(folder, term, variables.get("ansible_check_mode", False)) for term in terms]
+            return [value_of(directory, term, variables.get("ansible_check_mode", False)) for term in terms]
         except PlainkubeError as error:
             raise AnsibleLookupError(str(error)) from error

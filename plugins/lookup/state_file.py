@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lookup state_file: returns files of a cluster's state folder on the controller."""
+"""Lookup state_file: returns files of a cluster's state directory on the controller."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import NOT_YET, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import NOT_YET, StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
 
 
@@ -60,7 +60,7 @@ class LookupModule(LookupBase):
         try:
             if not terms:
                 raise PlainkubeError("the name of a file is missing")
-            folder = StateFolder(
+            directory = StateDirectory(
                 argument_or_variable(
                     self.get_option("state_dir"), "plainkube_state_dir", "state_dir", self._templar, variables
                 )
@@ -69,7 +69,7 @@ class LookupModule(LookupBase):
             return [
                 joined(
                     [
-                        NOT_YET if check_mode and not folder.exists(name) else folder.read(name).decode("utf-8")
+                        NOT_YET if check_mode and not directory.exists(name) else directory.read(name).decode("utf-8")
                         for name in terms
                     ]
                 )

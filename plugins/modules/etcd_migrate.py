@@ -393,11 +393,11 @@ class Call:
         """Run the phase and return the result. Raises PlainkubeError."""
         phase = self.module.params["phase"]
         if self.module.check_mode or phase in ("census", "known"):
-            self.migration.entry = self.migration.shop.read()
+            self.migration.entry = self.migration.workspace.read()
             if phase != "known":
                 self.inspect(phase)
         else:
-            with self.migration.alone():
+            with self.migration.locked():
                 getattr(self, "phase_" + phase)()
         return {**self.answer, **self.known()}
 
@@ -430,8 +430,10 @@ class Call:
     def recover(self, back: bool = False) -> None:
         """Finish or undo an interrupted run. back: undo it in any case."""
         found = phases.recover(self.migration, back)
-        for folder in self.migration.set_aside:
-            self.module.warn(f"{folder} has the data that was written to the new cluster of the interrupted migration")
+        for directory in self.migration.set_aside:
+            self.module.warn(
+                f"{directory} has the data that was written to the new cluster of the interrupted migration"
+            )
         self.answer["changed"] = found in states.TO_UNDO
         self.answer["undone"] = found if self.answer["changed"] and self.migration.entry.state == states.UNDONE else ""
 
@@ -454,7 +456,7 @@ class Call:
         if self.begin():
             proof = phases.copy(self.migration)
             self.answer["snapshot"] = {
-                "path": self.migration.shop.snapshot,
+                "path": self.migration.workspace.snapshot,
                 "sha256": proof.digest,
                 "size": proof.size,
                 "revision": proof.revision,

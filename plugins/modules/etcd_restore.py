@@ -334,7 +334,7 @@ class Proven:
     proof: SnapshotProof
     manifest: dict[str, Any]
     request: plan.Request
-    host: plan.Host
+    host: plan.HostResources
 
 
 class Restore:
@@ -351,7 +351,7 @@ class Restore:
     def run(self) -> dict[str, Any]:
         """Take the step and return the result. Raises PlainkubeError."""
         getattr(self, "state_" + self.params["state"])()
-        return {**self.answer, **host_control.standing(self.params)}
+        return {**self.answer, **host_control.restore_state(self.params)}
 
     # One method for each state
 
@@ -362,19 +362,19 @@ class Restore:
 
     def state_claimed(self) -> None:
         # A step of an earlier run may still be in progress.
-        with self.alone(self.params["deadline"]):
+        with self.locked(self.params["deadline"]):
             pass
 
     def state_stopped(self) -> None:
-        self.answer["changed"] = bool(host_control.at_work(self.params["units"]))
+        self.answer["changed"] = bool(host_control.active_units(self.params["units"]))
         if not self.module.check_mode:
-            with self.alone():
+            with self.locked():
                 host_control.stop(self.params["units"], self.params["writers"], self.params["deadline"])
 
     def state_started(self) -> None:
-        self.answer["changed"] = len(host_control.at_work(self.params["units"])) < len(self.params["units"])
+        self.answer["changed"] = len(host_control.active_units(self.params["units"])) < len(self.params["units"])
         if not self.module.check_mode:
-            with self.alone():
+            with self.locked():
                 host_control.start(self.params["units"])
 
     def state_proven(self) -> None:
@@ -390,7 +390,7 @@ class Restore:
             self.answer["changed"] = True
             return
         fingerprint = proven.request.fingerprint(proven.proof.digest)
-        with self.alone():
+        with self.locked():
             if not plan.must_stage(self.journal, self.token, fingerprint, io.inspect(self.places)):
                 return
             self.answer["changed"] = True
@@ -412,7 +412,7 @@ class Restore:
         if self.module.check_mode and (self.journal is None or self.journal.token != self.token):
             self.answer["changed"] = True  # the previous steps have changed nothing
             return
-        with self.alone():
+        with self.locked():
             steps = plan.swap_steps(self.journal, self.token, io.inspect(self.places))
             if steps is None:
                 return
@@ -436,7 +436,7 @@ class Restore:
         if self.module.check_mode and (self.journal is None or self.journal.token != self.token):
             self.answer["changed"] = True
             return
-        with self.alone():
+        with self.locked():
             if not plan.may_finish(self.journal, self.token):
                 return
             self.answer["changed"] = True
@@ -450,7 +450,7 @@ class Restore:
                 io.clear(self.places)
             return
         self.places = self.places_of(self.journal.token)
-        with self.alone():
+        with self.locked():
             steps = plan.rollback_steps(self.journal, io.inspect(self.places))
             if self.params["undo"] and not self.journal.cancelled:
                 self.journal, steps = replace(self.journal, cancelled=True), steps or ()
@@ -485,14 +485,14 @@ class Restore:
                 f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only and lacks "
                 f"the latest writes: {reason}"
             )
-        self.answer.update(host_control.described(proof))
+        self.answer.update(host_control.snapshot_facts(proof))
         self.answer["raw"] = bool(reason)
 
     def state_set_aside(self) -> None:
         # A damaged member may have lost its database but not its log.
         if not Path(self.places.live_member).exists():
             return
-        with self.alone():
+        with self.locked():
             if io.inspect(self.places).kept:
                 raise RestoreError(f"{self.places.kept} already exists: choose another token")
             self.answer["changed"] = True
@@ -509,18 +509,18 @@ class Restore:
         return io.find_layout(self.params["data_dir"], token)
 
     @contextmanager
-    def alone(self, patience: float = 0) -> Iterator[None]:
+    def locked(self, patience: float = 0) -> Iterator[None]:
         """Lock out other runs, refuse earlier ones, and read what the last run left."""
-        with io.alone(self.places, patience):
+        with io.restore_lock(self.places, patience):
             if self.params["run"] and not self.module.check_mode:
-                host_control.obey(self.places, self.params["run"])
+                host_control.take_control(self.places, self.params["run"])
             self.journal = io.read_journal(self.places)
             yield
 
     def require_obedience(self) -> None:
         """Raise RestoreError if a later run has taken over, in steps during which that can happen."""
         if self.params["run"]:
-            with self.alone():
+            with self.locked():
                 pass
 
     def require_unwritten(self, journal: Journal) -> None:
@@ -529,7 +529,7 @@ class Restore:
             raise RestoreError(plan.written_to(journal))
 
     def done(self, step: Any, *arguments: Any) -> Journal:
-        """Return the journal after a step that renames folders. Raises RestoreError."""
+        """Return the journal after a step that renames directories. Raises RestoreError."""
         try:
             journal: Journal = step(self.places, *arguments)
         except OSError as error:
@@ -578,7 +578,7 @@ class Restore:
         for warning in plan.warnings(request, expected, path, proof, manifest, host):
             self.module.warn(warning)
         request = plan.with_whole_bump(request, expected, proof)
-        self.answer.update(host_control.described(proof))
+        self.answer.update(host_control.snapshot_facts(proof))
         self.answer["taken_at"] = manifest.get("taken_at") or ""
         self.answer["cluster_id"] = plan.plain_id(manifest.get("cluster_id") or "")
         return Proven(proof, manifest, request, host)

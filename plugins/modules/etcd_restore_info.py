@@ -240,7 +240,7 @@ def peers(params: dict[str, Any]) -> list[str]:
 
 def gather(params: dict[str, Any]) -> dict[str, Any]:
     """Return the state of this host. Raises PlainkubeError."""
-    answer = host.standing(params)
+    answer = host.restore_state(params)
     refusal = replace_refusal(params["data_dir"], params["others"]) if params["member"] else ""
     if refusal:
         raise RestoreError(refusal)

@@ -157,7 +157,7 @@ def data_version(data_dir: str) -> tuple[int, int] | None:
 
 
 def old_store_faults(etcdutl: str, data_dir: str) -> list[str]:
-    """Return a fault if a data folder has content in the v2 store, with which 3.6 does not start."""
+    """Return a fault if a data directory has content in the v2 store, with which 3.6 does not start."""
     finished = run_command([etcdutl, "check", "v2store", f"--data-dir={data_dir}"], STORE_SECONDS)
     if not finished.rc:
         return []

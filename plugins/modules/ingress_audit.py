@@ -297,7 +297,7 @@ def gather(
     Raises PlainkubeError.
     """
     rules, found = ingresses.rules_of(options["shipped_rules"] or []), source.found
-    given = ingresses.circumstances(
+    given = ingresses.check_context(
         found,
         options["annotations"] or {},
         now,
@@ -339,8 +339,8 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
     module = make_module(argument_spec=OPTIONS, supports_check_mode=True)
     module.no_log_values.update(secrets_in(module.params))
     options = module.params
-    paths, folder = options["reports"] or {}, options["report_folder"]
-    pages_wanted = paths.get("html") or folder
+    paths, directory = options["reports"] or {}, options["report_folder"]
+    pages_wanted = paths.get("html") or directory
     for name, there in (
         ("kubernetes", HAS_KUBERNETES or options["manifests"]),
         ("cryptography", ingresses_io.HAS_CRYPTOGRAPHY or options["secrets"] != ingresses_io.CERTIFICATES),
@@ -355,8 +355,8 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
         audit, report, pages = gather(options, source, scope, datetime.now(timezone.utc))
         if not module.check_mode:
             write_reports(paths, report, options["report_template"])
-            if folder:
-                write_pages(folder, pages, options["report_template"])
+            if directory:
+                write_pages(directory, pages, options["report_template"])
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
     for warning in (*audit.warnings, *audit_reports.skipped_warning(report)):

@@ -253,7 +253,7 @@ def planned(
     """Return what to write, and warnings. Raises PlainkubeError with everything that prevents it."""
     labels = {live.name: live.labels for live in state.values() if live.kind == "Namespace"}
     found, double = tenants.members(document.tenants.values(), document.profiles, labels)
-    look = quotas_io.Look(api)
+    look = quotas_io.Inspector(api)
     selected = {member.namespace for member in found} if options["confinement"] else still_confined(api, labels)
     plan = quotas.build(document, found, state, options["delete_namespaces"], look.applications(found), selected)
     against = [*double, *plan.faults, *tenants.budget_faults(document.tenants, found)]

@@ -106,7 +106,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    unit = text_of(f"{reset.UNIT_FOLDER}/etcd.service")
+    unit = text_of(f"{reset.UNIT_DIRECTORY}/etcd.service")
     data = data_directory(unit)
     facts = {
         "identity": of_this_host(module.params["authority_files"] or AUTHORITIES),

@@ -115,19 +115,19 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    state, folder, copy = module.params["state"], Path(module.params["folder"]), module.params["copy"]
+    state, directory, copy = module.params["state"], Path(module.params["folder"]), module.params["copy"]
     result: dict[str, Any] = {"changed": False, "name": ""}
     try:
         if state == "absent":
-            result["changed"] = folder.exists()
+            result["changed"] = directory.exists()
             if result["changed"] and not module.check_mode:
-                shutil.rmtree(folder)
+                shutil.rmtree(directory)
         elif copy:
-            result.update(changed=not (folder / (copy["name"] + SUFFIX)).exists(), name=copy["name"])
+            result.update(changed=not (directory / (copy["name"] + SUFFIX)).exists(), name=copy["name"])
             if result["changed"] and not module.check_mode:
-                keep(folder, copy["name"], copy["text"], module.params["keep"])
+                keep(directory, copy["name"], copy["text"], module.params["keep"])
         else:
-            newest = copies(folder)[:1]
+            newest = copies(directory)[:1]
             if newest:
                 result.update(name=newest[0].stem, text=newest[0].read_text(encoding="utf-8", errors="replace"))
     except PlainkubeError as error:

@@ -240,7 +240,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     options = module.params
-    host = service_paths.Host(options["node"], options["address"], options["nodes"], options["_own_network"])
+    host = service_paths.ExaminedNode(options["node"], options["address"], options["nodes"], options["_own_network"])
     module.exit_json(
         changed=False, **service_paths.findings(options["service"], options["view"], host, gather(options))
     )

@@ -167,7 +167,7 @@ deferred:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.restarts import Act, plan_units, with_deferred
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_sound
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_valid
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
     ARGUMENTS,
     Plan,
@@ -183,7 +183,7 @@ def main() -> None:
     plans: list[Plan] = []
     try:
         wanted = wanted_units(module.params["items"])
-        require_sound(pick(definitions, [name for want in wanted for name in want.checks]))
+        require_valid(pick(definitions, [name for want in wanted for name in want.checks]))
         plans = with_deferred(plan_units(wanted, inputs_must_exist=not module.check_mode), definitions)
         if not (module.check_mode or module.params["look"]):
             act = Act(plans, definitions, module.params["deadline"])

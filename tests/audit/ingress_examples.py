@@ -63,7 +63,7 @@ def found(*things: Object, **options: Any) -> Found:
 
 
 def looked_at(cluster: Found, **options: Any) -> tuple[Audit, list[Object]]:
-    given = ingresses.circumstances(cluster, ANNOTATIONS, NOW, **{"in_front": "nothing", **options})
+    given = ingresses.check_context(cluster, ANNOTATIONS, NOW, **{"in_front": "nothing", **options})
     return ingresses.evaluate(given, RULES)
 
 

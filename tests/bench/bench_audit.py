@@ -196,7 +196,7 @@ def fill(api: Api, generated: Generated) -> None:
     for first in (True, False):
         # Create namespaces before the objects in them.
         pairs = [pair for pair in described if ("namespace" not in pair[0]["metadata"]) == first]
-        for answer in api.at_the_same_time(make, pairs):
+        for answer in api.in_parallel(make, pairs):
             if isinstance(answer, Exception):
                 raise answer
 

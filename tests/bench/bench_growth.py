@@ -91,8 +91,8 @@ def hosts(size: int) -> Job:
     nodes = {f"n{number}": ready for number in range(size)}
 
     def plan() -> object:
-        duties = [redundancy.of_workers(nodes, nodes)]
-        return [redundancy.refusals([name], duties) for name in drain.drainable(nodes, nodes)]
+        services = [redundancy.of_workers(nodes, nodes)]
+        return [redundancy.refusals([name], services) for name in drain.drainable(nodes, nodes)]
 
     return plan
 

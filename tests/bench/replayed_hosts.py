@@ -118,8 +118,8 @@ class Host:
             "record_io.write": self._write_record,
             "record_io.keep_settings": self._keep_settings,
             "installed_versions.versions": lambda _control_plane: VERSIONS,
-            "run_lock.latest": dict,
-            "run_lock.enter": lambda _run: None,
+            "run_lock.read_lock": dict,
+            "run_lock.acquire": lambda _run: None,
             "optional_components.find": self._components,
             "host_facts.gather": self._look,
             "transaction.prepare": self._prepare,
@@ -132,7 +132,7 @@ class Host:
             "certificates_io.create_missing_keys": self._create_missing_keys,
             "installed_artifacts.machine": lambda: MACHINE,
             "installed_artifacts.inspect": lambda _root, items: [_artifact(item) for item in items],
-            "health.flaws": lambda _definitions, _deadline: {"failed": {}, "warnings": {}},
+            "health.failures_and_warnings": lambda _definitions, _deadline: {"failed": {}, "warnings": {}},
             "health.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
         }
         if function not in functions:

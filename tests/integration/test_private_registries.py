@@ -149,7 +149,7 @@ def pull(tmp_path_factory):
 
     def configured_pull(server, private, mirrors=None):
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(registries, "FOLDER", f"{folder}/certs.d")
+            patch.setattr(registries, "DIRECTORY", f"{folder}/certs.d")
             items = files.completed(registries.registry_hosts_files(mirrors or {}, private))
         files_io.apply(items, check_mode=False, with_diff=False)
         return cri("pull", f"{server.name}/team/app:latest")

@@ -48,7 +48,7 @@ GUARDS = {
 # In these files, only the functions whose names end with these patterns are guards.
 FUNCTIONS = {
     "module_utils/_etcd_restore/restore.py": ["_faults", "_steps", "must_stage", "may_finish"],
-    "module_utils/_etcd_backup/snapshots.py": ["_faults", "superfluous", "good_enough"],
+    "module_utils/_etcd_backup/snapshots.py": ["_faults", "files_to_prune", "reusable_snapshot"],
     "module_utils/_reset/reset.py": ["faults", "mounts_to_undo", "is_below"],
     "plugin_utils/_components/reset_permission.py": ["_fault*", "_healthy"],
     "plugin_utils/_pki/cluster_identity.py": ["_Comparer*"],

@@ -18,7 +18,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
     StateMaker,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    TRUSTED_CLIENTS,
+    StateDirectory,
+)
 
 ENCRYPTION = jinja2.Template(
     (ROLES / "control_plane/templates/etc/kubernetes/encryption.yml.j2").read_text(), trim_blocks=True
@@ -35,7 +38,7 @@ class State:
 
     @property
     def folder(self):
-        return StateFolder(str(self.path))
+        return StateDirectory(str(self.path))
 
     def specs(self):
         return {
@@ -49,7 +52,7 @@ class State:
     def converge(self):
         """Do what the role authorities does."""
         maker, specs = StateMaker(self.folder, now(), False), self.specs()
-        maker.make_folder()
+        maker.make_directory()
         maker.name_cluster("lab")
         maker.make_parts()
         maker.record_format()

@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup, snapshots_io, stored
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import Folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import member_data, restore_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import parse_journal
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import audits
@@ -35,13 +35,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.ba
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import rules_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import Cluster
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.transfer import Workshop
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.transfer import Workspace
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity, undo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf, differences
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kubeconfig import Kubeconfig
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
-    Doomed,
+    HostToReset,
     identity_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import shipped_rules
@@ -53,9 +53,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
     credentials,
     read_kubeconfig,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
 from stored_samples import FIRST, LATER, RELEASES, ROTATING, Samples
 
@@ -88,9 +88,9 @@ def test_a_version_is_a_number_up_to_the_present_one(found: object, words: str) 
 
 def converge(samples: Samples, check_mode: bool = False) -> set[str]:
     """Do to the state folder what site.yml does, and return the names of what changed."""
-    folder = StateFolder(str(samples.path / "state"))
+    folder = StateDirectory(str(samples.path / "state"))
     maker = StateMaker(folder, samples.now, check_mode)
-    maker.make_folder()
+    maker.make_directory()
     maker.name_cluster("sample")
     maker.make_parts()
     maker.record_format()
@@ -118,7 +118,7 @@ def test_a_state_folder_keeps_its_keys_and_whom_it_trusts(samples: Samples) -> N
     assert {content for name, content in before.items() if name.endswith("key")} <= set(after.values())
     signers = b"".join(content for name, content in before.items() if "signer" in name and name.endswith(".crt"))
     assert set(x509.load_certificates(signers)) < set(x509.load_certificates(after["pki/trusted-clients.crt"]))
-    assert credentials(admin, StateFolder(str(samples.path / "state")).authority("cluster")).by_authority
+    assert credentials(admin, StateDirectory(str(samples.path / "state")).authority("cluster")).by_authority
     assert after["pki/format"] == b"2\n", "earlier releases can use it until its keys are rotated"
     assert converge(samples) == set()
 
@@ -127,12 +127,12 @@ def test_a_state_folder_keeps_its_keys_and_whom_it_trusts(samples: Samples) -> N
 def test_a_newer_state_folder_is_refused(samples: Samples) -> None:
     (samples.path / "state/pki/format").write_text("99\n")
     with pytest.raises(PlainkubeError, match=f"pki/format has state directory {NEWER}"):
-        StateFolder(str(samples.path / "state"))
+        StateDirectory(str(samples.path / "state"))
 
 
 @pytest.mark.parametrize("samples", ROTATING, indirect=True)
 def test_a_state_folder_in_a_rotation_keeps_its_stage_and_all_keys(samples: Samples) -> None:
-    before, folder = (StateFolder(str(samples.path / name)) for name in ("state", "rotating-state"))
+    before, folder = (StateDirectory(str(samples.path / name)) for name in ("state", "rotating-state"))
     assert folder.generations.as_data() == samples.json("rotating-state/secrets/generations.json")
     assert folder.generations.rotation.stage == "trust"
     assert [*folder.encryption_keys()] == ["key2", "key5"]
@@ -151,7 +151,7 @@ def vault(samples: Samples) -> VaultLib:
 
 @after_the_first
 def test_a_sealed_state_gives_the_whole_folder_and_is_not_sealed_again(samples: Samples) -> None:
-    folder = SealedFolder(StateFolder(str(samples.path / "opened")), "sample", samples.password)
+    folder = SealedDirectory(StateDirectory(str(samples.path / "opened")), "sample", samples.password)
     folder.take(sealed_text(samples), "the copy")
     assert samples.files("opened") == samples.files("state")
     assert folder.sealed(check_mode=False)[1] == sealed_text(samples)
@@ -160,7 +160,7 @@ def test_a_sealed_state_gives_the_whole_folder_and_is_not_sealed_again(samples: 
 @after_the_first
 def test_today_s_sealed_state_has_only_names_that_earlier_releases_accept(samples: Samples) -> None:
     converge(samples)
-    _name, text = SealedFolder(StateFolder(str(samples.path / "state")), "sample", samples.password).sealed(False)
+    _name, text = SealedDirectory(StateDirectory(str(samples.path / "state")), "sample", samples.password).sealed(False)
     content = yaml.safe_load(vault(samples).decrypt(text))
     assert (content["format"], content["files"]["pki/format"]) == (1, "2\n")
     assert {name.split("/")[0] for name in content["files"]} == {"admin.conf", "cluster-name", "pki", "secrets"}
@@ -172,31 +172,31 @@ def test_a_newer_sealed_state_is_not_extracted(samples: Samples, newer: dict) ->
     content = {**yaml.safe_load(vault(samples).decrypt(sealed_text(samples))), **newer}
     text = vault(samples).encrypt(yaml.safe_dump(content)).decode()
     with pytest.raises(PlainkubeError, match=NEWER):
-        SealedFolder(StateFolder(str(samples.path / "opened")), "sample", samples.password).take(text, "the copy")
+        SealedDirectory(StateDirectory(str(samples.path / "opened")), "sample", samples.password).take(text, "the copy")
     assert not (samples.path / "opened").exists()
 
 
 # Files on hosts
 
 
-def host_of(samples: Samples) -> cluster_identity.Host:
+def host_of(samples: Samples) -> cluster_identity.HostIdentity:
     return cluster_identity.read_host("node1", identity.identity(samples.on_host))
 
 
 @every_release
 def test_a_host_still_belongs_to_its_cluster(samples: Samples) -> None:
     converge(samples)
-    host, folder = host_of(samples), StateFolder(str(samples.path / "state"))
+    host, folder = host_of(samples), StateDirectory(str(samples.path / "state"))
     assert set(host.authorities) == set(identity.AUTHORITIES)
     assert host.encryption_keys == (identity.digest(folder.read("secrets/encryption-key").decode()),)
     assert host.signer and host.service_account and not host.encrypts_otherwise
-    assert cluster_identity.stranger_faults(folder, "sample", [host]) == []
+    assert cluster_identity.foreign_host_faults(folder, "sample", [host]) == []
 
 
 @every_release
 def test_a_certificate_on_a_host_is_not_issued_again(samples: Samples) -> None:
     certificate, key = (samples.on_host(f"/etc/etcd/pki/server.{kind}").encode() for kind in ("crt", "key"))
-    authority = StateFolder(str(samples.path / "state")).authority("etcd")
+    authority = StateDirectory(str(samples.path / "state")).authority("etcd")
     present = credentials(Kubeconfig("", "", "", b"", certificate, key), authority)
     leaf = Leaf("server", "", "", "etcd", "node1", ("client", "server"), YEAR, ip_addresses=("192.0.2.11",))
     assert not differences(leaf, present, samples.now).issue
@@ -239,16 +239,16 @@ def test_a_host_of_a_newer_release_is_neither_changed_nor_reset(samples: Samples
     record = yaml.safe_load((DATA.parents[1] / "roles/host/component.yml").read_text())
     (written,) = (file["content"] for file in record["rollback"]["files"] if file.get("path") == identity.FORMAT)
     assert formats.version_in(written) == str(formats.HOST_FILES.version)
-    path, folder = samples.path / "host" / identity.FORMAT[1:], StateFolder(str(samples.path / "state"))
+    path, folder = samples.path / "host" / identity.FORMAT[1:], StateDirectory(str(samples.path / "state"))
     path.parent.mkdir(exist_ok=True)
     path.write_text(written)
-    assert cluster_identity.stranger_faults(folder, "sample", [host_of(samples)]) == []
+    assert cluster_identity.foreign_host_faults(folder, "sample", [host_of(samples)]) == []
     path.write_text("# Managed by plainkube.cluster.\n99\n")
     host = host_of(samples)
     with pytest.raises(PlainkubeError, match=f"format on node1 has host files {NEWER}"):
-        cluster_identity.compare_soundly(folder, "sample", [host], [])
-    (fault,) = cluster_identity.stranger_faults(folder, "sample", [host])
-    assert identity_faults(folder, "sample", [Doomed(host, "", "", [], [])], ["node1"]) == [fault]
+        cluster_identity.compare_or_refuse(folder, "sample", [host], [])
+    (fault,) = cluster_identity.foreign_host_faults(folder, "sample", [host])
+    assert identity_faults(folder, "sample", [HostToReset(host, "", "", [], [])], ["node1"]) == [fault]
 
 
 # Snapshots, backups and journals
@@ -267,7 +267,7 @@ def test_a_snapshot_matches_its_manifest(samples: Samples) -> None:
 @every_release
 def test_a_snapshot_with_a_newer_manifest_is_neither_restored_nor_removed(samples: Samples) -> None:
     path = samples.change("snapshot/etcd.db.json", format=99).removesuffix(".json")
-    for read, place in ((restore_io.read_manifest, path), (snapshots_io.read_folder, str(Path(path).parent))):
+    for read, place in ((restore_io.read_manifest, path), (snapshots_io.read_directory, str(Path(path).parent))):
         with pytest.raises(PlainkubeError, match=NEWER):
             read(place)
 
@@ -296,7 +296,7 @@ def test_backups_from_before_and_after_a_restore_are_one_lineage(samples: Sample
 
 @after_the_first
 def test_a_local_backup_is_restored_and_a_newer_one_is_left_alone(samples: Samples) -> None:
-    folder = Folder(backup.Configuration("sample", "node1", (), str(samples.unpacked("local-backups"))))
+    folder = LocalRepository(backup.Configuration("sample", "node1", (), str(samples.unpacked("local-backups"))))
     (own,) = folder.path.iterdir()
     folder.restore(stored.chosen(folder.snapshots()), str(samples.path))
     assert snapshots_io.prove_with_manifest(str(samples.path / "etcd.db"))[0].key_count == 2
@@ -315,7 +315,7 @@ def test_a_newer_backup_is_neither_restored_nor_removed(samples: Samples) -> Non
             stored.chosen(listed, wanted)
     assert stored.chosen(listed, after.short_id) == after
     assert [stored.to_forget(line, {"last": 1}) for line in stored.lineages(listed)] == [[]]
-    assert stored.beyond(listed, 1) == []
+    assert stored.over_size_limit(listed, 1) == []
 
 
 @every_release
@@ -331,7 +331,7 @@ def test_an_unfinished_restore_is_known(samples: Samples) -> None:
 
 @every_release
 def test_the_journal_of_a_migration_is_read(samples: Samples) -> None:
-    shop, noted = Workshop(str(samples.path / "migration")), samples.json("migration/journal.json")
+    shop, noted = Workspace(str(samples.path / "migration")), samples.json("migration/journal.json")
     assert shop.note(shop.read()).state == "done"
     assert samples.json("migration/journal.json") == {**noted, "format": 1}
     samples.change("migration/journal.json", format=99)

@@ -108,7 +108,7 @@ def remove(api: Api, bindings: list[Object], ending: Collection[Grant]) -> None:
     problems = [
         answer
         for things in (bindings, [grants.account(grant) for grant in ending])
-        for answer in api.at_the_same_time(api.delete, things)
+        for answer in api.in_parallel(api.delete, things)
         if isinstance(answer, ApiError)
     ]
     if problems:

@@ -68,8 +68,8 @@ def title(item: dict[str, Any]) -> str:
     return f"{item['name']} {item['version']}"
 
 
-def version_folder(root: str, item: dict[str, Any]) -> str:
-    """Return the folder of the item's version on the host."""
+def version_directory(root: str, item: dict[str, Any]) -> str:
+    """Return the directory of the item's version on the host."""
     return posixpath.join(root, item["name"], item["version"])
 
 
@@ -77,9 +77,9 @@ def wanted_links(root: str, item: dict[str, Any]) -> dict[str, str]:
     """Return link -> target for each executable of an item."""
     if not item["links"]:
         return {}
-    folder = version_folder(root, item)
+    directory = version_directory(root, item)
     return {
-        posixpath.join(item["links"], posixpath.basename(name)): posixpath.join(folder, name)
+        posixpath.join(item["links"], posixpath.basename(name)): posixpath.join(directory, name)
         for name in item["members"]
         if not name.endswith("/")
     }
@@ -95,7 +95,7 @@ def covers(members: list[str], files: dict[str, Any]) -> list[str]:
 
 
 def faults_of_files(item: dict[str, Any], state: dict[str, Any], arch: str) -> list[str]:
-    """Return what is wrong with the folder of a version; empty if it is complete."""
+    """Return what is wrong with the directory of a version; empty if it is complete."""
     manifest = state["manifest"]
     if manifest is None:
         return ["not installed"]
@@ -150,11 +150,11 @@ def is_change(plan: dict[str, Any]) -> bool:
 
 def _version_before(root: str, item: dict[str, Any], state: dict[str, Any]) -> str:
     """Return the version in use: the one that the links point to, or without links the installed one."""
-    folder = posixpath.join(root, item["name"]) + "/"
+    directory = posixpath.join(root, item["name"]) + "/"
     versions = {
-        target[len(folder) :].split("/")[0]
+        target[len(directory) :].split("/")[0]
         for target in state["links"].values()
-        if target and target.startswith(folder)
+        if target and target.startswith(directory)
     }
     if versions:
         return " and ".join(sorted(versions))

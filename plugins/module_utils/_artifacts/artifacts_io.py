@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     ArtifactsError,
     compare,
     title,
-    version_folder,
+    version_directory,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import (
     CHUNK,
@@ -43,7 +43,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_fil
     hash_file,
     locked_within,
     replace_link,
-    sync_folder,
+    sync_directory,
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
@@ -54,7 +54,7 @@ LOCK_SECONDS = 300
 IMPORT_SECONDS = 300
 # With this label, containerd tells the kubelet not to remove the image.
 PINNED = "io.cri-containerd.pinned=pinned"
-EXECUTABLE, PLAIN, FOLDER = 0o755, 0o644, 0o755
+EXECUTABLE, PLAIN, DIRECTORY = 0o755, 0o644, 0o755
 
 
 def install(root: str, items: list[dict[str, Any]], arch: str) -> list[str]:
@@ -74,16 +74,16 @@ def act(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool = F
     An item to install has sums (each accepted SHA-256 with its origin) and one of url, path (a file on this host) or
     pushed (a temporary copy, which is removed). Returns all faults. Raises ArtifactsError and OSError.
     """
-    Path(root).mkdir(mode=FOLDER, parents=True, exist_ok=True)
-    with host_lock(posixpath.join(root, ".lock")):
-        return act_unclaimed(root, items, arch, only_beside)
+    Path(root).mkdir(mode=DIRECTORY, parents=True, exist_ok=True)
+    with file_lock(posixpath.join(root, ".lock")):
+        return act_without_host_lock(root, items, arch, only_beside)
 
 
-def act_unclaimed(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool) -> list[str]:
+def act_without_host_lock(root: str, items: list[dict[str, Any]], arch: str, only_beside: bool) -> list[str]:
     """Like act(), but only locks these artifacts, so that the host can be changed meanwhile."""
     with contextlib.ExitStack() as locks:
         for name in sorted({item["name"] for item in items}):
-            Path(root, name).mkdir(mode=FOLDER, exist_ok=True)
+            Path(root, name).mkdir(mode=DIRECTORY, exist_ok=True)
             locks.enter_context(artifact_lock(root, name))
         # Another run may have changed something while this one waited for the lock: look again.
         plans = [compare(root, item, state, arch) for item, state in zip(items, inspect(root, items))]
@@ -107,7 +107,7 @@ def act_unclaimed(root: str, items: list[dict[str, Any]], arch: str, only_beside
 
 
 @contextlib.contextmanager
-def host_lock(path: str) -> Iterator[None]:
+def file_lock(path: str) -> Iterator[None]:
     """Hold the lock that keeps other runs from installing on this host at the same time."""
     with open(path, "w", encoding="utf-8") as stream:
         if not locked_within(stream, LOCK_SECONDS):
@@ -120,9 +120,9 @@ def host_lock(path: str) -> Iterator[None]:
 
 def _try_install(root: str, item: dict[str, Any]) -> str | None:
     """Install one item. Return what went wrong, or None."""
-    staging = version_folder(root, item) + STAGING_SUFFIX
+    staging = version_directory(root, item) + STAGING_SUFFIX
     try:
-        Path(staging).mkdir(mode=FOLDER, parents=True)
+        Path(staging).mkdir(mode=DIRECTORY, parents=True)
         _install(root, item, staging)
     except PlainkubeError as error:
         return f"{title(item)}: {error}"
@@ -165,7 +165,7 @@ def _install(root: str, item: dict[str, Any], staging: str) -> None:
         "built": found in item["built"],
         "files": files,
     }
-    _show(staging, version_folder(root, item), files, manifest)
+    _show(staging, version_directory(root, item), files, manifest)
 
 
 def _origin(item: dict[str, Any]) -> str:
@@ -191,7 +191,7 @@ def _fetch(item: dict[str, Any], target: str) -> None:
 
 
 def _see_file(item: dict[str, Any]) -> None:
-    """Check that a file exists in a mirror folder on this host."""
+    """Check that a file exists in a mirror directory on this host."""
     if not Path(item["path"]).is_file():
         raise ArtifactsError(f"{item['path']} does not exist on this host. {item['advice']}")
 
@@ -219,24 +219,27 @@ def _extract(item: dict[str, Any], archive_path: str, staging: str) -> dict[str,
     """Extract the item's members into staging. Return their SHA-256 by name."""
     hashes: dict[str, str] = {}
     single = {posixpath.normpath(item["members_in"] + name): name for name in item["members"] if not name.endswith("/")}
-    folders = [posixpath.normpath(item["members_in"] + name) + "/" for name in item["members"] if name.endswith("/")]
+    directories = [
+        posixpath.normpath(item["members_in"] + name) + "/" for name in item["members"] if name.endswith("/")
+    ]
     prefix = len(posixpath.normpath(item["members_in"])) + 1 if posixpath.normpath(item["members_in"]) != "." else 0
     try:
         with tarfile.open(archive_path, "r:*") as archive:
             for entry in archive:
-                # A normalized path cannot leave the folder that it starts with, and only listed folders are extracted.
+                # A normalized path cannot leave the directory that it starts with, and only listed directories are
+                # extracted.
                 path = posixpath.normpath(entry.name)
                 if not entry.isreg():
                     continue
                 if path in single:
                     name = single[path]
-                elif any(path.startswith(folder) for folder in folders):
+                elif any(path.startswith(directory) for directory in directories):
                     name = path[prefix:]
                 else:
                     continue
                 source = present(archive.extractfile(entry))
                 target = Path(staging, name)
-                target.parent.mkdir(mode=FOLDER, parents=True, exist_ok=True)
+                target.parent.mkdir(mode=DIRECTORY, parents=True, exist_ok=True)
                 digest = hashlib.sha256()
                 with target.open("wb") as stream:
                     for chunk in iter(lambda: source.read(CHUNK), b""):  # noqa: B023
@@ -268,39 +271,39 @@ def _finish(item: dict[str, Any], path: str, sha256: str) -> dict[str, Any]:
     return {"size": found.st_size, "mtime_ns": found.st_mtime_ns, "mode": mode, "sha256": sha256}
 
 
-def _show(staging: str, folder: str, files: dict[str, Any], manifest: dict[str, Any]) -> None:
+def _show(staging: str, directory: str, files: dict[str, Any], manifest: dict[str, Any]) -> None:
     """Move a complete version into place: with one rename, or file by file if a damaged one is in use."""
     text = (json.dumps(manifest, indent=1, sort_keys=True) + "\n").encode()
-    if not os.path.lexists(folder):
+    if not os.path.lexists(directory):
         write_atomically(posixpath.join(staging, MANIFEST), text, PLAIN)
         for path in Path(staging).rglob("*"):
             if path.is_dir():
-                sync_folder(str(path))
-        sync_folder(staging)
-        Path(staging).rename(folder)
-        sync_folder(str(Path(folder).parent))
+                sync_directory(str(path))
+        sync_directory(staging)
+        Path(staging).rename(directory)
+        sync_directory(str(Path(directory).parent))
         return
-    note = Path(folder, MANIFEST)
+    note = Path(directory, MANIFEST)
     with contextlib.suppress(FileNotFoundError):
         note.unlink()
     for name in files:
-        target = Path(folder, name)
-        target.parent.mkdir(mode=FOLDER, parents=True, exist_ok=True)
+        target = Path(directory, name)
+        target.parent.mkdir(mode=DIRECTORY, parents=True, exist_ok=True)
         Path(staging, name).replace(target)
-        sync_folder(str(target.parent))
+        sync_directory(str(target.parent))
     write_atomically(str(note), text, PLAIN)
 
 
 def set_links(links: dict[str, str]) -> None:
     """Create or replace links, each in one step."""
     for path, target in links.items():
-        Path(path).parent.mkdir(mode=FOLDER, parents=True, exist_ok=True)
+        Path(path).parent.mkdir(mode=DIRECTORY, parents=True, exist_ok=True)
         replace_link(path, target)
 
 
 def _load(root: str, item: dict[str, Any]) -> list[str]:
     """Import an image archive into containerd. Return what went wrong."""
-    archive = posixpath.join(version_folder(root, item), item["members"][0])
+    archive = posixpath.join(version_directory(root, item), item["members"][0])
     try:
         ctr(["images", "import", archive], IMPORT_SECONDS)
         if item["reference"] not in (loaded_images() or ()):

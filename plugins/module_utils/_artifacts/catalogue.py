@@ -35,13 +35,13 @@ class Artifact:
     version: str
     arch: str
     kind: str  # file, archive or image
-    file: str  # path inside the version's folder of a mirror
+    file: str  # path inside the version's directory of a mirror
     url: str  # at the publisher; empty for an image, which comes from a registry
     published: str  # URL of the publisher's checksum; may be empty
     sha256: str  # pinned in the catalogue or by the user; empty if not pinned
-    members_in: str  # folder inside the archive
-    members: tuple[str, ...]  # the installed files, relative to the version's folder on a host
-    links: str  # folder of the links on a host; empty for none
+    members_in: str  # directory inside the archive
+    members: tuple[str, ...]  # the installed files, relative to the version's directory on a host
+    links: str  # directory of the links on a host; empty for none
     image: dict[str, Any] = field(default_factory=dict)
     build: dict[str, Any] = field(default_factory=dict)
 

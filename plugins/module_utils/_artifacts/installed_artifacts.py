@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     MANIFEST,
     STAGING_SUFFIX,
     ArtifactsError,
-    version_folder,
+    version_directory,
     wanted_links,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
@@ -37,11 +37,11 @@ def inspect(root: str, items: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def _state_of(root: str, item: dict[str, Any], loaded: set[str] | None) -> dict[str, Any]:
-    folder = version_folder(root, item)
-    manifest = _read_manifest(folder)
+    directory = version_directory(root, item)
+    manifest = _read_manifest(directory)
     damaged = {}
     for name, noted in (manifest or {"files": {}})["files"].items():
-        fault = _fault_of_file(posixpath.join(folder, name), noted)
+        fault = _fault_of_file(posixpath.join(directory, name), noted)
         if fault:
             damaged[name] = fault
     return {
@@ -55,7 +55,7 @@ def _state_of(root: str, item: dict[str, Any], loaded: set[str] | None) -> dict[
 
 @contextlib.contextmanager
 def artifact_lock(root: str, name: str, kind: int = fcntl.LOCK_EX) -> Iterator[None]:
-    """Hold the lock on the folder of an artifact. Whoever has it downloads or imports, each with a time limit."""
+    """Hold the lock on the directory of an artifact. Whoever has it downloads or imports, each with a time limit."""
     descriptor = os.open(Path(root, name), os.O_RDONLY)
     try:
         fcntl.flock(descriptor, kind)
@@ -70,10 +70,10 @@ def _is_being_fetched(root: str, name: str) -> bool:
     return True
 
 
-def _read_manifest(folder: str) -> dict[str, Any] | None:
+def _read_manifest(directory: str) -> dict[str, Any] | None:
     """Return the manifest of an installed version; None if it is missing or its installation was interrupted."""
     try:
-        with open(posixpath.join(folder, MANIFEST), encoding="utf-8") as stream:
+        with open(posixpath.join(directory, MANIFEST), encoding="utf-8") as stream:
             manifest = json.load(stream)
         return manifest if isinstance(manifest["files"], dict) and isinstance(manifest["sha256"], str) else None
     except (OSError, ValueError, KeyError, TypeError):

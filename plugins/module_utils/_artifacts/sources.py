@@ -3,7 +3,7 @@
 """The source of each artifact and its accepted checksums. Runs on the controller.
 
 Mirrors are untrusted storage: their own checksums are never used. A checksum comes from the catalogue, the inventory or
-the controller's own folder, or from the publisher if the host downloads directly from there.
+the controller's own directory, or from the publisher if the host downloads directly from there.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ def no_checksum(artifacts: Sequence[Artifact]) -> str:
 
 
 def supply(
-    artifact: Artifact, source: str, folder: str, proxy: Proxy = NONE, fetch: Fetch = fetch_text
+    artifact: Artifact, source: str, directory: str, proxy: Proxy = NONE, fetch: Fetch = fetch_text
 ) -> dict[str, Any]:
     """Return the source of one artifact.
 
@@ -61,10 +61,10 @@ def supply(
     """
     if source == "upstream" and artifact.url:
         return _from_publisher(artifact, proxy, fetch)
-    # Publishers do not offer images as files: tools/artifacts puts them into the controller's folder.
+    # Publishers do not offer images as files: tools/artifacts puts them into the controller's directory.
     if source in ("upstream", "push"):
-        return _from_folder(artifact, folder)
-    known = _known_sums(artifact, folder)
+        return _from_directory(artifact, directory)
+    known = _known_sums(artifact, directory)
     if not known["sums"]:
         raise NoChecksumError(artifact)
     if source.startswith("file://"):
@@ -76,9 +76,9 @@ def supply(
     return {"url": url, "proxy": proxy.of(url), "origin": url, "advice": advice, **known}
 
 
-def _command(artifact: Artifact, folder: str = "") -> str:
+def _command(artifact: Artifact, directory: str = "") -> str:
     """Return the command that adds the artifact to a mirror."""
-    place = f" --mirror {folder}" if folder else ""
+    place = f" --mirror {directory}" if directory else ""
     return f"tools/artifacts fill{place} --arch {artifact.arch} --only {artifact.name}={artifact.version}"
 
 
@@ -101,16 +101,16 @@ def _from_publisher(artifact: Artifact, proxy: Proxy, fetch: Fetch) -> dict[str,
     return {**place, "advice": advice, "sums": {sha256: proof}, "built": []}
 
 
-def _from_folder(artifact: Artifact, folder: str) -> dict[str, Any]:
-    if not folder:
+def _from_directory(artifact: Artifact, directory: str) -> dict[str, Any]:
+    if not directory:
         raise ArtifactsError(
             f"{artifact.title}: no folder to copy it from: set plainkube_artifact_folder, a folder on the controller"
         )
-    path = Path(folder, artifact.mirror_path)
-    advice = f"Run {_command(artifact, folder)}"
+    path = Path(directory, artifact.mirror_path)
+    advice = f"Run {_command(artifact, directory)}"
     if not path.is_file():
         raise ArtifactsError(f"{artifact.title}: {path} does not exist on the controller. {advice}")
-    known = _known_sums(artifact, folder)
+    known = _known_sums(artifact, directory)
     if not known["sums"]:
         raise ArtifactsError(f"{artifact.title}: {path}.sha256 contains no SHA-256 for {path.name}. {advice}")
     return {"local": str(path), "origin": str(path), "advice": advice, **known}
@@ -124,16 +124,16 @@ def recorded_checksum(path: Path) -> str | None:
         return None
 
 
-def _known_sums(artifact: Artifact, folder: str) -> dict[str, Any]:
+def _known_sums(artifact: Artifact, directory: str) -> dict[str, Any]:
     """Return the checksums that the controller knows: the pinned one, and the one that tools/artifacts recorded.
 
     The recorded one counts only if none is pinned, or if tools/artifacts built the file from source.
     """
     sums = {artifact.sha256: PINNED} if artifact.sha256 else {}
-    path = Path(folder, artifact.mirror_path)
+    path = Path(directory, artifact.mirror_path)
     note = path.with_name(path.name + ".sha256")
     built = path.with_name(path.name + ".built").is_file()
-    noted = recorded_checksum(path) if folder and (built or not sums) else None
+    noted = recorded_checksum(path) if directory and (built or not sums) else None
     if noted:
         sums[noted] = f"recorded in {note} on the controller"
     return {"sums": sums, "built": [noted] if noted and built else []}

@@ -26,9 +26,9 @@ def hash_file(path: str) -> str:
     return digest.hexdigest()
 
 
-def sync_folder(folder: str) -> None:
-    """Sync the folder, so that a rename in it survives a power failure."""
-    descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
+def sync_directory(directory: str) -> None:
+    """Sync the directory, so that a rename in it survives a power failure."""
+    descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
     try:
         os.fsync(descriptor)
     finally:
@@ -57,7 +57,7 @@ def write_atomically(path: str, content: bytes, mode: int, uid: int = -1, gid: i
         with contextlib.suppress(FileNotFoundError):
             Path(temporary).unlink()
         raise
-    sync_folder(str(Path(path).parent))
+    sync_directory(str(Path(path).parent))
 
 
 def replace_link(path: str, target: str) -> None:
@@ -66,11 +66,11 @@ def replace_link(path: str, target: str) -> None:
     temporary.unlink(missing_ok=True)
     temporary.symlink_to(target)
     temporary.rename(path)
-    sync_folder(str(Path(path).parent))
+    sync_directory(str(Path(path).parent))
 
 
 def locked_within(file: int | IO[str], seconds: float) -> bool:
-    """Lock an open file or folder against other processes. Return whether that succeeded within this time."""
+    """Lock an open file or directory against other processes. Return whether that succeeded within this time."""
     for _last in attempts(seconds, LOCK_PAUSE_SECONDS):
         with contextlib.suppress(BlockingIOError):
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -37,9 +37,9 @@ class Finished:
 
 
 def search_path() -> str:
-    """Return this process's PATH with the usual folders, which Ansible's PATH lacks on many hosts."""
-    folders = [*os.environ.get("PATH", "").split(os.pathsep), *PATH.split(os.pathsep)]
-    return os.pathsep.join(dict.fromkeys(filter(None, folders)))
+    """Return this process's PATH with the usual directories, which Ansible's PATH lacks on many hosts."""
+    directories = [*os.environ.get("PATH", "").split(os.pathsep), *PATH.split(os.pathsep)]
+    return os.pathsep.join(dict.fromkeys(filter(None, directories)))
 
 
 def run(

@@ -22,7 +22,7 @@ Key = Union[str, int]
 
 
 @dataclass(frozen=True)
-class Fault:
+class FileFault:
     """A fault in a file, as a message for its author."""
 
     path: str
@@ -38,7 +38,7 @@ class Fault:
 class FileError(PlainkubeError):
     """A user's file cannot be used. The message has a line for each fault."""
 
-    def __init__(self, source: str, *faults: Fault) -> None:
+    def __init__(self, source: str, *faults: FileFault) -> None:
         super().__init__("\n".join(f"{source}: {fault}" for fault in faults))
         self.source, self.faults = source, faults
 
@@ -92,11 +92,11 @@ class Reader:
         self.text, self.source, self.names = text, source, names
         self.path: list[Key] = []
         self.values = 0
-        self.duplicates: list[Fault] = []
+        self.duplicates: list[FileFault] = []
 
-    def fault(self, line: int, problem: str, remedy: str = "") -> Fault:
+    def fault(self, line: int, problem: str, remedy: str = "") -> FileFault:
         """Return a fault at the present path."""
-        return Fault(shortened(path_of(self.path), 200), problem, remedy, line)
+        return FileFault(shortened(path_of(self.path), 200), problem, remedy, line)
 
     def error(self, line: int, problem: str, remedy: str = "") -> FileError:
         """Return the error for a fault at the present path."""

@@ -34,7 +34,7 @@ class Format:
         return ""
 
 
-STATE_FOLDER = Format("state directory", 3)
+STATE_DIRECTORY = Format("state directory", 3)
 SEALED_STATE = Format("sealed state", 1)
 BACKUP = Format("backup", 2)
 SNAPSHOT_MANIFEST = Format("manifest", 1)

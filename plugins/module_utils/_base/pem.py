@@ -12,7 +12,7 @@ import contextlib
 import re
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, FileError
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError, FileFault
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import decoded
 
 # The rest of the marker is missing if the file is cut off there.
@@ -51,17 +51,17 @@ def blocks(content: bytes | str, source: str) -> list[Block]:
         name = f"block {len(found) + 1}" + (f" ({label})" if label else "")
         if begin[1] != "BEGIN" or not label or not end or end.groups() != ("END", label):
             problem = f"{name} is cut off: its {'END' if begin[1] == 'BEGIN' else 'BEGIN'} line is missing"
-            raise FileError(source, Fault("", problem, AGAIN, line))
+            raise FileError(source, FileFault("", problem, AGAIN, line))
         body = text[begin.end() : end.start()]
         if "ENCRYPTED" in label or "Proc-Type:" in body:
             remedy = "Remove the password with `openssl pkey -in OLD -out NEW`."
-            raise FileError(source, Fault("", f"{name} is protected by a password", remedy, line))
+            raise FileError(source, FileFault("", f"{name} is protected by a password", remedy, line))
         der = b""
         with contextlib.suppress(ValueError):
             # Text that was copied from JSON has \n for its line breaks.
             der = base64.b64decode("".join(body.replace("\\n", "").replace("\\r", "").split()), validate=True)
         if not der:
-            raise FileError(source, Fault("", f"{name} is damaged: it is not base64", AGAIN, line))
+            raise FileError(source, FileFault("", f"{name} is damaged: it is not base64", AGAIN, line))
         found.append(Block(label, der, line))
     return found
 
@@ -70,7 +70,7 @@ def rewritten(content: bytes | str, source: str) -> str:
     """Return the blocks of a PEM file as OpenSSL writes them. Raises FileError if there is none, or a damaged one."""
     found = blocks(content, source)
     if not found:
-        raise FileError(source, Fault("", "the file is not in PEM format", "Use a file with a -----BEGIN line."))
+        raise FileError(source, FileFault("", "the file is not in PEM format", "Use a file with a -----BEGIN line."))
     return "".join(block.text for block in found)
 
 

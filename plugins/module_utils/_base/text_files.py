@@ -31,7 +31,7 @@ def is_rewritten(path: str) -> bool:
 
 
 def is_ours(path: Path) -> bool:
-    """Return whether a file has this collection's header. False for folders and unreadable files."""
+    """Return whether a file has this collection's header. False for directories and unreadable files."""
     try:
         with path.open("rb") as stream:
             return has_header(stream.read(HEADER_BYTES)) or is_rewritten(str(path))

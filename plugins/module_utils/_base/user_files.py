@@ -17,8 +17,8 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import (
     MAX_BYTES,
     BadSyntaxError,
-    Fault,
     FileError,
+    FileFault,
     Key,
     Node,
     path_of,
@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.json_nodes import JsonReader
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.yaml_nodes import YamlReader
 
-__all__ = ["Document", "Fault", "FileError", "decoded", "documents", "one_document", "path_of", "read_bytes"]
+__all__ = ["Document", "FileError", "FileFault", "decoded", "documents", "one_document", "path_of", "read_bytes"]
 
 # UTF-32 comes first: its byte order mark begins with that of UTF-16. Without a mark, the zeros tell.
 WIDE_ENCODINGS = (
@@ -71,7 +71,7 @@ class Document:
 
     def error(self, path: tuple[Key, ...], problem: str, remedy: str = "") -> FileError:
         """Return the error for a value of this document, with file, line and path."""
-        return FileError(self.source, Fault(path_of(path), problem, remedy, self.line_of(*path)))
+        return FileError(self.source, FileFault(path_of(path), problem, remedy, self.line_of(*path)))
 
 
 def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
@@ -81,9 +81,9 @@ def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
         with Path(path).expanduser().open("rb") as stream:
             content = stream.read(MAX_BYTES + 1)
     except FileNotFoundError:
-        raise FileError(source, Fault("", "the file does not exist")) from None
+        raise FileError(source, FileFault("", "the file does not exist")) from None
     except (OSError, ValueError, RuntimeError) as error:
-        raise FileError(source, Fault("", f"cannot read the file: {getattr(error, 'strerror', error)}")) from None
+        raise FileError(source, FileFault("", f"cannot read the file: {getattr(error, 'strerror', error)}")) from None
     _require_size(content, source)
     return content
 
@@ -91,7 +91,7 @@ def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
 def _require_size(content: bytes | str, source: str) -> None:
     if len(content) > MAX_BYTES:
         problem = f"the file is larger than {MAX_BYTES >> 20} MiB"
-        raise FileError(source, Fault("", problem, "Check that it is the right file, or split it."))
+        raise FileError(source, FileFault("", problem, "Check that it is the right file, or split it."))
 
 
 def decoded(content: bytes | str, source: str) -> str:
@@ -105,11 +105,11 @@ def decoded(content: bytes | str, source: str) -> str:
         text = raw.decode(encoding, "surrogateescape" if encoding == "utf-8" else "strict")
     except UnicodeError:
         problem = f"the file is not valid {encoding[:6].upper()}"
-        raise FileError(source, Fault("", problem, "Save it as UTF-8.")) from None
+        raise FileError(source, FileFault("", problem, "Save it as UTF-8.")) from None
     if not text.isascii():
         text = text.translate(WINDOWS_1252)
     if "\0" in text:
-        raise FileError(source, Fault("", "the file is not text", "Check that it is the right file, and unpacked."))
+        raise FileError(source, FileFault("", "the file is not text", "Check that it is the right file, and unpacked."))
     # Files that were joined have a byte order mark each.
     return text.replace("\r\n", "\n").replace("\r", "\n").replace("\n\ufeff", "\n").lstrip("\ufeff")
 
@@ -122,7 +122,7 @@ def documents(content: bytes | str, source: str, *, names: bool = False) -> list
     """
     text = decoded(content, source)
     if text.startswith("$ANSIBLE_VAULT;"):
-        raise FileError(source, Fault("", "the file is encrypted with Ansible Vault", "Decrypt it."))
+        raise FileError(source, FileFault("", "the file is encrypted with Ansible Vault", "Decrypt it."))
     return [Document(source, node.plain(), node) for node in _nodes(text, source, names) if node.value is not None]
 
 

@@ -18,8 +18,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import (
     MAX_BYTES,
     BadSyntaxError,
-    Fault,
     FileError,
+    FileFault,
     Node,
     Reader,
 )
@@ -88,7 +88,7 @@ class YamlReader(Reader):
     def __init__(self, text: str, source: str, names: bool) -> None:
         super().__init__(text, source, names)
         if not HAS_YAML:
-            raise BadSyntaxError(source, Fault("", "reading YAML needs the Python package PyYAML", "Install it."))
+            raise BadSyntaxError(source, FileFault("", "reading YAML needs the Python package PyYAML", "Install it."))
         if odd := UNPRINTABLE.search(text):
             line = text.count("\n", 0, odd.start()) + 1
             raise self.error(line, f"not valid YAML: control character U+{ord(odd[0]):04X}", "Remove it.")

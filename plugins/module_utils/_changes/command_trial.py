@@ -10,8 +10,8 @@ from pathlib import Path
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import complaint
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import candidates_folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import last_error
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import candidates_directory
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of
 
 SECONDS = 60
@@ -30,12 +30,12 @@ def refusal(unit_file: str, trial: Sequence[str], contents: Mapping[str, bytes],
     words = command_of(text.decode("utf-8", "surrogateescape"))
     if not words:
         return ""
-    with candidates_folder() as folder:
+    with candidates_directory() as directory:
         argv, originals = [links.get(words[0], words[0])], {}
         for word in words[1:]:
             flag, equals, path = word.rpartition("=")
             if path in contents:
-                copy = Path(folder, f"{len(argv)}-{Path(path).name}")
+                copy = Path(directory, f"{len(argv)}-{Path(path).name}")
                 copy.write_bytes(contents[path])
                 originals[str(copy)] = path
                 path = str(copy)
@@ -52,19 +52,19 @@ def api_server_refusal(program: str, unit: str) -> str:
     It starts without the cluster's keys and etcd, and ends before it serves anything, at a file that does not exist.
     """
     words = [word for word in command_of(unit) if word.startswith((*LATE_FLAGS, *DECIDING_FLAGS))]
-    with candidates_folder() as folder, socket.socket() as free:
-        key, end = f"{folder}/key", f"{folder}/end-of-the-trial"
+    with candidates_directory() as directory, socket.socket() as free:
+        key, end = f"{directory}/key", f"{directory}/end-of-the-trial"
         if said := _failure(["openssl", "ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", key]):
             return said
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
         free.close()
         flags = {
-            "etcd-servers": f"unix://{folder}/none",
+            "etcd-servers": f"unix://{directory}/none",
             "service-account-issuer": "trial",
             "service-account-key-file": key,
             "service-account-signing-key-file": key,
-            "cert-dir": folder,
+            "cert-dir": directory,
             "bind-address": "127.0.0.1",
             "advertise-address": "127.0.0.1",
             "endpoint-reconciler-type": "none",
@@ -81,4 +81,4 @@ def _failure(argv: list[str]) -> str:
     except commands.CannotRun as error:
         return str(error)
     lines = done.stderr.splitlines()
-    return complaint(lines) or shortened(lines[0] if lines else f"exit code {done.rc}") if done.rc else ""
+    return last_error(lines) or shortened(lines[0] if lines else f"exit code {done.rc}") if done.rc else ""

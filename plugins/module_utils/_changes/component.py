@@ -117,9 +117,9 @@ def covers(facts: Facts, query: Query) -> bool:
 
 
 def unwanted_files(record: Mapping[str, Any], facts: Facts) -> list[dict[str, Any]]:
-    """Return items that remove our own files from the pruned folders, unless the record still lists them."""
+    """Return items that remove our own files from the pruned directories, unless the record still lists them."""
     wanted = [item["path"] for item in record["files"]]
-    found = [path for folder in record["pruned"] for path in facts["pruned"][folder["path"]]]
+    found = [path for directory in record["pruned"] for path in facts["pruned"][directory["path"]]]
     unwanted = [path for path in found if not any(_is_input(other, [path]) for other in wanted)]
     outermost = [path for path in unwanted if not any(path.startswith(f"{other}/") for other in unwanted)]
     return [{"path": path, "state": files.ABSENT} for path in outermost]

@@ -20,7 +20,7 @@ KLOG_HEADER = re.compile(r"^[EF]\d{4} [\d:.]+ +\d+ \S+\] ")
 EXIT = ": Main process exited"
 
 
-def complaint(lines: Sequence[str]) -> str:
+def last_error(lines: Sequence[str]) -> str:
     """Return the last error in a program's output, without its timestamp. Empty if there is none."""
     line = next((line for line in reversed(lines) if ERROR.match(line)), "")
     with contextlib.suppress(ValueError):
@@ -29,11 +29,11 @@ def complaint(lines: Sequence[str]) -> str:
     return shortened(KLOG_HEADER.sub("", line))
 
 
-def last_words(journal: Sequence[str]) -> str:
+def last_error_in_journal(journal: Sequence[str]) -> str:
     """Return the complaint of the last process that has exited in a unit's journal. Empty if there is none."""
     exits = [at for at, line in enumerate(journal) if EXIT in line]
     if not exits:
         return ""
     # Earlier lines are from another process, such as the one that the restart has stopped.
     starts = [at for at, line in enumerate(journal[: exits[-1]]) if line.startswith(("Starting ", "Stopped "))]
-    return complaint(journal[max(starts, default=0) : exits[-1]])
+    return last_error(journal[max(starts, default=0) : exits[-1]])

@@ -8,14 +8,14 @@ from contextlib import AbstractContextManager
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import Switch, alone
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import Switch, host_lock
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import guard, units_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan
 
 
 def guarded_switch(request: ChangeSet, seconds: int) -> list[dict[str, Any]]:
     """Like switch(), but the host rolls back by itself unless guard.confirm() follows within these seconds."""
-    with alone():
+    with host_lock():
         return [plan.result() for plan in GuardedSwitch(request, seconds).run()]
 
 
@@ -34,7 +34,7 @@ class GuardedSwitch(Switch):
             units["running" if unit.running else "new" if unit.load == "not-found" else "stopped"].append(name)
         return guard.armed(self.name, self.request["run"], self.seconds, units)
 
-    def _can_return(self, before: list[Plan]) -> bool:
+    def _can_roll_back(self, before: list[Plan]) -> bool:
         return True
 
     def finish(self) -> None:

@@ -45,13 +45,13 @@ def gather(places: Places) -> Facts:
     }
 
 
-def own_paths(folder: Path) -> list[str]:
-    """Return the files in a folder that begin with our header, and the folders in it that have nothing else.
+def own_paths(directory: Path) -> list[str]:
+    """Return the files in a directory that begin with our header, and the directories in it that have nothing else.
 
     Links, and what cannot be read, belong to somebody else.
     """
     found: list[str] = []
-    for path in sorted(folder.glob("*")):
+    for path in sorted(directory.glob("*")):
         with contextlib.suppress(OSError):
             if path.is_symlink():
                 continue

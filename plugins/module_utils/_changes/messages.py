@@ -33,7 +33,7 @@ class UnitFacts(TypedDict):
 class Facts(TypedDict):
     """From the host: what it has at these places, by path or name.
 
-    pruned: our own paths in each folder. replaces: whether the file is ours. unfinished: components with undo data.
+    pruned: our own paths in each directory. replaces: whether the file is ours. unfinished: components with undo data.
     """
 
     machine: str
@@ -57,7 +57,7 @@ class Preparation(TypedDict):
 class ChangeSet(TypedDict):
     """To the host: what to change in one transaction.
 
-    run: its claim. attributes: certificates with another owner or mode. links: path -> target. interrupts: the units
+    run: its ID. attributes: certificates with another owner or mode. links: path -> target. interrupts: the units
     to restart, with the reasons. definitions: of their checks. wait: whether to wait until the units are ready.
     """
 

@@ -59,7 +59,7 @@ def _detach() -> None:
 def _fetch(root: str, arch: str, imports: bool, item: dict[str, Any]) -> None:
     # After a reset, root is gone, and this fails.
     with contextlib.suppress(PlainkubeError, OSError):
-        artifacts_io.act_unclaimed(root, [item], arch, only_beside=not (imports and item["reference"]))
+        artifacts_io.act_without_host_lock(root, [item], arch, only_beside=not (imports and item["reference"]))
 
 
 def _pull(reference: str) -> None:

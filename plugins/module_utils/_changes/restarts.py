@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import last_words
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import last_error_in_journal
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import (
     failure_text,
     pauses,
@@ -231,7 +231,7 @@ class Act:
         )
         within = "" if state == "down" else f" within {self.deadline} s"
         seen = str(unit) if unit.running else explain_down(unit)
-        cause = last_words(units_io.journal(name)) if unit.crashes or state == "down" else ""
+        cause = last_error_in_journal(units_io.journal(name)) if unit.crashes or state == "down" else ""
         cause = cause or next((result.seen for result in failed.values()), "")
         hints = [self.definitions[check].get("hint") for check in plan.wanted.ready[:1]]
         return "\n".join(

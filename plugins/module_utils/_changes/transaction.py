@@ -61,7 +61,7 @@ def prepare(request: Preparation) -> list[dict[str, Any]]:
 
 def switch(*requests: ChangeSet) -> list[dict[str, Any]]:
     """Change components in this order, or roll all of them back. Return what their units needed."""
-    with alone():
+    with host_lock():
         return [plan.result() for plan in transaction([Switch(request) for request in requests])]
 
 
@@ -75,7 +75,7 @@ def transaction(switches: Sequence[Switch]) -> list[Plan]:
         with switches[0].guarded():
             _change_all(switches)
         for one in switches:
-            one.remove_folders()
+            one.remove_directories()
     for one in switches:
         one.await_cluster()
     return [plan for one in switches for plan in one.plans]
@@ -133,11 +133,11 @@ def _roll_back(switches: Sequence[Switch]) -> str:
 
 
 @contextlib.contextmanager
-def alone() -> Iterator[None]:
+def host_lock() -> Iterator[None]:
     """Keep other changes on this host waiting inside this context."""
     os.umask(0o022)
     Path(ROOT).mkdir(mode=0o755, parents=True, exist_ok=True)
-    with artifacts_io.host_lock(f"{ROOT}/.lock"):
+    with artifacts_io.file_lock(f"{ROOT}/.lock"):
         yield
 
 
@@ -178,9 +178,9 @@ class Switch:
         """Return the context in which the host is changed."""
         return contextlib.nullcontext()
 
-    def remove_folders(self) -> None:
-        """Remove the folders that go. They come last, because their contents cannot be restored."""
-        files_io.act([change for change in self._changes if _removes_folder(change)])
+    def remove_directories(self) -> None:
+        """Remove the directories that go. They come last, because their contents cannot be restored."""
+        files_io.act([change for change in self._changes if _removes_directory(change)])
 
     def _try_out(self, before: list[Plan], changes: list[files_io.Change]) -> None:
         """Let each program that is about to start check its command line. Raises SwitchError."""
@@ -200,11 +200,11 @@ class Switch:
         """Note the state to which a rollback returns."""
         self._before = plan_units(self.wanted, inputs_must_exist=False)
         self.wanted = [self._with_passing(plan) for plan in self._before]
-        if self._can_return(self._before):
+        if self._can_roll_back(self._before):
             undo.save(self.name, self._paths(), converters=[path for want in self.wanted for path in want.converters])
             self.is_saved = True
 
-    def _can_return(self, before: list[Plan]) -> bool:
+    def _can_roll_back(self, before: list[Plan]) -> bool:
         # A component that has never run has no previous state.
         return any(plan.unit.running for plan in before) or self.unfinished
 
@@ -253,7 +253,7 @@ class Switch:
 
     def change(self) -> None:
         """Write the files, and wait until the units are ready with them."""
-        changes = [change for change in self._changes if not _removes_folder(change)]
+        changes = [change for change in self._changes if not _removes_directory(change)]
         self._write(changes)
         known = [OWN_FILES + unit.name for unit in self.wanted]
         if any(change.wanted.path.startswith(OWN_FILES) and change.wanted.path not in known for change in changes):
@@ -333,7 +333,7 @@ class Switch:
         act.prove(everything=True)
 
 
-def _removes_folder(change: files_io.Change) -> bool:
+def _removes_directory(change: files_io.Change) -> bool:
     return change.wanted.state == files.ABSENT and change.found.kind == files.DIRECTORY
 
 

@@ -403,7 +403,7 @@ def faults_of(definitions: dict[str, Any]) -> list[str]:
     return faults
 
 
-def require_sound(definitions: dict[str, Any]) -> None:
+def require_valid(definitions: dict[str, Any]) -> None:
     """Raise CheckError with all faults of the definitions, if there are any."""
     faults = faults_of(definitions)
     if faults:

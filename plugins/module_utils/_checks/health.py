@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import journal
 
 
-def flaws(definitions: dict[str, Any], deadline: int) -> dict[str, dict[str, str]]:
+def failures_and_warnings(definitions: dict[str, Any], deadline: int) -> dict[str, dict[str, str]]:
     """Return, by the names of checks, what those have seen that fail until the deadline, and all warnings."""
     results = wait_for(definitions, deadline)
     return {

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import policy_matrix, workload
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_matrix import Way
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_matrix import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import NoAccess, PodAccess
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import ScratchNamespace
@@ -50,7 +50,7 @@ class PolicyCheck:
         service = policy_matrix.service(self.namespace, f"policy-server-{uid[:8]}")
         self.scratch.fill([*policy_matrix.pods(self.namespace, workload.pod_spec(image), self.nodes), service])
 
-    def check(self, domain: str) -> tuple[list[Way], float]:
+    def check(self, domain: str) -> tuple[list[Connection], float]:
         """Test connections without policies, then create these and test again. Raises PlainkubeError.
 
         domain: the DNS domain of the cluster. Returns the connections, and the seconds until policies were enforced.
@@ -63,7 +63,7 @@ class PolicyCheck:
         outside = f"{api['spec']['clusterIP']}:{api['spec']['ports'][0]['port']}"
         # With a dot at the end, the name is resolved without search domains.
         name = f"{service['metadata']['name']}.{self.namespace}.svc.{domain}."
-        ways = policy_matrix.ways(self.nodes, addresses, name, outside)
+        ways = policy_matrix.expected_connections(self.nodes, addresses, name, outside)
         self.wait(lambda: self.faults(policy_matrix.before(ways)))
         self.scratch.fill(policy_matrix.policies(self.namespace))
         created = time.monotonic()
@@ -96,14 +96,14 @@ class PolicyCheck:
         }
         return [f"pod {name} is not ready" for name in sorted(wanted - ready)]
 
-    def faults(self, ways: Sequence[Way]) -> list[str]:
+    def faults(self, ways: Sequence[Connection]) -> list[str]:
         """Test the connections, in parallel for each source, and return unexpected results."""
         sources = sorted({way.source for way in ways})
         with ThreadPoolExecutor(len(sources)) as pool:
             found = pool.map(lambda source: self.faults_from([way for way in ways if way.source == source]), sources)
             return [fault for some in found for fault in some]
 
-    def faults_from(self, ways: Sequence[Way]) -> list[str]:
+    def faults_from(self, ways: Sequence[Connection]) -> list[str]:
         """Test the connections of one pod one after the other."""
         access = PodAccess(self.kubeconfig, self.namespace)
         faults = []

@@ -25,7 +25,7 @@ DENIALS = ("REFUSED", "TIMEOUT")
 
 
 @dataclass(frozen=True)
-class Way:
+class Connection:
     """A connection from a pod to a target (host:port), and whether it should succeed."""
 
     source: str
@@ -119,7 +119,9 @@ def policies(namespace: str) -> list[dict[str, Any]]:
     ]
 
 
-def ways(nodes: Sequence[str], addresses: Mapping[str, Sequence[str]], service_name: str, outside: str) -> list[Way]:
+def expected_connections(
+    nodes: Sequence[str], addresses: Mapping[str, Sequence[str]], service_name: str, outside: str
+) -> list[Connection]:
     """Return the connections to test while the policies are enforced.
 
     addresses: one address for each family by the name of the pod; service_name: full DNS name of the Service; outside:
@@ -138,17 +140,17 @@ def ways(nodes: Sequence[str], addresses: Mapping[str, Sequence[str]], service_n
             for address in addresses[name]:
                 over = " over IPv6" if ":" in address else ""
                 words = f"from the {role} on {node} to the server on {its_node}{over} ({where}): {rule}"
-                found.append(Way(source, at(address, PORT), allowed, words))
+                found.append(Connection(source, at(address, PORT), allowed, words))
     node = cast["policy-friend"][1]
     found += [
-        Way(
+        Connection(
             "policy-friend",
             f"{service_name}:{SERVICE_PORT}",
             True,
             f"from the friend on {node} to the servers by the name of their Service: allowed by policy-friends-in and "
             "policy-names",
         ),
-        Way(
+        Connection(
             "policy-friend",
             outside,
             False,
@@ -158,15 +160,17 @@ def ways(nodes: Sequence[str], addresses: Mapping[str, Sequence[str]], service_n
     return found
 
 
-def before(found: Sequence[Way]) -> list[Way]:
+def before(found: Sequence[Connection]) -> list[Connection]:
     """Return the same connections without policies. All must succeed, or a denial would prove nothing."""
     return [
-        Way(way.source, way.target, True, f"{way.words.partition(': ')[0]}: allowed, since there are no policies yet")
+        Connection(
+            way.source, way.target, True, f"{way.words.partition(': ')[0]}: allowed, since there are no policies yet"
+        )
         for way in found
     ]
 
 
-def fault(way: Way, connected: bool, said: str) -> str:
+def fault(way: Connection, connected: bool, said: str) -> str:
     """Return what is wrong with the result of a connection, or an empty string. said: the output of agnhost."""
     words = " ".join(said.split())
     path, _separator, rule = way.words.partition(": ")

@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, path_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, path_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import rename_advice
 
 try:
@@ -28,7 +28,7 @@ except ImportError:
 PATH_PART = re.compile(r"\[([0-9]{1,9})\]|\[([^\]]*)\]|([^.\[]+)")
 
 
-def checked(document: Any, schema: Mapping[str, Any]) -> tuple[list[Fault], dict[str, Any]]:
+def checked(document: Any, schema: Mapping[str, Any]) -> tuple[list[FileFault], dict[str, Any]]:
     """Return the faults that the schema finds, and the valid rest of the document, whose content can still be
     checked."""
     errors = list(Draft202012Validator(schema).iter_errors(document))
@@ -36,7 +36,7 @@ def checked(document: Any, schema: Mapping[str, Any]) -> tuple[list[Fault], dict
     return faults, _without_faulty_parts(document, errors) if isinstance(document, dict) else {}
 
 
-def with_lines(faults: Iterable[Fault], read: user_files.Document) -> list[Fault]:
+def with_lines(faults: Iterable[FileFault], read: user_files.Document) -> list[FileFault]:
     """Return the faults with their line numbers, sorted by line."""
     found = []
     for fault in faults:
@@ -45,7 +45,7 @@ def with_lines(faults: Iterable[Fault], read: user_files.Document) -> list[Fault
     return sorted(found, key=lambda fault: fault.line)
 
 
-def _shape_faults(error: ValidationError) -> Iterator[Fault]:
+def _shape_faults(error: ValidationError) -> Iterator[FileFault]:
     """Yield the faults for one error of the schema."""
     parts = list(error.absolute_path)
     path = path_of(parts) or "the document"
@@ -56,24 +56,24 @@ def _shape_faults(error: ValidationError) -> Iterator[Fault]:
         for name in value:
             if name not in known:
                 remedy = rename_advice(name, known, value) or f"The known keys are {', '.join(known)}."
-                yield Fault(path_of([*parts, str(name)]), "unknown key", remedy)
+                yield FileFault(path_of([*parts, str(name)]), "unknown key", remedy)
     elif error.validator == "required":
         missing = [name for name in error.validator_value if name not in value]
         for name in missing:
             inner = error.schema.get("properties", {}).get(name, {})
             described = inner.get("description", name)
             if f"{name!r} is a required property" == error.message:
-                yield Fault(path_of([*parts, name]), "missing", f"Add {described}.")
+                yield FileFault(path_of([*parts, name]), "missing", f"Add {described}.")
     elif error.validator in ("minProperties", "minItems"):
-        yield Fault(path, "must not be empty", "Add an entry, or remove the key.")
+        yield FileFault(path, "must not be empty", "Add an entry, or remove the key.")
     elif "propertyNames" in error.absolute_schema_path:
-        yield Fault(path_of([*parts, value]), f"must be {wanted}, not {_shown(value)}")
+        yield FileFault(path_of([*parts, value]), f"must be {wanted}, not {_shown(value)}")
     elif error.validator == "enum":
-        yield Fault(path, f"must be one of {', '.join(error.validator_value)}, not {_shown(value)}")
+        yield FileFault(path, f"must be one of {', '.join(error.validator_value)}, not {_shown(value)}")
     elif error.validator == "maxProperties":
-        yield Fault(path, f"must be {wanted}")
+        yield FileFault(path, f"must be {wanted}")
     else:
-        yield Fault(path, f"must be {wanted}, not {_shown(value)}", _remedy(error))
+        yield FileFault(path, f"must be {wanted}, not {_shown(value)}", _remedy(error))
 
 
 def _remedy(error: ValidationError) -> str:

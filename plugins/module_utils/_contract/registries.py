@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Registries for containerd: one folder for each, with a hosts.toml that lists its mirrors and credentials.
+"""Registries for containerd: one directory for each, with a hosts.toml that lists its mirrors and credentials.
 
 Runs only on the controller. Messages never show a value that may be secret.
 """
@@ -31,7 +31,7 @@ with contextlib.suppress(ImportError):
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
-FOLDER = "/etc/containerd/certs.d"
+DIRECTORY = "/etc/containerd/certs.d"
 HEADER = "# Managed by plainkube.cluster, role container_runtime."
 EVERY_REGISTRY = "_default"
 # Registries whose API has another address than their name.
@@ -47,7 +47,7 @@ Words = tuple[str, str, str]
 
 
 def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) -> list[dict[str, Any]]:
-    """Return items for the files module: a folder with a hosts.toml and certificates for each registry.
+    """Return items for the files module: a directory with a hosts.toml and certificates for each registry.
 
     mirrors maps a registry's name (or _default for all others) to base URLs, which containerd tries in this order
     before the registry itself. registries: credentials and certificates of registries and mirrors. Raises
@@ -58,9 +58,9 @@ def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) 
     items: list[dict[str, Any]] = []
     private = {registry["name"]: registry for registry in registries}
     for name in sorted({*mirrors, *private}):
-        # containerd ignores _default for a registry that has a folder.
+        # containerd ignores _default for a registry that has a directory.
         text = _hosts(name, mirrors.get(name, mirrors.get(EVERY_REGISTRY, ())), private)
-        items.append({"path": f"{FOLDER}/{name}", "state": "directory", "mode": "0755"})
+        items.append({"path": f"{DIRECTORY}/{name}", "state": "directory", "mode": "0755"})
         items.append(_file(f"{name}/hosts.toml", text, secret="\nAuthorization = " in text))
         own = private.get(name, {})
         if own.get("ca"):
@@ -72,7 +72,7 @@ def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) 
 
 def _file(path: str, content: str, secret: bool) -> dict[str, Any]:
     access = {"mode": "0600", "secret": True} if secret else {"mode": "0644"}
-    return {"path": f"{FOLDER}/{path}", "content": content, **access}
+    return {"path": f"{DIRECTORY}/{path}", "content": content, **access}
 
 
 def _pem(*parts: str) -> str:
@@ -110,9 +110,9 @@ def _of_mirror(url: SplitResult, private: Mapping[str, Registry]) -> Registry:
 def _access(registry: Registry, header_table: str) -> list[str]:
     lines = []
     if registry.get("ca"):
-        lines.append(f'ca = "{FOLDER}/{registry["name"]}/ca.pem"')
+        lines.append(f'ca = "{DIRECTORY}/{registry["name"]}/ca.pem"')
     if registry.get("client_key"):
-        lines.append(f'client = "{FOLDER}/{registry["name"]}/client.pem"')
+        lines.append(f'client = "{DIRECTORY}/{registry["name"]}/client.pem"')
     if registry.get("username"):
         # containerd sends this to the registry, and to its token service. Unlike config.toml, it needs no restart.
         pair = base64.b64encode(f"{registry['username']}:{registry['password']}".encode()).decode()

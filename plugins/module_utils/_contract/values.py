@@ -47,7 +47,7 @@ BACKUP_REPOSITORY = re.compile(
 )
 # Without quotes and backslashes, which have a meaning in systemd's files. Passwords must percent-encode them.
 HTTP_PROXY = re.compile(r"http://([^\s:/@'\"\\]+(:[^\s:/@'\"\\]*)?@)?[A-Za-z0-9.-]+:[0-9]{1,5}/?")
-# The sandbox of the backup service hides these folders.
+# The sandbox of the backup service hides these directories.
 HIDDEN_FROM_SERVICES = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
 # The CSR API signs no shorter ones; 90 days is the collection's own limit.
 KUBELET_CERTIFICATE_MINUTES = (10, 90 * 24 * 60)
@@ -110,7 +110,7 @@ def _no_proxy(values: Sequence[str]) -> Iterator[Words]:
                 yield shown(value), problem, "List each separately, without https:// and port."
 
 
-def _absolute_folder(value: str) -> Iterator[Words]:
+def _absolute_directory(value: str) -> Iterator[Words]:
     if not value.startswith("/") or value == "/":
         yield (
             shown(value),
@@ -285,10 +285,10 @@ VALUE_CHECKS: dict[str, Callable[[Any], Iterator[Words]]] = {
     "plainkube_api_port": _api_port,
     "plainkube_api_names": _api_names,
     "plainkube_artifact_source": _artifact_source,
-    "plainkube_artifact_folder": _absolute_folder,
+    "plainkube_artifact_folder": _absolute_directory,
     "plainkube_http_proxy": _http_proxy,
     "plainkube_no_proxy": _no_proxy,
-    "plainkube_state_dir": _absolute_folder,
+    "plainkube_state_dir": _absolute_directory,
     "plainkube_state_passphrase": passphrases.faults,
     "plainkube_backup_repository": _backup_repository,
     "plainkube_twin_repository": _backup_repository,

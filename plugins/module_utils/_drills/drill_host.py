@@ -42,15 +42,15 @@ def is_active(unit: str) -> bool:
     return run("systemctl", "show", "--value", "--property=ActiveState", unit).strip() not in ("inactive", "failed")
 
 
-def install(folder: Path, files: Mapping[str, str], order: Mapping[str, Any]) -> list[str]:
-    """Write a program and its order into an emptied folder, and return the command that runs it."""
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(mode=0o700, parents=True)
+def install(directory: Path, files: Mapping[str, str], order: Mapping[str, Any]) -> list[str]:
+    """Write a program and its order into an emptied directory, and return the command that runs it."""
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir(mode=0o700, parents=True)
     for name, content in {**files, ORDER: json.dumps(order)}.items():
-        (folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        write_atomically(str(folder / name), content.encode(), 0o600)
+        (directory / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        write_atomically(str(directory / name), content.encode(), 0o600)
     # Through the interpreter, because /run and /var can be mounted with noexec.
-    return [sys.executable, "-IB", str(folder / PROGRAM)]
+    return [sys.executable, "-IB", str(directory / PROGRAM)]
 
 
 def read(path: Path) -> dict[str, Any]:

@@ -19,7 +19,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
+    sync_directory,
+    write_atomically,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
@@ -38,7 +41,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain
 UNIT = "plainkube-drill.service"
 UNIT_FILE = Path("/etc/systemd/system", UNIT)
 # A cordon outlasts a reboot, so what removes it must too.
-FOLDER = Path("/var/lib/plainkube/drill")
+DIRECTORY = Path("/var/lib/plainkube/drill")
 # For each run: RUN.wanted, without which its fault ends, and RUN.json, which tells what has happened.
 NOTES = Path("/run/plainkube-drill")
 PAUSE_SECONDS = 0.2
@@ -74,13 +77,13 @@ def begin(files: Mapping[str, str], order: Mapping[str, Any]) -> dict[str, Any]:
     units = {kind: list(filter(drill_host.is_active, order.get(kind, ()))) for kind in OF_UNITS}
     drops = [_resolved(drop) for drop in order.get("drop", ())]
     table = packets.table(drops, [*order["ssh_ports"], *sshd_config.ports()]) if drops else ""
-    command = drill_host.install(FOLDER, files, {**order, **units, "table": table})
+    command = drill_host.install(DIRECTORY, files, {**order, **units, "table": table})
     NOTES.mkdir(mode=0o700, exist_ok=True)
     _wanted(order["run"]).touch()
     text = UNIT_TEXT.format(command=" ".join(command), seconds=order["seconds"] + ROLLBACK_SECONDS)
     write_atomically(str(UNIT_FILE), text.encode(), 0o644)
     drill_host.run("systemctl", "enable", UNIT)
-    sync_folder(str(UNIT_FILE.with_name("multi-user.target.wants")))
+    sync_directory(str(UNIT_FILE.with_name("multi-user.target.wants")))
     drill_host.run("systemctl", "start", UNIT)
     wait_for(lambda: not {"injected", "error"} & _note(order["run"]).keys(), START_SECONDS, PAUSE_SECONDS)
     note = _note(order["run"])
@@ -92,11 +95,11 @@ def begin(files: Mapping[str, str], order: Mapping[str, Any]) -> dict[str, Any]:
 def end(run: str) -> dict[str, Any]:
     """End the fault of a run if it is still there, and return its note. Raises DrillError if it stays."""
     _wanted(run).unlink(missing_ok=True)
-    if read(FOLDER / ORDER).get("run") == run:
+    if read(DIRECTORY / ORDER).get("run") == run:
         # In case somebody has stopped the unit, and its only attempt has failed. It may be gone by now.
         with contextlib.suppress(DrillError):
             drill_host.run("systemctl", "start", UNIT)
-    if wait_for(lambda: read(FOLDER / ORDER).get("run") == run, ROLLBACK_SECONDS, PAUSE_SECONDS):
+    if wait_for(lambda: read(DIRECTORY / ORDER).get("run") == run, ROLLBACK_SECONDS, PAUSE_SECONDS):
         raise DrillError(f"{_note(run).get('error', 'the rollback has not ended')}; see journalctl -u {UNIT}")
     note = _note(run)
     (NOTES / f"{run}.json").unlink(missing_ok=True)
@@ -107,14 +110,14 @@ def end(run: str) -> dict[str, Any]:
 
 def main() -> int:
     """Run as the unit. After any exit code but 0, systemd starts it again."""
-    order = read(FOLDER / ORDER)
+    order = read(DIRECTORY / ORDER)
     run = order["run"]
     signal.signal(signal.SIGTERM, lambda *_signal: _wanted(run).unlink(missing_ok=True))
-    # Later runs wait for the claim until the host is whole again.
-    with contextlib.ExitStack() as claim:
+    # Later runs wait for the run lock until the host is whole again.
+    with contextlib.ExitStack() as lock:
         try:
             if _wanted(run).exists() and not _note(run):
-                claim.enter_context(holding(run))
+                lock.enter_context(holding(run))
                 _record(run, began=time.time())
                 _inject(order)
                 _record(run, injected=time.time())
@@ -134,7 +137,7 @@ def main() -> int:
         _record(run, ended=time.time())
         drill_host.run("systemctl", "disable", "--no-reload", UNIT)
         UNIT_FILE.unlink()
-        shutil.rmtree(FOLDER)
+        shutil.rmtree(DIRECTORY)
         drill_host.run("systemctl", "daemon-reload")
     return 0
 

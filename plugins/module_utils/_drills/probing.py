@@ -22,8 +22,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obsta
 NAME = "plainkube-drill-probes"
 UNIT = f"{NAME}.service"
 # systemd removes it with the unit.
-FOLDER = Path("/run", NAME)
-SAMPLES = FOLDER / "samples"
+DIRECTORY = Path("/run", NAME)
+SAMPLES = DIRECTORY / "samples"
 ADMIN = Tls(CA, "/etc/kubernetes/pki/admin.crt", "/etc/kubernetes/pki/admin.key")
 
 
@@ -31,7 +31,7 @@ def start(files: Mapping[str, str], order: Mapping[str, Any]) -> None:
     """Start the probes, in place of those of a killed run. order: run, probes, and the seconds after which they end."""
     if drill_host.is_active(UNIT):
         drill_host.run("systemctl", "stop", UNIT)
-    command = drill_host.install(FOLDER, files, order)
+    command = drill_host.install(DIRECTORY, files, order)
     SAMPLES.touch()
     settings = [f"RuntimeDirectory={NAME}", "RuntimeDirectoryMode=0700", f"RuntimeMaxSec={order['seconds']}"]
     options = [f"--unit={UNIT}", "--description=probes of a drill", *(f"--property={one}" for one in settings)]
@@ -40,7 +40,7 @@ def start(files: Mapping[str, str], order: Mapping[str, Any]) -> None:
 
 def samples(run: str, known: int) -> tuple[float, list[Any]]:
     """Return the time, and the samples after the first `known` ones. Raises DrillError if the probes have ended."""
-    if drill_host.read(FOLDER / ORDER).get("run") != run:
+    if drill_host.read(DIRECTORY / ORDER).get("run") != run:
         raise DrillError(f"the probes have ended: see journalctl -u {UNIT}")
     # The last line is empty, or still being written.
     return time.time(), [json.loads(line) for line in SAMPLES.read_text(encoding="utf-8").split("\n")[known:-1]]
@@ -48,7 +48,7 @@ def samples(run: str, known: int) -> tuple[float, list[Any]]:
 
 def stop(run: str) -> None:
     """End the probes of a run."""
-    if drill_host.read(FOLDER / ORDER).get("run") == run:
+    if drill_host.read(DIRECTORY / ORDER).get("run") == run:
         drill_host.run("systemctl", "stop", UNIT)
 
 
@@ -93,5 +93,5 @@ def main() -> int:
                 stream.write(json.dumps([probe["name"], round(at, 2), round(took, 3), failed]) + "\n")
             time.sleep(max(0, probe["every"] - took))
 
-    in_parallel([partial(repeat, probe) for probe in drill_host.read(FOLDER / ORDER)["probes"]])
+    in_parallel([partial(repeat, probe) for probe in drill_host.read(DIRECTORY / ORDER)["probes"]])
     return 1

@@ -12,7 +12,7 @@ ETCD_DATA = "/var/lib/etcd"
 
 
 def data_directory(unit_text: str) -> str:
-    """Return the data folder from the text of an etcd unit."""
+    """Return the data directory from the text of an etcd unit."""
     return posixpath.normpath(flag_value(unit_text, "data-dir") or ETCD_DATA)
 
 
@@ -22,5 +22,5 @@ def member_name(unit_text: str) -> str:
 
 
 def log_directory(unit_text: str, data_dir: str) -> str:
-    """Return the folder of the write-ahead log from the text of an etcd unit. Without it, a member has no data."""
+    """Return the directory of the write-ahead log from the text of an etcd unit. Without it, a member has no data."""
     return flag_value(unit_text, "wal-dir") or posixpath.join(data_dir, "member", "wal")

@@ -165,7 +165,7 @@ def sftp_arguments(repository: str, key: str, known_hosts: str) -> list[str]:
         raise BackupError(
             f"repository {repository}: write it as sftp:user@host:/folder or sftp://user@host:port//folder"
         )
-    _slashes, who, port, _folder = found.groups()
+    _slashes, who, port, _directory = found.groups()
     words = ["ssh", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", f"UserKnownHostsFile={known_hosts}"]
     words += ["-o", "IdentitiesOnly=yes", "-i", key, *(["-p", port] if port else []), who, "-s", "sftp"]
     return ["-o", "sftp.command=" + " ".join(words)]

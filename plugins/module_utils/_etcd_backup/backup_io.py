@@ -20,7 +20,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Union
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_directory
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash
@@ -32,20 +32,20 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.bac
     Configuration,
     RepositoryMissing,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import Folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import (
     SPARE_BYTES,
     Restic,
+    cluster_lock,
     find_repository,
     open_repository,
     read_cluster,
     read_record,
     say,
-    turn,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
+    InvalidSnapshot,
     SnapshotOptions,
-    UnsoundSnapshot,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
     prove_with_manifest,
@@ -61,7 +61,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sto
 )
 
 # Where backups are stored. Both classes have the same methods.
-Store = Union[Restic, Folder]
+Store = Union[Restic, LocalRepository]
 
 
 # Some changes (users, member lists) do not raise the revision, so an unchanged revision is stored again after this
@@ -91,18 +91,18 @@ class Outcome:
     as_of: float = 0.0
 
 
-class Unproven(BackupError):
+class UnverifiedSnapshot(BackupError):
     """A snapshot that failed verification."""
 
 
 def back_up(configuration: Configuration, since: datetime) -> Outcome:
     """Take a snapshot and store it, unless a snapshot taken after `since` or of the same revision is stored already.
 
-    Raises Unproven, BackupError, EtcdError, OSError.
+    Raises UnverifiedSnapshot, BackupError, EtcdError, OSError.
     """
     store = open_repository(configuration)
     connection = connection_of(configuration)
-    with turn(configuration, connection) as alone:
+    with cluster_lock(configuration, connection) as alone:
         if alone:
             say(alone)
         cluster = read_cluster(connection)
@@ -122,10 +122,10 @@ def back_up(configuration: Configuration, since: datetime) -> Outcome:
         needless = reason_to_skip(line, cluster, moment, since) if line else None
         if needless:
             return replace(needless, text=needless.text + notes, changed=bool(notes))
-        with scratch(configuration, "stage") as folder:
-            manifest = take(configuration, connection, folder, cluster.quorum)
+        with scratch(configuration, "stage") as directory:
+            manifest = take(configuration, connection, directory, cluster.quorum)
             tags = etcd_stored.snapshot_tags(manifest, configuration.host, name, cluster)
-            stored_now = stored_safely(store, tags, folder, manifest)
+            stored_now = stored_safely(store, tags, directory, manifest)
         text = (
             f"stored snapshot {stored_now.short_id}: revision {manifest['revision']}, {manifest['key_count']} keys, "
             f"{manifest['size']} bytes, verified, taken from {manifest.get('endpoint', 'a member')}"
@@ -151,10 +151,10 @@ def reason_to_skip(line: Lineage, cluster: Cluster, moment: datetime, since: dat
     return None
 
 
-def stored_safely(store: Store, tags: Sequence[str], folder: str, manifest: dict[str, Any]) -> Stored:
-    """Store a verified snapshot and its manifest, and return it. Raises Unproven if the file changed meanwhile."""
-    stored = store.store(tags, folder, [plan.SNAPSHOT_NAME, plan.MANIFEST_NAME])
-    found = digest_of(str(Path(folder, plan.SNAPSHOT_NAME))).file
+def stored_safely(store: Store, tags: Sequence[str], directory: str, manifest: dict[str, Any]) -> Stored:
+    """Store a verified snapshot and its manifest, and return it. Raises UnverifiedSnapshot if it has changed."""
+    stored = store.store(tags, directory, [plan.SNAPSHOT_NAME, plan.MANIFEST_NAME])
+    found = digest_of(str(Path(directory, plan.SNAPSHOT_NAME))).file
     if found == manifest["sha256"]:
         return stored
     try:
@@ -162,17 +162,17 @@ def stored_safely(store: Store, tags: Sequence[str], folder: str, manifest: dict
         end = "it was removed from the repository"
     except BackupError as error:
         end = f"this host could not remove it from the repository ({error}): remove snapshot {stored.short_id} yourself"
-    raise Unproven(
+    raise UnverifiedSnapshot(
         f"the snapshot changed after it was verified: its SHA-256 was {manifest['sha256']} and is now {found}; {end}; "
         "check this host for disk errors"
     )
 
 
-def take(configuration: Configuration, connection: Connection, folder: str, quorum: bool) -> dict[str, Any]:
-    """Take a verified snapshot into a folder and return its manifest. Raises Unproven, EtcdError."""
-    disk, stays = os.statvfs(folder), not configuration.environment_file
+def take(configuration: Configuration, connection: Connection, directory: str, quorum: bool) -> dict[str, Any]:
+    """Take a verified snapshot into a directory and return its manifest. Raises UnverifiedSnapshot, EtcdError."""
+    disk, stays = os.statvfs(directory), not configuration.environment_file
     asked = SnapshotOptions(
-        dest=folder,
+        dest=directory,
         name=plan.SNAPSHOT_NAME,
         verify=configuration.verify,
         min_free=disk.f_blocks * disk.f_frsize // FREE_PART if stays else 0,
@@ -182,8 +182,8 @@ def take(configuration: Configuration, connection: Connection, folder: str, quor
     )
     try:
         return take_snapshot(connection, asked).manifest
-    except (DamagedDatabase, UnsoundSnapshot) as error:
-        raise Unproven(f"the snapshot was discarded: {error}") from error
+    except (DamagedDatabase, InvalidSnapshot) as error:
+        raise UnverifiedSnapshot(f"the snapshot was discarded: {error}") from error
 
 
 def _title(stored: Stored, moment: datetime) -> str:
@@ -203,7 +203,7 @@ def forget(
     (line,) = (line for line in etcd_stored.lineages(stored) if line.name == lineage)
     gone = etcd_stored.to_forget(line, configuration.keep)
     if configuration.keep_bytes:
-        gone += etcd_stored.beyond([item for item in stored if item not in gone], configuration.keep_bytes)
+        gone += etcd_stored.over_size_limit([item for item in stored if item not in gone], configuration.keep_bytes)
     try:
         store.forget([*gone, *files])
     except (BackupError, OSError) as error:
@@ -233,7 +233,7 @@ def store_files(configuration: Configuration, store: Store, lineage: str) -> tup
 
 
 def digest_of_files(paths: Sequence[str]) -> str:
-    """Return a digest of the names, modes and contents of files and of everything in folders. Raises OSError."""
+    """Return a digest of the names, modes and contents of files and of everything in directories. Raises OSError."""
     digest = hashlib.sha256()
     for top in paths:
         found = [Path(top)]
@@ -264,17 +264,17 @@ def try_restore(configuration: Configuration) -> Outcome:
     if not line:
         raise BackupError("the repository has no verified snapshot of this cluster")
     stored = line.newest
-    with scratch(configuration, "rehearsal") as folder:
+    with scratch(configuration, "rehearsal") as directory:
         # The restored copy needs as much space again.
-        proof, manifest = bring(store, stored, folder, copies=2)
-        path = str(Path(folder, plan.SNAPSHOT_NAME))
+        proof, manifest = fetch_verified(store, stored, directory, copies=2)
+        path = str(Path(directory, plan.SNAPSHOT_NAME))
         recorded = Hash(**manifest["hash_kv"]) if manifest.get("hash_kv") else None
         try:
             found = rehearse(
-                connection_of(configuration), configuration.etcd, path, proof, recorded, folder, serve=True
+                connection_of(configuration), configuration.etcd, path, proof, recorded, directory, serve=True
             )
         except EtcdError as error:
-            raise Unproven(f"snapshot {stored.short_id} cannot be restored: {error}") from error
+            raise UnverifiedSnapshot(f"snapshot {stored.short_id} cannot be restored: {error}") from error
     text = (
         f"restored snapshot {stored.short_id} of {moment_text(stored.time)} into a scratch server: revision "
         f"{proof.revision}, {proof.key_count} keys, HashKV {found.value}"
@@ -308,38 +308,40 @@ def fetch(configuration: Configuration, wanted: str, cluster_id: str, target: st
     if Path(target).is_file() and digest_of(target).file == stored.tag("sha256") and Path(target + ".json").is_file():
         return Outcome(f"{target} is already {title}", stored, changed=False)
     Path(target).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with scratch(configuration, "fetch", beside=target) as folder:
-        bring(store, stored, folder)
+    with scratch(configuration, "fetch", beside=target) as directory:
+        fetch_verified(store, stored, directory)
         # The manifest comes last: a snapshot without one is an unfinished copy.
         Path(target + ".json").unlink(missing_ok=True)
         for name, path in ((plan.SNAPSHOT_NAME, target), (plan.MANIFEST_NAME, target + ".json")):
-            with Path(folder, name).open("rb") as stream:
+            with Path(directory, name).open("rb") as stream:
                 os.fsync(stream.fileno())
-            Path(folder, name).rename(path)
-        sync_folder(str(Path(target).parent))
+            Path(directory, name).rename(path)
+        sync_directory(str(Path(target).parent))
     return Outcome(f"fetched {title} to {target}", stored)
 
 
-def bring(store: Store, stored: Stored, folder: str, copies: int = 1) -> tuple[SnapshotProof, dict[str, Any]]:
-    """Restore a stored snapshot into a folder, verify it, and return the proof and its manifest.
+def fetch_verified(
+    store: Store, stored: Stored, directory: str, copies: int = 1
+) -> tuple[SnapshotProof, dict[str, Any]]:
+    """Restore a stored snapshot into a directory, verify it, and return the proof and its manifest.
 
-    Raises Unproven, BackupError, OSError.
+    Raises UnverifiedSnapshot, BackupError, OSError.
     """
-    statistics = os.statvfs(folder)
+    statistics = os.statvfs(directory)
     free, wanted = statistics.f_bavail * statistics.f_frsize, stored.number("size") * copies + SPARE_BYTES
     if free < wanted:
-        raise BackupError(f"{folder}: snapshot {stored.short_id} needs {wanted} bytes, but only {free} are free")
+        raise BackupError(f"{directory}: snapshot {stored.short_id} needs {wanted} bytes, but only {free} are free")
     try:
-        store.restore(stored, folder)
+        store.restore(stored, directory)
     except BackupError as error:
-        raise Unproven(f"snapshot {stored.short_id} cannot be read back: {error}") from error
-    path = str(Path(folder, plan.SNAPSHOT_NAME))
+        raise UnverifiedSnapshot(f"snapshot {stored.short_id} cannot be read back: {error}") from error
+    path = str(Path(directory, plan.SNAPSHOT_NAME))
     try:
         proof, manifest = prove_with_manifest(path)
     except (EtcdError, OSError) as error:
-        raise Unproven(f"snapshot {stored.short_id} differs from what was stored: {error}") from error
+        raise UnverifiedSnapshot(f"snapshot {stored.short_id} differs from what was stored: {error}") from error
     if not manifest or proof.digest != stored.tag("sha256"):
-        raise Unproven(
+        raise UnverifiedSnapshot(
             f"snapshot {stored.short_id} differs from what was stored: its SHA-256 is {proof.digest}, but its tag "
             f"in the repository says {stored.tag('sha256')}" + ("" if manifest else "; it has no manifest")
         )
@@ -348,28 +350,28 @@ def bring(store: Store, stored: Stored, folder: str, copies: int = 1) -> tuple[S
 
 @contextlib.contextmanager
 def scratch(configuration: Configuration, name: str, beside: str = "") -> Iterator[str]:
-    """Yield an empty folder that only root may read. Removes it afterwards, and first whatever a killed run left there.
+    """Yield an empty directory that only root may read. Removes it afterwards, and first what a killed run left.
 
-    beside: a file on whose file system the folder must be. Only one run at a time on this host can use a name.
+    beside: a file on whose file system the directory must be. Only one run at a time on this host can use a name.
     """
     own = Path(configuration.folder)
-    folder = Path(beside).parent / f".{name}.plainkube-new" if beside else own / name
+    directory = Path(beside).parent / f".{name}.plainkube-new" if beside else own / name
     own.mkdir(mode=0o700, parents=True, exist_ok=True)
     with (own / f".{name}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(mode=0o700, parents=True)
+        shutil.rmtree(directory, ignore_errors=True)
+        directory.mkdir(mode=0o700, parents=True)
         try:
-            yield str(folder)
+            yield str(directory)
         finally:
-            shutil.rmtree(folder, ignore_errors=True)
+            shutil.rmtree(directory, ignore_errors=True)
 
 
 def initialize(configuration: Configuration, replaced: bool) -> Outcome:
     """Create the repository if there is none. Raises BackupError."""
     restic = Restic(configuration)
     address = plan.shown_repository(restic.repository)
-    with turn(configuration, connection_of(configuration)):
+    with cluster_lock(configuration, connection_of(configuration)):
         if find_repository(configuration, restic, replaced).id:
             return Outcome(f"the repository {address} exists", changed=False)
         restic.run("init")

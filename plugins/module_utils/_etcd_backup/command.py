@@ -27,7 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.bac
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup_io import (
     Outcome,
-    Unproven,
+    UnverifiedSnapshot,
     back_up,
     check,
     fetch,
@@ -68,7 +68,7 @@ def failed(before: Record, started: float, error: BaseException) -> Record:
         before,
         last_run=end,
         ok=False,
-        proven=before.proven and not isinstance(error, Unproven),
+        proven=before.proven and not isinstance(error, UnverifiedSnapshot),
         repository_ok=not isinstance(error, RepositoryMissing),
         seconds=end - started,
         reason=str(error),

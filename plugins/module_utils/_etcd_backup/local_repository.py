@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""etcd backups in a folder on their own host, for clusters without a restic repository."""
+"""etcd backups in a directory on their own host, for clusters without a restic repository."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ from collections.abc import Sequence
 from datetime import datetime, timezone
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder, write_atomically
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
+    sync_directory,
+    write_atomically,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import SNAPSHOT_NAME, Configuration
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import prove_with_manifest
@@ -24,13 +27,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sto
     stored_from,
 )
 
-# Holds what restic's list would say about a snapshot. A folder without this file is not a snapshot.
+# Holds what restic's list would say about a snapshot. A directory without this file is not a snapshot.
 NOTE = "stored.json"
 UNFINISHED = ".new-"
 
 
-class Folder:
-    """Snapshots in a folder on this host, one subfolder each. Has the same methods as Restic."""
+class LocalRepository:
+    """Snapshots in a directory on this host, one subdirectory each. Has the same methods as Restic."""
 
     def __init__(self, configuration: Configuration) -> None:
         self.path = Path(configuration.folder, "snapshots")
@@ -46,10 +49,10 @@ class Folder:
 
     def snapshots(self, *tags: str) -> list[Stored]:
         """Return the snapshots that have all these tags, oldest first."""
-        return [stored for _folder, stored in self._found() if set(tags) <= set(stored.tags)]
+        return [stored for _directory, stored in self._found() if set(tags) <= set(stored.tags)]
 
-    def store(self, tags: Sequence[str], folder: str, paths: Sequence[str]) -> Stored:
-        """Store files of a folder on the same file system, and return the new snapshot. Raises OSError."""
+    def store(self, tags: Sequence[str], directory: str, paths: Sequence[str]) -> Stored:
+        """Store files of a directory on the same file system, and return the new snapshot. Raises OSError."""
         stored = Stored(secrets.token_hex(32), datetime.now(timezone.utc), tuple(tags))
         self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         for left in self.path.glob(UNFINISHED + "*"):
@@ -57,18 +60,18 @@ class Folder:
         new = self.path / f"{UNFINISHED}{stored.short_id}"
         new.mkdir(mode=0o700)
         for path in paths:
-            os.link(Path(folder, path), new / path)
+            os.link(Path(directory, path), new / path)
         note = {"id": stored.id, "time": stored.time.isoformat(), "tags": stored.tags}
         write_atomically(str(new / NOTE), (json.dumps(note, indent=2) + "\n").encode(), 0o600)
         new.rename(self.path / f"{moment_text(stored.time)}-{stored.short_id}")
-        sync_folder(str(self.path))
+        sync_directory(str(self.path))
         return stored
 
     def restore(self, stored: Stored, target: str) -> None:
-        """Copy a snapshot's files into a folder. Raises BackupError, OSError."""
-        for folder, item in self._found():
+        """Copy a snapshot's files into a directory. Raises BackupError, OSError."""
+        for directory, item in self._found():
             if item.id == stored.id:
-                for path in folder.iterdir():
+                for path in directory.iterdir():
                     if path.name != NOTE:
                         shutil.copyfile(path, Path(target, path.name))
                 return
@@ -77,18 +80,18 @@ class Folder:
     def forget(self, stored: Sequence[Stored]) -> None:
         """Remove snapshots."""
         gone = {item.id for item in stored}
-        for folder, item in self._found():
+        for directory, item in self._found():
             if item.id in gone:
                 # With this name it no longer counts as a snapshot, and the next run completes an interrupted removal.
-                going = folder.with_name(f"{UNFINISHED}{folder.name}")
-                folder.rename(going)
+                going = directory.with_name(f"{UNFINISHED}{directory.name}")
+                directory.rename(going)
                 shutil.rmtree(going, ignore_errors=True)
 
     def check(self) -> str:
         """Verify every snapshot on the disk again. Raises BackupError that names all damaged ones."""
         found, faults = [pair for pair in self._found() if not pair[1].unreadable], []
-        for folder, stored in found:
-            path = folder / SNAPSHOT_NAME
+        for directory, stored in found:
+            path = directory / SNAPSHOT_NAME
             try:
                 with path.open("rb") as stream:
                     os.posix_fadvise(stream.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)

@@ -39,7 +39,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.bac
     RepositoryBusy,
     RepositoryMissing,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import Folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import (
     BackupError,
     Cluster,
@@ -102,14 +102,14 @@ class Restic:
         self.environment["RESTIC_CACHE_DIR"] = configuration.cache
         self.environment["RESTIC_PROGRESS_FPS"] = "0.0001"
 
-    def run(self, *arguments: str, folder: str = "/") -> str:
-        """Return restic's output. folder: the working directory.
+    def run(self, *arguments: str, directory: str = "/") -> str:
+        """Return restic's output. directory: the working directory.
 
         Waits while the repository is locked, and removes stale locks. Raises RepositoryMissing, RepositoryBusy,
         BackupError.
         """
         for last in attempts(BUSY_SECONDS, BUSY_PAUSE_SECONDS):
-            finished = self._run(*arguments, folder=folder)
+            finished = self._run(*arguments, directory=directory)
             if finished.rc == 0:
                 return finished.stdout
             words = f"{finished.stderr}\n{finished.stdout}"
@@ -120,11 +120,13 @@ class Restic:
             fault = plan.restic_fault(plan.without_secrets(words, self.secrets), self.repository, finished.rc)
             if not isinstance(fault, RepositoryBusy) or last:
                 break
-            self._run("unlock", folder=folder)
+            self._run("unlock", directory=directory)
         raise fault
 
-    def _run(self, *arguments: str, folder: str) -> Finished:
-        return run_command(["env", f"--chdir={folder}", *self._command(), *arguments], RESTIC_SECONDS, self.environment)
+    def _run(self, *arguments: str, directory: str) -> Finished:
+        return run_command(
+            ["env", f"--chdir={directory}", *self._command(), *arguments], RESTIC_SECONDS, self.environment
+        )
 
     def _command(self) -> list[str]:
         words = [self.configuration.restic, *(["--no-lock", "--no-cache"] if self.read_only else [])]
@@ -132,9 +134,9 @@ class Restic:
             words.append(f"--limit-upload={self.configuration.limit_upload}")
         return [*words, *self.sftp]
 
-    def json(self, *arguments: str, folder: str = "/") -> Any:
+    def json(self, *arguments: str, directory: str = "/") -> Any:
         """Return restic's JSON output. Raises the same errors as run."""
-        text = self.run(*arguments, folder=folder)
+        text = self.run(*arguments, directory=directory)
         try:
             return json.loads(text or "null")
         except ValueError:
@@ -149,13 +151,13 @@ class Restic:
         """Return this cluster's snapshots that have all these tags, oldest first. Raises the same errors as run."""
         return stored_from(self.json(*plan.list_arguments(self.configuration.cluster, *tags)))
 
-    def store(self, tags: Sequence[str], folder: str, paths: Sequence[str]) -> Stored:
-        """Store paths below folder and return the new snapshot. Raises the same errors as run."""
-        text = self.run(*plan.backup_arguments(self.configuration.cluster, tags, paths), folder=folder)
+    def store(self, tags: Sequence[str], directory: str, paths: Sequence[str]) -> Stored:
+        """Store paths below directory and return the new snapshot. Raises the same errors as run."""
+        text = self.run(*plan.backup_arguments(self.configuration.cluster, tags, paths), directory=directory)
         return Stored(plan.stored_id(text), datetime.now(timezone.utc), tuple(tags))
 
     def restore(self, stored: Stored, target: str) -> None:
-        """Restore a snapshot's files into a folder. Raises the same errors as run."""
+        """Restore a snapshot's files into a directory. Raises the same errors as run."""
         self.run("restore", stored.id, f"--target={target}", "--verify")
 
     def uid_of(self, stored: Stored) -> str:
@@ -163,10 +165,10 @@ class Restic:
 
         The copy has no name, so nothing remains of it, even if this is killed.
         """
-        folder = self.configuration.folder if Path(self.configuration.folder).is_dir() else tempfile.gettempdir()
-        if shutil.disk_usage(folder).free < stored.number("size") + SPARE_BYTES:
-            raise BackupError(f"{folder} has no room for a copy")
-        with tempfile.TemporaryFile(dir=folder) as copy:
+        directory = self.configuration.folder if Path(self.configuration.folder).is_dir() else tempfile.gettempdir()
+        if shutil.disk_usage(directory).free < stored.number("size") + SPARE_BYTES:
+            raise BackupError(f"{directory} has no room for a copy")
+        with tempfile.TemporaryFile(dir=directory) as copy:
             path = f"/proc/{os.getpid()}/fd/{copy.fileno()}"
             redirected = ["sh", "-c", 'exec "$@" >"$0"', path]
             dump = [*self._command(), "dump", stored.id, f"/{plan.SNAPSHOT_NAME}"]
@@ -209,10 +211,10 @@ def read_record(configuration: Configuration, run: str) -> Record:
     return Record()
 
 
-def open_repository(configuration: Configuration, read_only: bool = False) -> Restic | Folder:
+def open_repository(configuration: Configuration, read_only: bool = False) -> Restic | LocalRepository:
     """Return where this host stores its backups. Raises RepositoryMissing, BackupError."""
     if not configuration.environment_file:
-        return Folder(configuration)
+        return LocalRepository(configuration)
     restic = Restic(configuration, read_only)
     find_repository(configuration, restic, required=True)
     return restic
@@ -223,13 +225,13 @@ def find_repository(
 ) -> Place:
     """Return the repository at the configured address, and remember it. Without one, the result has no ID.
 
-    If a disk is not mounted, its mount point shows an empty folder or an older repository. So the repository that this
-    host has used before must exist, unless it was replaced. Raises RepositoryMissing, BackupError.
+    If a disk is not mounted, its mount point shows an empty directory or an older repository. So the repository that
+    this host has used before must exist, unless it was replaced. Raises RepositoryMissing, BackupError.
     """
     note = note_of(configuration, "repository")
     address = plan.shown_repository(restic.repository)
     # Version 0.3 recorded backups, but not their repository. It took no local snapshots.
-    backed_up = read_record(configuration, "backup").last_success and not Folder(configuration).path.exists()
+    backed_up = read_record(configuration, "backup").last_success and not LocalRepository(configuration).path.exists()
     used = Place(address) if backed_up else Place()
     with contextlib.suppress(OSError, ValueError):
         used = plan.place_from(json.loads(note.read_text(encoding="utf-8")))
@@ -320,7 +322,7 @@ def _ask_any(connection: Connection, path: str, body: dict[str, str]) -> dict[st
 
 
 @contextlib.contextmanager
-def turn(configuration: Configuration, connection: Connection) -> Iterator[str]:
+def cluster_lock(configuration: Configuration, connection: Connection) -> Iterator[str]:
     """Hold this cluster's backup lease while the block runs. Yields why it cannot be had, empty if it is held.
 
     The lease ID follows from the cluster's name, so a second one cannot be granted. Nothing is written to the key

@@ -43,15 +43,15 @@ class UnknownManifest(SnapshotError):
     """A manifest in a format that this release does not know."""
 
 
-class UnsoundSnapshot(SnapshotError):
+class InvalidSnapshot(SnapshotError):
     """A complete snapshot that differs from what its member serves, or that does not restore to the same data."""
 
 
 @dataclass(frozen=True)
 class SnapshotOptions:
-    """What a caller wants. dest: a folder. min_age: seconds. min_free: bytes that stay free. deadline: seconds.
+    """What a caller wants. dest: a directory. min_age: seconds. min_free: bytes that stay free. deadline: seconds.
 
-    keep: how many snapshots stay in the folder, 0 for all.
+    keep: how many snapshots stay in the directory, 0 for all.
     """
 
     dest: str
@@ -82,7 +82,7 @@ class Source:
 
 @dataclass(frozen=True)
 class Existing:
-    """A snapshot in the folder: its file and its manifest."""
+    """A snapshot in the directory: its file and its manifest."""
 
     path: str
     size: int
@@ -205,7 +205,7 @@ def taken_at(manifest: Mapping[str, Any]) -> datetime | None:
     return moment.replace(tzinfo=timezone.utc)
 
 
-def good_enough(
+def reusable_snapshot(
     options: SnapshotOptions, source: Source, existing: Iterable[Existing], now: datetime
 ) -> Existing | None:
     """Return the newest snapshot that makes a new one unnecessary: verified, recent, and of the current revision.
@@ -243,10 +243,12 @@ def file_name(template: str, source: Source, revision: int | str, moment: dateti
     return name.replace("/", "_")
 
 
-def superfluous(options: SnapshotOptions, newest: str, existing: Iterable[Existing], names: Iterable[str]) -> list[str]:
+def files_to_prune(
+    options: SnapshotOptions, newest: str, existing: Iterable[Existing], names: Iterable[str]
+) -> list[str]:
     """Return the files to remove, manifests first: old snapshots, and what interrupted runs left.
 
-    newest: the name of the snapshot that was just verified. names: all files in the folder. Those that do not have a
+    newest: the name of the snapshot that was just verified. names: all files in the directory. Those that do not have a
     name from this template belong to somebody else.
     """
     if not options.keep:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Takes and verifies snapshots of etcd, for the modules and the backup program.
 
-etcdctl writes the file to a folder that nobody else may enter. Only a verified file is moved to its final name,
+etcdctl writes the file to a directory that nobody else may enter. Only a verified file is moved to its final name,
 followed by its manifest: a snapshot without a manifest is unfinished.
 """
 
@@ -41,11 +41,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import snapshots as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
     Existing,
+    InvalidSnapshot,
     SnapshotError,
     SnapshotOptions,
     Source,
     UnknownManifest,
-    UnsoundSnapshot,
 )
 
 LOCK_NAME = ".plainkube-etcd.lock"
@@ -92,9 +92,9 @@ def decide(connection: Connection, options: SnapshotOptions) -> Decision:
         raise SnapshotError("; ".join(faults))
     view = survey(connection, hashes=False)
     source = plan.source_of(best_snapshot_member(view, without_quorum=options.without_quorum))
-    faults = plan.source_faults(options, source, view.cluster_ids) + folder_faults(options.dest)
+    faults = plan.source_faults(options, source, view.cluster_ids) + directory_faults(options.dest)
     now = datetime.now(timezone.utc)
-    existing = plan.good_enough(options, source, read_folder(options.dest), now)
+    existing = plan.reusable_snapshot(options, source, read_directory(options.dest), now)
     free = free_bytes(options.dest)
     fault = "" if existing else plan.space_fault(options, source.db_size, free)
     faults += [fault] if fault else []
@@ -108,14 +108,14 @@ def decide(connection: Connection, options: SnapshotOptions) -> Decision:
     return Decision(source, path, plan.needed_bytes(options, source.db_size), free, existing)
 
 
-def folder_faults(dest: str) -> list[str]:
-    """Return why snapshots must not be written to a folder. It need not exist yet."""
-    folder = Path(dest)
-    if not folder.exists():
+def directory_faults(dest: str) -> list[str]:
+    """Return why snapshots must not be written to a directory. It need not exist yet."""
+    directory = Path(dest)
+    if not directory.exists():
         return []
-    if not folder.is_dir():
+    if not directory.is_dir():
         return [f"dest: {dest} is not a folder: set dest to a folder, and name to the file name"]
-    mode = folder.stat().st_mode
+    mode = directory.stat().st_mode
     if mode & stat.S_IWOTH and not mode & stat.S_ISVTX:
         return [f"dest: {dest} is writable by everybody (mode {stat.S_IMODE(mode):04o}): set its mode to 0700"]
     if not os.access(dest, os.W_OK | os.X_OK) or os.statvfs(dest).f_flag & os.ST_RDONLY:
@@ -124,11 +124,11 @@ def folder_faults(dest: str) -> list[str]:
 
 
 def free_bytes(dest: str) -> int:
-    """Return the free space where a folder is or will be."""
-    folder = Path(dest)
-    while not folder.exists():
-        folder = folder.parent
-    found = os.statvfs(folder)
+    """Return the free space where a directory is or will be."""
+    directory = Path(dest)
+    while not directory.exists():
+        directory = directory.parent
+    found = os.statvfs(directory)
     return found.f_bavail * found.f_frsize
 
 
@@ -149,8 +149,8 @@ def read_manifest(path: str) -> dict[str, Any] | None:
     return dict(found)
 
 
-def read_folder(dest: str) -> list[Existing]:
-    """Return the snapshots with a manifest in a folder. Raises UnknownManifest, since retention would remove it."""
+def read_directory(dest: str) -> list[Existing]:
+    """Return the snapshots with a manifest in a directory. Raises UnknownManifest, since retention would remove it."""
     found = []
     if Path(dest).is_dir():
         for manifest in sorted(Path(dest).glob("*" + plan.MANIFEST_SUFFIX)):
@@ -188,7 +188,7 @@ def take_snapshot(connection: Connection, options: SnapshotOptions) -> Taken:
 
     Raises SnapshotError, DamagedDatabase, EtcdError. Then nothing new is left behind, and existing files are unchanged.
     """
-    faults = plan.option_faults(options) + folder_faults(options.dest)
+    faults = plan.option_faults(options) + directory_faults(options.dest)
     if faults:
         raise SnapshotError("; ".join(faults))
     try:
@@ -201,7 +201,7 @@ def take_snapshot(connection: Connection, options: SnapshotOptions) -> Taken:
                 _require_space(options, decision)
                 taken = _take(connection, options, decision.source)
             names = [path.name for path in Path(options.dest).iterdir()]
-            for name in plan.superfluous(options, Path(taken.path).name, read_folder(options.dest), names):
+            for name in plan.files_to_prune(options, Path(taken.path).name, read_directory(options.dest), names):
                 Path(options.dest, name).unlink()
             return taken
     except OSError as error:
@@ -210,7 +210,7 @@ def take_snapshot(connection: Connection, options: SnapshotOptions) -> Taken:
 
 @contextlib.contextmanager
 def _alone(options: SnapshotOptions) -> Iterator[None]:
-    """Wait until no other run writes to the folder, and remove what killed runs left. Raises SnapshotError."""
+    """Wait until no other run writes to the directory, and remove what killed runs left. Raises SnapshotError."""
     descriptor = os.open(Path(options.dest, LOCK_NAME), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, 0o600)
     try:
         if not locked_within(descriptor, options.deadline):
@@ -250,7 +250,7 @@ def _take(connection: Connection, options: SnapshotOptions, source: Source) -> T
             file, proof, stamp = _save(connection.only(source.endpoint), options, title, work)
             faults = plan.proof_faults(source, proof)
             if faults:
-                raise UnsoundSnapshot(f"{title}: {'; '.join(faults)}")
+                raise InvalidSnapshot(f"{title}: {'; '.join(faults)}")
             found = None
             if options.verify == plan.RESTORE:
                 wanted = _hash_of(connection, source, proof.revision)
@@ -267,7 +267,7 @@ def _take(connection: Connection, options: SnapshotOptions, source: Source) -> T
         manifest = plan.manifest_of(source, proof, name, moment, time.monotonic() - began, socket.gethostname(), found)
         path = str(Path(options.dest, name))
         if stamp_of(file) != stamp:
-            raise UnsoundSnapshot(f"{title} changed during verification: find out what writes to {options.dest}")
+            raise InvalidSnapshot(f"{title} changed during verification: find out what writes to {options.dest}")
         Path(file).rename(path)
         # After this, both names survive a power failure.
         write_atomically(path + plan.MANIFEST_SUFFIX, (json.dumps(manifest, indent=2) + "\n").encode(), 0o600)
@@ -334,7 +334,7 @@ def rehearse(
     work: str,
     serve: bool = False,
 ) -> Hash:
-    """Restore a verified snapshot into a scratch folder, read the copy, and return its HashKV. work: a private folder.
+    """Restore a verified snapshot below the private directory work, read the copy, and return its HashKV.
 
     wanted: HashKV of the member that the snapshot is from, at the same compact revision, if known. serve: read the copy
     through a server in any case. Raises SnapshotError if the copy is wrong, EtcdError if it could not be made.
@@ -343,10 +343,10 @@ def rehearse(
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as etcd_restore_io
     from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.scratch_server import ScratchServer
 
-    folder = f"{work}/rehearsal"
-    shutil.rmtree(folder, ignore_errors=True)
-    Path(folder).mkdir(0o700)
-    server = ScratchServer(folder, connection, etcd)
+    directory = f"{work}/rehearsal"
+    shutil.rmtree(directory, ignore_errors=True)
+    Path(directory).mkdir(0o700)
+    server = ScratchServer(directory, connection, etcd)
     try:
         tool = server.restore(path, "install etcdutl, or set its path")
         database = f"{server.data_dir}/{etcd_restore_io.DATABASE}"
@@ -371,8 +371,8 @@ def rehearse(
                     api.close()
                 key_count = etcd_restore_io.count_keys(server.connection, proof.revision)
     finally:
-        shutil.rmtree(folder, ignore_errors=True)
+        shutil.rmtree(directory, ignore_errors=True)
     faults = plan.restore_faults(proof, revision, key_count, found, wanted or found)
     if faults:
-        raise UnsoundSnapshot(f"the snapshot file is valid, but its restored copy is not: {'; '.join(faults)}")
+        raise InvalidSnapshot(f"the snapshot file is valid, but its restored copy is not: {'; '.join(faults)}")
     return found

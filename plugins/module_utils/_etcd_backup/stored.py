@@ -429,7 +429,7 @@ def last_of_each_cluster(line: Lineage) -> set[str]:
     return set({item.tag("cluster-id"): item.id for item in line.snapshots}.values())
 
 
-def beyond(stored: Iterable[Stored], size: int) -> list[Stored]:
+def over_size_limit(stored: Iterable[Stored], size: int) -> list[Stored]:
     """Return the oldest snapshots that exceed a total size, but never the newest of a cluster ID."""
     lines = lineages(stored)
     items = sorted((item for line in lines for item in line.snapshots), key=lambda item: item.time)

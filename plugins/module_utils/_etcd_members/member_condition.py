@@ -24,20 +24,20 @@ MARGIN_SECONDS = 3600
 INVALID_ISSUER = ("error 9 at 1 depth", "error 10 at 1 depth")
 
 
-def has_expired_certificate(folder: str = CERTIFICATES) -> bool:
+def has_expired_certificate(directory: str = CERTIFICATES) -> bool:
     """Return whether one of the member's certificates has expired, is about to, is not valid yet or cannot be read."""
     try:
-        dates = [lifetime(str(path)) for path in Path(folder).glob("*.crt") if path.name != "ca.crt"]
+        dates = [lifetime(str(path)) for path in Path(directory).glob("*.crt") if path.name != "ca.crt"]
     except (OSError, ValueError):
         return True
     now = time.time()
     return any(not_valid_yet(one["notBefore"], now) or one["notAfter"] < now + MARGIN_SECONDS for one in dates)
 
 
-def has_expired_authority(folder: str = CERTIFICATES) -> bool:
+def has_expired_authority(directory: str = CERTIFICATES) -> bool:
     """Return whether the member's own CA has expired or is not valid yet. A rotation may have added another."""
     with contextlib.suppress(commands.CannotRun):
-        checked = commands.run(["openssl", "verify", "-CAfile", f"{folder}/ca.crt", f"{folder}/peer.crt"], 60)
+        checked = commands.run(["openssl", "verify", "-CAfile", f"{directory}/ca.crt", f"{directory}/peer.crt"], 60)
         return any(error in checked.text for error in INVALID_ISSUER)
     return False
 

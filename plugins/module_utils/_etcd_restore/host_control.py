@@ -29,12 +29,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import run
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
 
 # "activating" includes a unit that waits for its next start after a crash: it may write, or open the data, at any time.
-AT_WORK = ("active", "activating", "deactivating", "reloading", "refreshing")
+ACTIVE = ("active", "activating", "deactivating", "reloading", "refreshing")
 
 # Without a quorum, an API server that is told to stop waits for etcd until systemd kills it. It has no data to lose.
 WRITERS_STOP_SECONDS = 15
 
-# For calls that only use the folders that all restores share.
+# For calls that only use the directories that all restores share.
 NO_TOKEN = "none"
 
 
@@ -48,23 +48,23 @@ def read_claim(places: Layout) -> str:
     return ""
 
 
-def obey(places: Layout, run: str) -> None:
+def take_control(places: Layout, run: str) -> None:
     """Record that a run controls this host. Raises RestoreError if a later run does: later claims sort higher."""
     found = read_claim(places)
     if found > run:
         raise RestoreError(f"another run has taken over ({found.partition(' ')[2]}): this one has to stop")
     if found < run:
         write_atomically(places.claim, f"{run}\n".encode(), 0o600)
-    # Each step takes the cluster's claim anew, so other playbooks never stop a restore halfway: it stops them.
-    run_lock.enter({"id": run, "who": f"A restore ({run.partition(' ')[2]})", "begins": True, "number": 0})
+    # Each step takes the run lock again, so other playbooks never stop a restore halfway: it stops them.
+    run_lock.acquire({"id": run, "who": f"A restore ({run.partition(' ')[2]})", "begins": True, "number": 0})
 
 
 # --- Services ---------------------------------------------------------------------------------------------------------
 
 
-def at_work(names: Sequence[str]) -> list[str]:
+def active_units(names: Sequence[str]) -> list[str]:
     """Return which of these units are running or about to start. Raises UnitError."""
-    return [name for name, unit in units_io.show(list(names)).items() if unit.active in AT_WORK]
+    return [name for name, unit in units_io.show(list(names)).items() if unit.active in ACTIVE]
 
 
 def stop(names: Sequence[str], writers: Sequence[str], deadline: float) -> None:
@@ -77,7 +77,7 @@ def stop(names: Sequence[str], writers: Sequence[str], deadline: float) -> None:
         # After a timeout, systemd still has the job, so it does not restart what is killed.
         with contextlib.suppress(UnitError):
             units_io.systemctl("stop", stateless, WRITERS_STOP_SECONDS)
-        if stuck := at_work(stateless):
+        if stuck := active_units(stateless):
             units_io.kill(stuck)
     units_io.systemctl("stop", known, deadline)
 
@@ -92,7 +92,7 @@ def start(names: Sequence[str]) -> None:
 @contextlib.contextmanager
 def stopped(names: Sequence[str], deadline: float) -> Iterator[None]:
     """Keep units stopped while the block runs. Raises UnitError."""
-    running = at_work(names)
+    running = active_units(names)
     if running:
         units_io.systemctl("stop", running, deadline)
     try:
@@ -103,7 +103,7 @@ def stopped(names: Sequence[str], deadline: float) -> Iterator[None]:
 
 
 def salvage(params: Mapping[str, Any], places: Layout, member: str) -> tuple[SnapshotProof, str]:
-    """Make a snapshot of a member's folder. Also returns why its log was not readable. params: of etcd_restore."""
+    """Make a snapshot of a member's directory. Also returns why its log was not readable. params: of etcd_restore."""
     connection = connection_from(params)
     arguments = member, params["snapshot"], connection, params["etcd"], params["deadline"]
     if params["token"]:
@@ -126,7 +126,7 @@ LOOK_ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-def standing(params: Mapping[str, Any]) -> dict[str, Any]:
+def restore_state(params: Mapping[str, Any]) -> dict[str, Any]:
     """Return the state of a restore on this host. params: LOOK_ARGUMENTS. Raises PlainkubeError."""
     places = io.find_layout(params["data_dir"], NO_TOKEN)
     journal = io.read_journal(places) if params["member"] else None
@@ -135,12 +135,12 @@ def standing(params: Mapping[str, Any]) -> dict[str, Any]:
     there = io.inspect(places)
     has_data = params["member"] and io.has_data(places.live_member)
     running = params["member"] and (
-        io.in_use(io.database_path(places)) or bool(params["unit"] and at_work([params["unit"]]))
+        io.in_use(io.database_path(places)) or bool(params["unit"] and active_units([params["unit"]]))
     )
     restored = journal is not None and journal.phase == SWAPPED and has_data and not running
     return {
         "run": read_claim(places),
-        "writing": at_work(params["writers"]) if params["writers"] else [],
+        "writing": active_units(params["writers"]) if params["writers"] else [],
         "next": what_next(journal),
         "phase": journal.phase if journal else "",
         "token": journal.token if journal else "",
@@ -177,7 +177,7 @@ def revision_of(data_dir: str) -> int:
     return 0
 
 
-def described(proof: SnapshotProof) -> dict[str, Any]:
+def snapshot_facts(proof: SnapshotProof) -> dict[str, Any]:
     """Return the facts about a file for the result of a task."""
     version = restore.data_version(proof)
     return {

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is in an etcd member's data folder, and whether a restore is unfinished."""
+"""What is in an etcd member's data directory, and whether a restore is unfinished."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.re
     what_next,
 )
 
-UNIT_FOLDER = Path("/etc/systemd/system")
+UNIT_DIRECTORY = Path("/etc/systemd/system")
 ETCD_UNIT = "/etc/systemd/system/etcd.service"
 MEMBERS_FILE = "/etc/etcd/members.env"
 FSTAB, MOUNTS = "/etc/fstab", "/proc/self/mountinfo"
@@ -45,8 +45,8 @@ def open_restore(path: str) -> str:
 def stopped_by_restore(path: str) -> bool:
     """Return whether an etcd restore stopped the API server on this host and has not started it again."""
     real = Path(path).resolve()
-    unit = UNIT_FOLDER / "kube-apiserver.service"
-    enabled = UNIT_FOLDER / "multi-user.target.wants" / unit.name
+    unit = UNIT_DIRECTORY / "kube-apiserver.service"
+    enabled = UNIT_DIRECTORY / "multi-user.target.wants" / unit.name
     return Path(layout(str(real), real.is_mount(), "").claim).exists() and unit.exists() and not enabled.is_symlink()
 
 
@@ -57,12 +57,12 @@ def recorded_peer_url(environment: str) -> str:
 
 
 def etcd_data(path: str) -> dict[str, Any]:
-    """Return the state of the member's data folder. path: empty if the host is not an etcd host."""
+    """Return the state of the member's data directory. path: empty if the host is not an etcd host."""
     snap = Path(path, "member", "snap")
     old_root = any(Path(path, name).exists() for name in ("snapshot", "conf", "log"))
     database = (snap / "db").exists()
     unit = our_text(ETCD_UNIT)
-    # The folder that the member uses now. It is another one after a change of etcd_data_dir.
+    # The directory that the member uses now. It is another one after a change of etcd_data_dir.
     present = data_directory(unit) if unit else path
     return {
         "path": path,
@@ -85,7 +85,7 @@ def etcd_data(path: str) -> dict[str, Any]:
 def replace_refusal(path: str, others: Sequence[str] = ()) -> str:
     """Return why a member's data must not be replaced on this host, empty if it may be.
 
-    path: the configured data folder. others: the members that the inventory expects on other hosts.
+    path: the configured data directory. others: the members that the inventory expects on other hosts.
     """
     unit = our_text(ETCD_UNIT)
     found = member_name(unit)

@@ -1,10 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plans the restore of one etcd member: what prevents it, which folders it uses, and the next step.
+"""Plans the restore of one etcd member: what prevents it, which directories it uses, and the next step.
 
-The data is restored into a folder next to the live one and swapped in with two renames. A journal on disk records the
-progress before each visible step. If a run was killed in between, the journal together with the existing folders tells
-what is left to do. Nothing here touches a disk.
+The data is restored into a directory next to the live one and swapped in with two renames. A journal on disk records
+the progress before each visible step. If a run was killed in between, the journal together with the existing
+directories tells what is left to do. Nothing here touches a disk.
 """
 
 from __future__ import annotations
@@ -31,9 +31,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.re
     STAGED,
     SWAPPED,
     SWAPPING,
+    Existing,
     Journal,
     RestoreError,
-    There,
 )
 
 # A new member allocates its log file in advance, and the next one when it runs.
@@ -93,7 +93,7 @@ class Tool:
 
 
 @dataclass(frozen=True)
-class Host:
+class HostResources:
     """What the host offers. tool: None if no installed program can restore; tools_seen lists the programs found."""
 
     data_dir: str
@@ -149,7 +149,7 @@ def proof_faults(
     path: str,
     proof: SnapshotProof,
     manifest: Mapping[str, Any],
-    host: Host,
+    host: HostResources,
 ) -> list[str]:
     """Return everything that prevents restoring this file on this host. manifest: recorded with the snapshot, or {}."""
     return [
@@ -189,7 +189,7 @@ def plain_id(text: str) -> str:
     return re.sub(r"^(0x)?0*", "", text.strip().lower())
 
 
-def _version_faults(request: Request, path: str, proof: SnapshotProof, host: Host) -> Iterator[str]:
+def _version_faults(request: Request, path: str, proof: SnapshotProof, host: HostResources) -> Iterator[str]:
     data = data_version(proof)
     if host.server_version is None:
         yield (
@@ -242,7 +242,7 @@ def needed_bytes(size: int) -> int:
     return COPIES * (size + LOG_BYTES)
 
 
-def _size_faults(expected: Expectation, path: str, proof: SnapshotProof, host: Host) -> Iterator[str]:
+def _size_faults(expected: Expectation, path: str, proof: SnapshotProof, host: HostResources) -> Iterator[str]:
     needed = needed_bytes(proof.size)
     if host.free_bytes < needed and not host.copied:
         yield (
@@ -276,7 +276,12 @@ def with_whole_bump(request: Request, expected: Expectation, proof: SnapshotProo
 
 
 def warnings(
-    request: Request, expected: Expectation, path: str, proof: SnapshotProof, manifest: Mapping[str, Any], host: Host
+    request: Request,
+    expected: Expectation,
+    path: str,
+    proof: SnapshotProof,
+    manifest: Mapping[str, Any],
+    host: HostResources,
 ) -> list[str]:
     """Return what the operator should know although it does not prevent the restore."""
     found = []
@@ -311,14 +316,14 @@ def choose_tool(etcdutl: Tool | None, etcdctl: Tool | None) -> Tool | None:
     return etcdutl or (etcdctl if etcdctl and etcdctl.version < (3, 6) else None)
 
 
-def restore_command(request: Request, tool: Tool, snapshot: str, folder: str) -> list[str]:
-    """Return the command that restores a snapshot into a folder, which must not exist yet."""
+def restore_command(request: Request, tool: Tool, snapshot: str, directory: str) -> list[str]:
+    """Return the command that restores a snapshot into a directory, which must not exist yet."""
     command = [
         tool.program,
         "snapshot",
         "restore",
         snapshot,
-        f"--data-dir={folder}",
+        f"--data-dir={directory}",
         f"--name={request.name}",
         f"--initial-cluster={request.initial_cluster}",
         f"--initial-cluster-token={request.token}",
@@ -356,7 +361,7 @@ def cluster_faults(view: View) -> list[str]:
     return problems(view) if data_agree(view) is False else []
 
 
-def not_yet(view: View, members: int, journal: Journal) -> str:
+def health_problem(view: View, members: int, journal: Journal) -> str:
     """Return what a restored cluster still lacks to be healthy, empty if nothing."""
     if len(view.answered) < members:
         silent = ", ".join(seen.endpoint or seen.title for seen in view.members if not seen.status)
@@ -401,7 +406,7 @@ def is_copied(journal: Journal | None, fingerprint: str) -> bool:
     return journal is not None and journal.fingerprint == fingerprint and journal.phase in (STAGED, SWAPPING, SWAPPED)
 
 
-def must_stage(journal: Journal | None, token: str, fingerprint: str, there: There) -> bool:
+def must_stage(journal: Journal | None, token: str, fingerprint: str, there: Existing) -> bool:
     """Return whether the copy still has to be made. Raises RestoreError if another restore is in the way."""
     if journal is None:
         return True
@@ -418,7 +423,7 @@ def must_stage(journal: Journal | None, token: str, fingerprint: str, there: The
     return journal.phase == STAGED and not there.staged
 
 
-# The remaining renames, by: had_data, and whether the folders live, restored, old and undone exist.
+# The remaining renames, by: had_data, and whether the directories live, restored, old and undone exist.
 SWAP_STEPS: dict[tuple[bool, ...], tuple[str, ...]] = {
     (True, True, True, False, False): ("keep-old", "put-new"),
     (True, False, True, True, False): ("put-new",),
@@ -441,10 +446,10 @@ ROLLBACK_STEPS: dict[tuple[bool, ...], tuple[str, ...]] = {
 }
 
 
-def swap_steps(journal: Journal | None, token: str, there: There) -> tuple[str, ...] | None:
+def swap_steps(journal: Journal | None, token: str, there: Existing) -> tuple[str, ...] | None:
     """Return the renames that are left until the restored data is live, None if it is and the journal records that.
 
-    Raises RestoreError if the folders do not match the journal.
+    Raises RestoreError if the directories do not match the journal.
     """
     if journal is None or journal.token != token:
         if journal and journal.phase in OPEN:
@@ -462,10 +467,10 @@ def swap_steps(journal: Journal | None, token: str, there: There) -> tuple[str, 
     return steps
 
 
-def rollback_steps(journal: Journal | None, there: There) -> tuple[str, ...] | None:
+def rollback_steps(journal: Journal | None, there: Existing) -> tuple[str, ...] | None:
     """Return the renames that are left until the old data is live, None if there is nothing to undo.
 
-    Raises RestoreError if the folders do not match the journal, or if clients may have seen the restored data.
+    Raises RestoreError if the directories do not match the journal, or if clients may have seen the restored data.
     """
     if journal is None or journal.phase == ROLLED_BACK:
         return None
@@ -485,7 +490,7 @@ def rollback_steps(journal: Journal | None, there: There) -> tuple[str, ...] | N
     return steps
 
 
-def _unclear(journal: Journal, there: There) -> str:
+def _unclear(journal: Journal, there: Existing) -> str:
     return (
         f"the restore {journal.token} is {journal.phase}, but only these of its folders exist: {there}. Somebody "
         "moved them: find out which data is which, move the right folder into place, then remove the journal"

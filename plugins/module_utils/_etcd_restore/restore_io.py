@@ -19,7 +19,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     locked_within,
-    sync_folder,
+    sync_directory,
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
@@ -44,7 +44,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs imp
     verify_snapshot,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import Host, Request, Tool
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import (
+    HostResources,
+    Request,
+    Tool,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     FINISHED,
     OPEN,
@@ -53,16 +57,16 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.re
     STAGED,
     SWAPPED,
     SWAPPING,
+    Existing,
     Journal,
     Layout,
     RestoreError,
-    There,
     layout,
     parse_journal,
 )
 
 VERSION_SECONDS = 20.0
-# The subfolder that etcd itself calls member.
+# The subdirectory that etcd itself calls member.
 MEMBER_DATABASE = "snap/db"
 DATABASE = f"member/{MEMBER_DATABASE}"
 SELINUX = "security.selinux"
@@ -82,14 +86,14 @@ def parent(path: str) -> str:
 
 
 def find_layout(data_dir: str, token: str) -> Layout:
-    """Return the paths of a restore on this host. Symbolic links to the data folder are followed."""
+    """Return the paths of a restore on this host. Symbolic links to the data directory are followed."""
     real = Path(data_dir).resolve()
     return layout(str(real), real.is_mount(), token)
 
 
-def inspect(places: Layout) -> There:
-    """Return which of the folders exist."""
-    return There(*(os.path.lexists(path) for path in (places.live, places.staged, places.kept, places.undone)))
+def inspect(places: Layout) -> Existing:
+    """Return which of the directories exist."""
+    return Existing(*(os.path.lexists(path) for path in (places.live, places.staged, places.kept, places.undone)))
 
 
 def read_journal(places: Layout) -> Journal | None:
@@ -130,17 +134,17 @@ def require_stopped(places: Layout) -> None:
         raise RestoreError(f"a server has {database} open: first stop the API servers and all members of the cluster")
 
 
-def free_bytes(folder: str) -> int:
-    """Return the free space for root where a folder is or would be. Raises RestoreError if its parent does not
+def free_bytes(directory: str) -> int:
+    """Return the free space for root where a directory is or would be. Raises RestoreError if its parent does not
     exist."""
-    for candidate in (folder, parent(folder)):
+    for candidate in (directory, parent(directory)):
         with contextlib.suppress(FileNotFoundError):
             found = os.statvfs(candidate)
             return found.f_bavail * found.f_frsize
-    raise RestoreError(f"{folder}: the parent folder does not exist: create it")
+    raise RestoreError(f"{directory}: the parent folder does not exist: create it")
 
 
-def inspect_host(places: Layout, server: str, etcdutl_program: str, etcdctl_program: str) -> Host:
+def inspect_host(places: Layout, server: str, etcdutl_program: str, etcdctl_program: str) -> HostResources:
     """Return what this host offers for a restore. The programs are given as names or paths."""
     seen: list[str] = []
     etcdutl = _tool(etcdutl_program, seen)
@@ -150,7 +154,7 @@ def inspect_host(places: Layout, server: str, etcdutl_program: str, etcdctl_prog
         server_version = minor_of(_version_text(finished.stdout))
     except EtcdError:
         server_version = None
-    return Host(
+    return HostResources(
         data_dir=places.data_dir,
         free_bytes=free_bytes(places.data_dir),
         server_version=server_version,
@@ -204,8 +208,8 @@ def prove(path: str, raw: bool) -> SnapshotProof:
 
 
 @contextlib.contextmanager
-def alone(places: Layout, patience: float = 0) -> Iterator[None]:
-    """Lock the data folder against other runs. patience: seconds to wait for the step of another run.
+def restore_lock(places: Layout, patience: float = 0) -> Iterator[None]:
+    """Lock the data directory against other runs. patience: seconds to wait for the step of another run.
 
     Raises RestoreError if another run still holds the lock.
     """
@@ -279,8 +283,8 @@ def stage(
             raise RestoreError("; ".join(faults))
         _hand_over(attempt, owner)
         Path(attempt).rename(f"{places.staging}/data")
-        sync_folder(places.staging)
-        sync_folder(parent(places.staging))
+        sync_directory(places.staging)
+        sync_directory(parent(places.staging))
         journal = Journal(
             token=request.token,
             phase=STAGED,
@@ -302,10 +306,10 @@ def stage(
     return journal
 
 
-def read_copy(folder: str) -> dict[str, Any]:
-    """Return what the database in a data folder contains, after reading all its pages. Raises DamagedDatabase,
+def read_copy(directory: str) -> dict[str, Any]:
+    """Return what the database in a data directory contains, after reading all its pages. Raises DamagedDatabase,
     OSError."""
-    with open_database(f"{folder}/{DATABASE}") as database:
+    with open_database(f"{directory}/{DATABASE}") as database:
         return {
             "revision": database.revision,
             "entries": database.entries,
@@ -313,9 +317,9 @@ def read_copy(folder: str) -> dict[str, Any]:
         }
 
 
-def _hand_over(folder: str, owner: Owner) -> None:
-    """Give a folder with its content to its owner, unreadable for others, and sync it to disk."""
-    for path in [*Path(folder).rglob("*"), Path(folder)]:
+def _hand_over(directory: str, owner: Owner) -> None:
+    """Give a directory with its content to its owner, unreadable for others, and sync it to disk."""
+    for path in [*Path(directory).rglob("*"), Path(directory)]:
         _give(path, owner, 0o700 if path.is_dir() else 0o600)
 
 
@@ -337,20 +341,20 @@ def note(places: Layout, journal: Journal) -> None:
 
 
 def clear(places: Layout, stale: bool = False) -> None:
-    """Remove the folder of copies; with stale also those of other tokens, which killed runs left."""
-    folders = [places.staging]
+    """Remove the directory of copies; with stale also those of other tokens, which killed runs left."""
+    directories = [places.staging]
     if stale:
         prefix = places.staging[: -len(places.token)]
-        folders += [str(path) for path in Path(parent(prefix)).iterdir() if str(path).startswith(prefix)]
-    for folder in folders:
-        remove(folder)
+        directories += [str(path) for path in Path(parent(prefix)).iterdir() if str(path).startswith(prefix)]
+    for directory in directories:
+        remove(directory)
 
 
-def remove(folder: str) -> None:
-    """Remove a folder, even if a program of a killed run still writes to it for a moment."""
+def remove(directory: str) -> None:
+    """Remove a directory, even if a program of a killed run still writes to it for a moment."""
     for _last in attempts(1, 0.2):
-        shutil.rmtree(folder, ignore_errors=True)
-        if not os.path.lexists(folder):
+        shutil.rmtree(directory, ignore_errors=True)
+        if not os.path.lexists(directory):
             return
 
 
@@ -417,8 +421,8 @@ def _rename(places: Layout, steps: tuple[str, ...]) -> None:
     for step in steps:
         source, target = moves[step]
         Path(source).rename(target)
-        for folder in sorted({parent(source), parent(target)}):
-            sync_folder(folder)
+        for directory in sorted({parent(source), parent(target)}):
+            sync_directory(directory)
 
 
 # --- The running cluster ----------------------------------------------------------------------------------------------
@@ -440,7 +444,7 @@ def check_cluster(connection: Connection, journal: Journal, deadline: float) -> 
         if view.leader and view.alarms:
             Etcdctl(connection).text("alarm", "disarm")
             disarmed.update(alarm.kind for alarm in view.alarms)
-        return plan.not_yet(view, len(connection.endpoints), journal)
+        return plan.health_problem(view, len(connection.endpoints), journal)
 
     view = wait_for(connection, missing, deadline, hashes=True, what="checking the restored cluster")
     if faults:
@@ -511,13 +515,13 @@ def _try_writing(connection: Connection, token: str) -> None:
 
 
 def set_aside(places: Layout) -> None:
-    """Rename the live data, and create an empty folder with the same owner in its place. Raises OSError."""
+    """Rename the live data, and create an empty directory with the same owner in its place. Raises OSError."""
     status = Path(places.data_dir).stat()
     Path(places.live).rename(places.kept)
     if places.live == places.data_dir:
         Path(places.data_dir).mkdir(0o700)
         os.chown(places.data_dir, status.st_uid, status.st_gid)
-    sync_folder(parent(places.kept))
+    sync_directory(parent(places.kept))
 
 
 def read_manifest(path: str) -> dict[str, Any]:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What an etcd restore leaves on a host: folders next to the data, and a journal with its progress.
+"""What an etcd restore leaves on a host: directories next to the data, and a journal with its progress.
 
 Everything that needs to know whether a restore has finished reads this; it does not depend on other etcd code.
 """
@@ -31,12 +31,13 @@ class RestoreError(EtcdError):
     """A restore that cannot continue."""
 
 
-# --- Folders ----------------------------------------------------------------------------------------------------------
+# --- Directories
+# ----------------------------------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
 class Layout:
-    """The paths of a restore. Folders that it creates contain its token, so that no two restores share one."""
+    """The paths of a restore. Directories that it creates contain its token, so that no two restores share one."""
 
     token: str
     data_dir: str
@@ -51,21 +52,21 @@ class Layout:
 
     @property
     def live_member(self) -> str:
-        """Return the member folder of the live data."""
+        """Return the member directory of the live data."""
         return f"{self.data_dir}/member"
 
     @property
     def kept_member(self) -> str:
-        """Return the member folder of the old data."""
+        """Return the member directory of the old data."""
         return self._member(self.kept)
 
     @property
     def undone_member(self) -> str:
-        """Return the member folder of restored data that was live until the old data came back."""
+        """Return the member directory of restored data that was live until the old data came back."""
         return self._member(self.undone)
 
-    def _member(self, folder: str) -> str:
-        return f"{folder}/member" if self.live == self.data_dir else folder
+    def _member(self, directory: str) -> str:
+        return f"{directory}/member" if self.live == self.data_dir else directory
 
 
 def layout(data_dir: str, is_mount: bool, token: str) -> Layout:
@@ -85,8 +86,8 @@ def layout(data_dir: str, is_mount: bool, token: str) -> Layout:
 
 
 @dataclass(frozen=True)
-class There:
-    """Which of a layout's folders exist."""
+class Existing:
+    """Which of a layout's directories exist."""
 
     live: bool
     staged: bool

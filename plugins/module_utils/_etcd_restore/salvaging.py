@@ -9,7 +9,7 @@ import os
 import shutil
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_directory
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, Etcdctl
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import megabytes
@@ -39,12 +39,12 @@ def save(connection: Connection, target: str, deadline: float) -> SnapshotProof:
     proof = prove(made, raw=False)
     Path(made).chmod(0o600)
     Path(made).rename(target)
-    sync_folder(parent(target))
+    sync_directory(parent(target))
     return proof
 
 
 def salvage(member: str, target: str, connection: Connection, etcd: str, deadline: float) -> tuple[SnapshotProof, str]:
-    """Make a snapshot of a stopped member's folder, readable only by root, and verify it.
+    """Make a snapshot of a stopped member's directory, readable only by root, and verify it.
 
     A server on a copy replays the log, since the latest writes may be only there. If it refuses the log, the file is a
     copy of the database, and the reason is returned too. Any other failure says nothing about the log, and is raised:
@@ -72,7 +72,7 @@ def salvage(member: str, target: str, connection: Connection, etcd: str, deadlin
         proof = prove(made, raw=bool(reason))
         Path(made).chmod(0o600)
         Path(made).rename(target)
-        sync_folder(parent(target))
+        sync_directory(parent(target))
     except OSError as error:
         raise RestoreError(f"cannot copy {member} to {target}: {error}") from error
     finally:
@@ -81,7 +81,7 @@ def salvage(member: str, target: str, connection: Connection, etcd: str, deadlin
 
 
 def _replay(member: str, work: str, target: str, connection: Connection, etcd: str, deadline: float) -> None:
-    """Take a snapshot from a server on a copy of a member's folder that forgets the other members. Raises EtcdError."""
+    """Take a snapshot from a server on a copy of a member's data that forgets the other members. Raises EtcdError."""
     server = ScratchServer(work, connection, etcd, ("--force-new-cluster",))
     shutil.copytree(member, f"{server.data_dir}/member")
     with server:

@@ -50,16 +50,16 @@ def free_ports(count: int) -> list[int]:
 
 
 class ScratchServer:
-    """A server on a data folder, as a context manager. Other users cannot access it, since the data may be secret.
+    """A server on a data directory, as a context manager. Other users cannot access it, since the data may be secret.
 
     name and peer_url must be those that the data was restored with.
     """
 
-    def __init__(self, folder: str, connection: Connection, etcd: str, flags: tuple[str, ...] = ()) -> None:
-        """folder: an empty folder of its own; the data must be in its subfolder data. flags: additional server
+    def __init__(self, directory: str, connection: Connection, etcd: str, flags: tuple[str, ...] = ()) -> None:
+        """directory: an empty directory of its own; the data must be in its subdirectory data. flags: additional server
         flags."""
-        self.folder = folder
-        self.data_dir = f"{folder}/data"
+        self.directory = directory
+        self.data_dir = f"{directory}/data"
         self.name = "scratch"
         client, peer = free_ports(2)
         self.endpoint = f"https://127.0.0.1:{client}"
@@ -67,7 +67,7 @@ class ScratchServer:
         self._etcd = etcd
         self._flags = flags
         self._process: subprocess.Popen[bytes] | None = None
-        certificate, key = f"{folder}/own.crt", f"{folder}/own.key"
+        certificate, key = f"{directory}/own.crt", f"{directory}/own.key"
         self.connection = replace(
             connection, endpoints=(self.endpoint,), ca_cert=certificate, client_cert=certificate, client_key=key
         )
@@ -125,7 +125,7 @@ class ScratchServer:
                 f"--{kind}trusted-ca-file={connection.ca_cert}",
                 f"--{kind}client-cert-auth",
             ]
-        self._process = started(self._etcd, arguments, f"{self.folder}/log")
+        self._process = started(self._etcd, arguments, f"{self.directory}/log")
         gateway = Gateway(connection, self.endpoint)
         try:
             for last in attempts(START_SECONDS, PAUSE_SECONDS):
@@ -142,7 +142,7 @@ class ScratchServer:
             gateway.close()
 
     def _last_line(self) -> str:
-        return last_line(f"{self.folder}/log")
+        return last_line(f"{self.directory}/log")
 
 
 def self_signed(certificate: str, key: str, subject: str) -> None:

@@ -105,7 +105,7 @@ class Member:
 
 
 @dataclass(frozen=True)
-class Host:
+class HostState:
     """The state of one host. member: None if it has none. writing: whether its API server or a controller is running,
     None if it is not a control-plane host. claim: of the run that controls it."""
 
@@ -178,8 +178,8 @@ class Step:
 class _Cluster:
     """The hosts that answered, by role."""
 
-    def __init__(self, hosts: Mapping[str, Host | str], size: int) -> None:
-        self.hosts = {name: host for name, host in sorted(hosts.items()) if isinstance(host, Host)}
+    def __init__(self, hosts: Mapping[str, HostState | str], size: int) -> None:
+        self.hosts = {name: host for name, host in sorted(hosts.items()) if isinstance(host, HostState)}
         self.silent = {name: host for name, host in sorted(hosts.items()) if isinstance(host, str)}
         self.members = {name: host.member for name, host in self.hosts.items() if host.member}
         self.size = size or len(self.members) + len(self.silent)
@@ -204,7 +204,7 @@ class _Cluster:
         return Step(command, run, tuple(name for name in members if self.members[name].token == token), token=token)
 
 
-def next_step(run: Run, hosts: Mapping[str, Host | str], claims: bool = True) -> Step:
+def next_step(run: Run, hosts: Mapping[str, HostState | str], claims: bool = True) -> Step:
     """Return the next step. hosts: all etcd and control-plane hosts, or the error of those that did not answer.
 
     claims: whether the run first takes control of the hosts, so that runs that started before it stop.

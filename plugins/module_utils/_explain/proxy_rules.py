@@ -44,7 +44,7 @@ class Packet:
 
 
 @dataclass
-class Fate:
+class Verdict:
     """What the rules do with a packet.
 
     chains: the Service's chains on the way. endpoints: (address, port), one of which gets the packet. verdict:
@@ -98,9 +98,9 @@ def _key(value: Any) -> tuple[Any, ...]:
     return tuple(value["concat"]) if isinstance(value, dict) and "concat" in value else (value,)
 
 
-def follow(table: Table, packet: Packet) -> Fate:
+def follow(table: Table, packet: Packet) -> Verdict:
     """Return what happens to a packet."""
-    fate = Fate()
+    fate = Verdict()
     for chain in (*BEFORE_TRANSLATION, TRANSLATION, *AFTER_TRANSLATION):
         _enter(table, chain, packet, fate, 0)
         if fate.decided:
@@ -108,7 +108,7 @@ def follow(table: Table, packet: Packet) -> Fate:
     return fate
 
 
-def _enter(table: Table, name: str, packet: Packet, fate: Fate, depth: int) -> None:
+def _enter(table: Table, name: str, packet: Packet, fate: Verdict, depth: int) -> None:
     """Follow a chain. An unknown chain, or a loop, ends the path."""
     if chain_kind(name) and name not in fate.chains:
         fate.chains.append(name)
@@ -123,7 +123,7 @@ def _enter(table: Table, name: str, packet: Packet, fate: Fate, depth: int) -> N
             return
 
 
-def _obey(table: Table, rule: Mapping[str, Any], packet: Packet, fate: Fate, depth: int, title: str) -> bool:
+def _obey(table: Table, rule: Mapping[str, Any], packet: Packet, fate: Verdict, depth: int, title: str) -> bool:
     """Apply a rule, and return whether it leaves the chain (goto, return)."""
     for statement in rule.get("expr", ()):
         kind, value = next(iter(statement.items()))
@@ -154,7 +154,7 @@ def _obey(table: Table, rule: Mapping[str, Any], packet: Packet, fate: Fate, dep
     return False
 
 
-def _verdict(table: Table, statement: Mapping[str, Any], packet: Packet, fate: Fate, depth: int) -> None:
+def _verdict(table: Table, statement: Mapping[str, Any], packet: Packet, fate: Verdict, depth: int) -> None:
     """Apply the verdict of a rule or of a map element."""
     kind, value = next(iter(statement.items()))
     if kind in ("jump", "goto"):
@@ -182,7 +182,7 @@ def _value(expression: Any, packet: Packet) -> Any:
     return {"daddr": packet.address, "dport": packet.port, "l4proto": packet.protocol}.get(looked)
 
 
-def _matches(table: Table, match: Mapping[str, Any], packet: Packet, fate: Fate, title: str) -> bool:
+def _matches(table: Table, match: Mapping[str, Any], packet: Packet, fate: Verdict, title: str) -> bool:
     """Return whether a packet matches a condition."""
     left, right, same = match["left"], match["right"], match["op"] != "!="
     looked = left if isinstance(left, dict) else {}
@@ -203,7 +203,7 @@ def _matches(table: Table, match: Mapping[str, Any], packet: Packet, fate: Fate,
     return bool((value in _members(table, right)) == same)
 
 
-def _source_matches(right: Any, same: bool, packet: Packet, fate: Fate) -> bool:
+def _source_matches(right: Any, same: bool, packet: Packet, fate: Verdict) -> bool:
     """Return whether the sender matches. There are three kinds of senders, and each network in the rules stands for
     one."""
     if isinstance(right, str):

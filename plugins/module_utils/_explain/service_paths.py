@@ -18,9 +18,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text
     number_of,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import (
-    Fate,
     Packet,
     Table,
+    Verdict,
     follow,
     service_of,
 )
@@ -37,7 +37,7 @@ ENTRY_SOURCES = {
 
 
 @dataclass(frozen=True)
-class Host:
+class ExaminedNode:
     """The host to examine: name and address of its node, and the addresses of all nodes by name.
 
     has_own_network: the pod network is the user's, so that nothing is known about its routes.
@@ -72,7 +72,7 @@ class Entry:
     protocol: str
     port: int
     port_name: str
-    fates: Mapping[str, Fate]
+    fates: Mapping[str, Verdict]
 
     @property
     def title(self) -> str:
@@ -85,7 +85,7 @@ def family(address: str) -> str:
     return "ip6" if ":" in address else "ip"
 
 
-def entries(view: View, host: Host, facts: Facts) -> list[Entry]:
+def entries(view: View, host: ExaminedNode, facts: Facts) -> list[Entry]:
     """Return all entry points of a Service on this host, for the address families whose rules were read."""
     found = []
     for port in view["ports"]:
@@ -125,7 +125,7 @@ def _node_port_address(table: Table) -> str:
 # --- Comparison with the API ------------------------------------------------------------------------------------------
 
 
-def wanted_ends(view: View, entry: Entry, source: str, host: Host) -> list[End]:
+def wanted_endpoints(view: View, entry: Entry, source: str, host: ExaminedNode) -> list[End]:
     """Return the endpoints that kube-proxy should use: the ready ones, or else terminating ones that still serve.
 
     With traffic policy Local, only those on this host.
@@ -144,7 +144,7 @@ def wanted_ends(view: View, entry: Entry, source: str, host: Host) -> list[End]:
     return [(endpoint["address"], endpoint["ports"][entry.port_name]) for endpoint in usable]
 
 
-def differences(view: View, found: Sequence[Entry], host: Host, facts: Facts) -> list[str]:
+def differences(view: View, found: Sequence[Entry], host: ExaminedNode, facts: Facts) -> list[str]:
     """Return where this host differs from the API, one sentence each, with the command that shows more."""
     lines: list[str] = []
     for entry in found:
@@ -155,9 +155,9 @@ def differences(view: View, found: Sequence[Entry], host: Host, facts: Facts) ->
     return list(dict.fromkeys(lines))
 
 
-def _rules_against_api(view: View, entry: Entry, source: str, fate: Fate, host: Host) -> Iterable[str]:
+def _rules_against_api(view: View, entry: Entry, source: str, fate: Verdict, host: ExaminedNode) -> Iterable[str]:
     by_address = {endpoint["address"]: endpoint for endpoint in view["endpoints"]}
-    wanted, has = wanted_ends(view, entry, source, host), fate.endpoints
+    wanted, has = wanted_endpoints(view, entry, source, host), fate.endpoints
     for rule in fate.unknown:
         yield f"{rule} is of an unknown kind, so the path after it is unknown"
     if not has and wanted and not fate.unknown:
@@ -185,7 +185,7 @@ def _rules_against_api(view: View, entry: Entry, source: str, fate: Fate, host: 
                 )
 
 
-def _routes_against_api(view: View, host: Host, facts: Facts) -> Iterable[str]:
+def _routes_against_api(view: View, host: ExaminedNode, facts: Facts) -> Iterable[str]:
     addresses = {address: name for name, address in host.nodes.items()}
     for endpoint in view["endpoints"]:
         route = facts.routes.get(endpoint["address"])
@@ -254,7 +254,7 @@ def pod_words(endpoint: Mapping[str, Any]) -> str:
     return f"{who} on {endpoint['node']}" if endpoint["node"] else who
 
 
-def findings(service: str, view: View, host: Host, facts: Facts) -> dict[str, Any]:
+def findings(service: str, view: View, host: ExaminedNode, facts: Facts) -> dict[str, Any]:
     """Return the result of the module service_path_info. service: namespace and name."""
     namespace, _separator, name = service.partition("/")
     found = entries(view, host, facts) if view else entries_by_name(namespace, name, facts)

@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_transaction import GuardedSwitch
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import alone
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import host_lock
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, effects, file_modes
 from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.host_survey import (
     COMPONENT,
@@ -99,7 +99,7 @@ class HardeningSwitch(GuardedSwitch):
 
 def switch(order: Order, run: str, seconds: int) -> list[dict[str, Any]]:
     """Change the files under the lock-out guard. Return what their units needed. Raises PlainkubeError."""
-    with alone():
+    with host_lock():
         return [plan.result() for plan in HardeningSwitch(order, run, seconds).run()]
 
 

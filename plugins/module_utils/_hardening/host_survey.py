@@ -193,7 +193,7 @@ def _included_by_sshd(needs: Needs, form: edits.Format) -> Iterator[dict[str, An
 def _key_logins(is_on: bool) -> Iterator[dict[str, Any]]:
     """Yield what spares logins with a key. Accounts go on ageing after the control that created them is turned off."""
     if is_on or any(account.is_hardened for account in accounts.accounts(text_of(accounts.SHADOW))):
-        yield from _edited(accounts.PAM_ACCOUNT, {}, accounts.sparing_keys)
+        yield from _edited(accounts.PAM_ACCOUNT, {}, accounts.exempt_key_logins)
 
 
 def _file(path: str, content: str, form: edits.Format) -> dict[str, Any]:

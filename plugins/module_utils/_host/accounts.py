@@ -40,7 +40,7 @@ def _day(*numbers: str) -> date:
     return date(1970, 1, 1) + timedelta(days=sum(map(int, numbers))) if is_set else date.max
 
 
-def sparing_keys(pam: str) -> str:
+def exempt_key_logins(pam: str) -> str:
     """Return the text of common-account with which an old password does not stop a login with a key."""
     return WITHOUT_OPTION.sub(rf"\1 {OPTION}", pam)
 

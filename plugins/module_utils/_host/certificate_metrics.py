@@ -51,14 +51,14 @@ def metrics_text(cluster: str, found: Mapping[str, Mapping[str, int]]) -> str:
 def main(arguments: Iterable[str] = (), root: str = "/") -> str | None:
     """Write the metrics. Return why certificates cannot be read, if any, for sys.exit.
 
-    arguments: the cluster's name, the folder, and the paths or patterns of certificates that the host may have.
+    arguments: the cluster's name, the directory, and the paths or patterns of certificates that the host may have.
     """
-    cluster, folder, *patterns = arguments or sys.argv[1:]
+    cluster, directory, *patterns = arguments or sys.argv[1:]
     found, faults = {}, []
     for path in sorted(str(path) for pattern in patterns for path in Path(root).glob(pattern.lstrip("/"))):
         try:
             found[path] = lifetime(path)
         except ValueError as error:
             faults.append(str(error))
-    write_atomically(str(Path(folder, FILE)), metrics_text(cluster, found).encode(), 0o644)
+    write_atomically(str(Path(directory, FILE)), metrics_text(cluster, found).encode(), 0o644)
     return "\n".join(faults) or None

@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     TEMPORARY_SUFFIX,
-    sync_folder,
+    sync_directory,
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
@@ -70,7 +70,7 @@ def create_missing_keys(items: list[dict[str, Any]]) -> None:
 
 def _create_key(item: dict[str, Any]) -> str:
     for path in (item["key"], item["certificate"]):
-        make_folders(Path(path).parent)
+        make_directories(Path(path).parent)
     key = _openssl(["genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"], item["certificate"])
     write_atomically(_pending(item["key"]), key, 0o600)
     return _openssl(["pkey", "-pubout"], item["certificate"], key).decode("ascii")
@@ -91,8 +91,8 @@ def install(item: dict[str, Any]) -> dict[str, Any]:
     # If the process is killed between these two, the next run finds a key that does not match.
     Path(_pending(key)).rename(key)
     Path(_pending(certificate)).rename(certificate)
-    for folder in sorted({str(Path(key).parent), str(Path(certificate).parent)}):
-        sync_folder(folder)
+    for directory in sorted({str(Path(key).parent), str(Path(certificate).parent)}):
+        sync_directory(directory)
     return {}
 
 
@@ -172,10 +172,10 @@ def identity(item: dict[str, Any]) -> tuple[int, int]:
     return uid, gid
 
 
-def make_folders(folder: Path) -> None:
-    """Create missing folders with mode 0755, whatever the umask is."""
-    missing = [path for path in (folder, *folder.parents) if not path.exists()]
+def make_directories(directory: Path) -> None:
+    """Create missing directories with mode 0755, whatever the umask is."""
+    missing = [path for path in (directory, *directory.parents) if not path.exists()]
     for path in reversed(missing):
         path.mkdir(exist_ok=True)
         path.chmod(0o755)
-        sync_folder(str(path.parent))
+        sync_directory(str(path.parent))

@@ -41,16 +41,16 @@ SHARED_PATHS = (
     "/etc/containerd/proxy.env",
     "/etc/crictl.yaml",
 )
-UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
+UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 # Services of the distribution that earlier releases have configured.
 CONFIGURED_UNITS = {
     "haproxy.service": "/etc/haproxy/haproxy.cfg",
     "keepalived.service": "/etc/keepalived/keepalived.conf",
 }
 # containerd uses the first configuration in alphabetical order. Those after the collection's own are ignored.
-NETWORK_FOLDER = "/etc/cni/net.d"
+NETWORK_DIRECTORY = "/etc/cni/net.d"
 REMOVE_NETWORK = (
-    f"Delete its files in {NETWORK_FOLDER}, and reboot the host to remove its interfaces, routes and rules."
+    f"Delete its files in {NETWORK_DIRECTORY}, and reboot the host to remove its interfaces, routes and rules."
 )
 OWN_NETWORK = "10-plainkube.conflist"
 FLANNEL_CONFIGURATION = "/etc/plainkube/flannel.json"

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Validating a list of files and folders, comparing it with a host, and showing the differences.
+"""Validating a list of files and directories, comparing it with a host, and showing the differences.
 
 Everything here works on plain data; files_io reads and changes the host.
 """
@@ -295,7 +295,7 @@ def reasons(wanted: Wanted, found: Found) -> list[str]:
 
 
 def missing_parents(paths: Iterable[str], existing: Iterable[str]) -> list[str]:
-    """Return the parent folders that neither exist nor are listed themselves, outermost first."""
+    """Return the parent directories that neither exist nor are listed themselves, outermost first."""
     listed = set(paths)
     there = set(existing)
     parents = set()

@@ -18,7 +18,7 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     TEMPORARY_SUFFIX,
-    sync_folder,
+    sync_directory,
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
@@ -32,7 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.files impo
 
 VALIDATOR_SECONDS = 60
 # A file system in memory, so that a killed run leaves no secrets on a disk.
-CANDIDATES_FOLDER = "/run"
+CANDIDATES_DIRECTORY = "/run"
 
 
 class Change:
@@ -169,11 +169,11 @@ def make_directory(path: str, mode: int, uid: int, gid: int) -> None:
     os.mkdir(path, 0o700)  # noqa: PTH102 - shorter than Path.mkdir()
     os.chown(path, uid, gid)
     Path(path).chmod(mode)
-    sync_folder(str(Path(path).parent))
+    sync_directory(str(Path(path).parent))
 
 
 def put(change: Change) -> None:
-    """Bring one path into its desired state. Its parent folders exist."""
+    """Bring one path into its desired state. Its parent directories exist."""
     wanted = change.wanted
     uid, gid = present(wanted.uid), present(wanted.gid)
     if wanted.state == files.DIRECTORY and change.is_new:
@@ -190,12 +190,12 @@ def remove(path: str) -> None:
         shutil.rmtree(path)
     else:
         Path(path).unlink()
-    sync_folder(str(Path(path).parent))
+    sync_directory(str(Path(path).parent))
 
 
-def candidates_folder() -> tempfile.TemporaryDirectory[str]:
-    """Return a private temporary folder for copies of new files, which may be secret."""
-    base = CANDIDATES_FOLDER if os.access(CANDIDATES_FOLDER, os.W_OK) else None
+def candidates_directory() -> tempfile.TemporaryDirectory[str]:
+    """Return a private temporary directory for copies of new files, which may be secret."""
+    base = CANDIDATES_DIRECTORY if os.access(CANDIDATES_DIRECTORY, os.W_OK) else None
     return tempfile.TemporaryDirectory(prefix="plainkube-", dir=base)
 
 
@@ -205,9 +205,9 @@ def complaints(changes: Sequence[Change]) -> list[str]:
     if not to_check:
         return []
     faults = []
-    with candidates_folder() as folder:
+    with candidates_directory() as directory:
         for number, wanted in enumerate(to_check):
-            candidate = Path(folder, str(number), Path(wanted.path).name)
+            candidate = Path(directory, str(number), Path(wanted.path).name)
             candidate.parent.mkdir(mode=0o700)
             candidate.touch(mode=0o600)
             candidate.write_bytes(wanted.content or b"")
@@ -256,7 +256,7 @@ def act(changes: Sequence[Change]) -> None:
 
 
 def make_new(present: Sequence[Change], made: list[str]) -> None:
-    """Create new folders, and new files without a validator, outermost first. Add each to made."""
+    """Create new directories, and new files without a validator, outermost first. Add each to made."""
     new = {change.wanted.path: change for change in present if change.is_new}
     above = {str(parent) for path in new for parent in Path(path).parents if parent.exists()}
     parents = files.missing_parents(new, above)

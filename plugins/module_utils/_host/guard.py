@@ -76,7 +76,7 @@ def confirm(component: str, run: str) -> str:
 
 
 def ssh_process(proc: str = "/proc") -> Path | None:
-    """Return the folder of the sshd process that serves this connection, or None if this is not SSH."""
+    """Return the directory of the sshd process that serves this connection, or None if this is not SSH."""
     pid = str(os.getpid())
     while status := text_of(f"{proc}/{pid}/stat"):
         if status.partition("(")[2].startswith("sshd"):

@@ -70,8 +70,8 @@ def time_synchronized() -> bool | None:
 
 def kernel_module_states(names: Iterable[str]) -> dict[str, str]:
     """Return for each kernel module whether it is loaded, built in, available or missing."""
-    folder = f"/lib/modules/{platform.release()}"
-    builtin, available = text_of(f"{folder}/modules.builtin"), text_of(f"{folder}/modules.dep")
+    directory = f"/lib/modules/{platform.release()}"
+    builtin, available = text_of(f"{directory}/modules.builtin"), text_of(f"{directory}/modules.dep")
     configuration = kernel_configuration()
     filesystems = text_of("/proc/filesystems").split()
     states = {}

@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The claim on a cluster: which of several runs may change a host. The latest one may.
+"""The run lock: which of several runs may change a host. The latest one may.
 
-A run reads the claims of all its hosts, and then claims each with a higher number, so all hosts agree on which run is
-later. It interrupts nothing before it has all of them. An interruption holds the claim of its host until the process is
+A run reads the locks of all its hosts, and then takes each with a higher number, so all hosts agree on which run is
+later. It interrupts nothing before it has all of them. An interruption holds the lock of its host until the process is
 ready again, and a later run waits for that. So two runs never interrupt two members, and a killed run blocks nobody.
 """
 
@@ -18,30 +18,30 @@ from typing import IO, Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 
-# In /run, so that a full disk does not prevent a claim.
+# In /run, so that a full disk does not stop a run.
 PLACE = "/run/plainkube-run.json"
 # For tests, whose hosts share a machine.
 PLACE_VARIABLE = "PLAINKUBE_CLAIM_FILE"
 
 
-class FollowedError(PlainkubeError):
+class SupersededError(PlainkubeError):
     """A newer run has taken over, or may have."""
 
 
-def latest() -> dict[str, Any]:
-    """Return the claim on this host: number, id and who. Empty if there is none."""
+def read_lock() -> dict[str, Any]:
+    """Return the holder of this host's lock: number, id and who. Empty if there is none."""
     with contextlib.suppress(FileNotFoundError), _locked("r", fcntl.LOCK_SH) as stream:
         return _read(stream)
     return {}
 
 
-def enter(run: Mapping[str, Any]) -> None:
-    """Claim this host for a run, or let the run continue if no newer one has claimed it. Raises FollowedError.
+def acquire(run: Mapping[str, Any]) -> None:
+    """Take this host's lock, or let the run continue if no newer one has taken it. Raises SupersededError.
 
     run: its id, who started it, whether it begins with this call, and its number (0 for the next on this host).
     """
     if not run["begins"]:
-        _require_own(latest(), run["id"])
+        _require_own(read_lock(), run["id"])
         return
     with _locked("a+", fcntl.LOCK_EX) as stream:
         found = _read(stream)
@@ -54,9 +54,9 @@ def enter(run: Mapping[str, Any]) -> None:
 
 @contextlib.contextmanager
 def holding(run: str | None, strict: bool = True) -> Iterator[None]:
-    """Keep newer runs waiting inside this context. Raises FollowedError if one has taken over.
+    """Keep newer runs waiting inside this context. Raises SupersededError if one has taken over.
 
-    run: its id, or None for a task that takes no part. strict: also refuse if a reboot has removed the claim.
+    run: its id, or None for a task that takes no part. strict: also refuse if a reboot has removed the lock.
     """
     if not run:
         yield
@@ -65,7 +65,7 @@ def holding(run: str | None, strict: bool = True) -> Iterator[None]:
         found = _read(stream)
         _require_own(found, run)
         if strict and not found:
-            raise FollowedError(
+            raise SupersededError(
                 "This host has rebooted during the run, and no longer knows whether another run has started. This one "
                 "stops without further changes: start it again."
             )
@@ -74,7 +74,7 @@ def holding(run: str | None, strict: bool = True) -> Iterator[None]:
 
 def _require_own(found: Mapping[str, Any], run: str) -> None:
     if found and found["id"] != run:
-        raise FollowedError(
+        raise SupersededError(
             f"{found['who']} has started another run on this cluster, so this one stops without further changes. "
             "Wait until the other run has ended, then start this one again if it is still needed."
         )
@@ -89,7 +89,7 @@ def _locked(mode: str, lock: int) -> Iterator[IO[str]]:
 
 def _read(stream: IO[str]) -> dict[str, Any]:
     stream.seek(0)
-    # A run may have been killed while it wrote. Claims of earlier releases have no number.
+    # A run may have been killed while it wrote. Locks of earlier releases have no number.
     with contextlib.suppress(ValueError):
         return {"number": 0, **json.loads(stream.read())}
     return {}

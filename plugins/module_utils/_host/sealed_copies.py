@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Encrypted copies of the controller's state folder on a host."""
+"""Encrypted copies of the controller's state directory on a host."""
 
 from __future__ import annotations
 
@@ -24,24 +24,24 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 SUFFIX = ".vault"
 
 
-def copies(folder: Path) -> list[Path]:
+def copies(directory: Path) -> list[Path]:
     """Return all copies, newest first."""
-    return sorted(folder.glob(f"[0-9]*{SUFFIX}"), reverse=True)
+    return sorted(directory.glob(f"[0-9]*{SUFFIX}"), reverse=True)
 
 
-def keep(folder: Path, name: str, text: str, former: int) -> None:
+def keep(directory: Path, name: str, text: str, former: int) -> None:
     """Add a copy, and keep this number of former ones. Raises PlainkubeError if another copy is as new or newer."""
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
+    directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+    descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
-        others = [path for path in copies(folder) if path.stem != name]
+        others = [path for path in copies(directory) if path.stem != name]
         if others and others[0].stem.partition("-")[0] >= name.partition("-")[0]:
             raise PlainkubeError(
                 f"{others[0]} is newer than the state of this run: another run has changed the state of the cluster. "
                 "Wait until it has ended, then run again."
             )
-        write_atomically(str(folder / (name + SUFFIX)), text.encode(), 0o600)
+        write_atomically(str(directory / (name + SUFFIX)), text.encode(), 0o600)
         for path in others[former:]:
             path.unlink()
     finally:

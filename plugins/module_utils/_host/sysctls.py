@@ -14,7 +14,7 @@ OUR_FILE = "/etc/sysctl.d/zz-plainkube.conf"
 # `sysctl -p` and `sysctl --system` apply this file after all others. systemd does not.
 LEGACY_FILE = "/etc/sysctl.conf"
 # Of files with the same name, systemd reads only the first in this order.
-FOLDERS = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d")
+DIRECTORIES = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d")
 KERNEL = "/proc/sys"
 
 
@@ -47,7 +47,7 @@ def locked(wanted: Mapping[str, str], root: str = "") -> list[str]:
 
 def all_files(root: str = "") -> list[Path]:
     """Return the files that systemd applies, in their order."""
-    files = {path.name: path for folder in reversed(FOLDERS) for path in Path(root + folder).glob("*.conf")}
+    files = {path.name: path for directory in reversed(DIRECTORIES) for path in Path(root + directory).glob("*.conf")}
     return [files[name] for name in sorted(files)]
 
 

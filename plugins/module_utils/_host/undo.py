@@ -20,7 +20,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     replace_link,
-    sync_folder,
+    sync_directory,
     write_atomically,
 )
 
@@ -28,17 +28,17 @@ FOLDER = "/var/lib/plainkube/undo"
 JOURNAL = "journal.json"
 
 
-def unfinished(folder: str = FOLDER) -> list[str]:
+def unfinished(directory: str = FOLDER) -> list[str]:
     """Return the components whose change is not finished."""
-    return sorted(path.parent.name for path in Path(folder).glob(f"*/{JOURNAL}"))
+    return sorted(path.parent.name for path in Path(directory).glob(f"*/{JOURNAL}"))
 
 
-def save(component: str, paths: list[str], folder: str = FOLDER, converters: Collection[str] = ()) -> None:
+def save(component: str, paths: list[str], directory: str = FOLDER, converters: Collection[str] = ()) -> None:
     """Save what is at these paths. Copies of an unfinished change are not replaced: they are the last that worked.
 
     converters: links to programs whose next minor release converts their data.
     """
-    own = Path(folder, component)
+    own = Path(directory, component)
     own.mkdir(mode=0o700, parents=True, exist_ok=True)
     entries = _entries(own)
     known = {entry["path"] for entry in entries}
@@ -49,9 +49,9 @@ def save(component: str, paths: list[str], folder: str = FOLDER, converters: Col
     write_atomically(str(own / JOURNAL), json.dumps(entries).encode(), 0o600)
 
 
-def converted(component: str, folder: str = FOLDER) -> str:
+def converted(component: str, directory: str = FOLDER) -> str:
     """Return why the saved program may be unable to read its data now, or an empty string."""
-    for entry in _entries(Path(folder, component)):
+    for entry in _entries(Path(directory, component)):
         former, present = _version(entry), _version(_about(entry["path"]))
         if entry.get("converts") and former and present[:2] > former[:2]:
             name, old, new = Path(entry["path"]).name, ".".join(map(str, former)), ".".join(map(str, present))
@@ -65,9 +65,9 @@ def _version(entry: dict[str, Any]) -> tuple[int, ...]:
     return tuple(map(int, found.groups())) if found else ()
 
 
-def restore(component: str, folder: str = FOLDER) -> list[str]:
+def restore(component: str, directory: str = FOLDER) -> list[str]:
     """Restore everything that was saved and return its paths. The copies stay until forget()."""
-    own = Path(folder, component)
+    own = Path(directory, component)
     entries = _entries(own)
     # Remove what did not exist before, innermost first.
     for entry in reversed(entries):
@@ -90,13 +90,13 @@ def restore(component: str, folder: str = FOLDER) -> list[str]:
     return [entry["path"] for entry in entries]
 
 
-def forget(component: str, folder: str = FOLDER) -> None:
+def forget(component: str, directory: str = FOLDER) -> None:
     """Finish a change by removing its copies. It cannot be rolled back any more."""
-    own = Path(folder, component)
+    own = Path(directory, component)
     # The journal goes first: without it, the copies are ignored.
     with contextlib.suppress(FileNotFoundError):
         (own / JOURNAL).unlink()
-        sync_folder(str(own))
+        sync_directory(str(own))
     shutil.rmtree(own, ignore_errors=True)
 
 
@@ -137,27 +137,27 @@ def _about(path: str) -> dict[str, Any]:
 def _remove(path: Path) -> None:
     with contextlib.suppress(FileNotFoundError, NotADirectoryError):
         if path.is_dir() and not path.is_symlink():
-            # A folder stays if something else has been put into it since.
+            # A directory stays if something else has been put into it since.
             with contextlib.suppress(OSError):
                 path.rmdir()
         else:
             path.unlink()
-            sync_folder(str(path.parent))
+            sync_directory(str(path.parent))
 
 
-def main(folder: str = FOLDER) -> int:
+def main(directory: str = FOLDER) -> int:
     """Roll back every unfinished change, and print a line for each. Return 1 if that failed for any of them."""
     failed = 0
-    for component in unfinished(folder):
-        if why := converted(component, folder):
+    for component in unfinished(directory):
+        if why := converted(component, directory):
             print(f"{component}: a change was interrupted and stays, since {why}. Run site.yml to finish it.")
             continue
         try:
-            restore(component, folder)
+            restore(component, directory)
         except OSError as error:
             failed = 1
             print(f"{component}: a change was interrupted and cannot be rolled back: {error}. Fix it and run site.yml.")
             continue
-        forget(component, folder)
+        forget(component, directory)
         print(f"{component}: a change was interrupted and has been rolled back. Run site.yml to apply it again.")
     return failed

@@ -35,10 +35,10 @@ def metrics_text(units: Mapping[str, Unit], now: float) -> str:
 
 
 def main() -> None:
-    """Write the metrics again and again. The arguments are the folder, and the units that any host may have."""
-    folder, *names = sys.argv[1:]
+    """Write the metrics again and again. The arguments are the directory, and the units that any host may have."""
+    directory, *names = sys.argv[1:]
     while True:
         units = show([name for name in names if is_ours(Path(OWN_FILES + name))])
-        if Path(folder).is_dir():
-            write_atomically(str(Path(folder, FILE)), metrics_text(units, time.time()).encode(), 0o644)
+        if Path(directory).is_dir():
+            write_atomically(str(Path(directory, FILE)), metrics_text(units, time.time()).encode(), 0o644)
         time.sleep(PAUSE_SECONDS)

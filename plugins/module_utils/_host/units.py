@@ -207,7 +207,7 @@ class Unit:
 
 @dataclass(frozen=True)
 class Change:
-    """The newest change time of an input: of the path itself, a link in it, or a file inside a folder."""
+    """The newest change time of an input: of the path itself, a link in it, or a file inside a directory."""
 
     path: str
     time: int
@@ -349,7 +349,7 @@ def parse_show(text: str, names: list[str]) -> dict[str, Unit]:
 def with_files_there(unit: Unit, fragment: str, drop_ins: list[str]) -> Unit:
     """Return the unit, taking into account its present files below /etc/systemd/system.
 
-    systemd does not notice drop-ins in a new folder, or a new unit file that overrides one of the distribution.
+    systemd does not notice drop-ins in a new directory, or a new unit file that overrides one of the distribution.
     fragment: the unit file there, or ""; drop_ins: all drop-ins there.
     """
     known = set(unit.files)

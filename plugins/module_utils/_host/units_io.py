@@ -109,7 +109,7 @@ def journal(unit: str) -> list[str]:
 
 
 def newest_change(path: str) -> Change | None:
-    """Return the newest change of an input, including links in its path and everything inside a folder.
+    """Return the newest change of an input, including links in its path and everything inside a directory.
 
     Returns None if path does not exist. Raises UnitError if its links form a loop.
     """
@@ -138,12 +138,12 @@ def newest_change(path: str) -> Change | None:
         else:
             place = here
     changes.append(Change(str(place), place.lstat().st_ctime_ns // 1000))
-    for folder, folders, files in os.walk(place):
-        for below in (Path(folder, name) for name in folders + files):
+    for directory, directories, files in os.walk(place):
+        for below in (Path(directory, name) for name in directories + files):
             try:
                 changes.append(Change(str(below), below.lstat().st_ctime_ns // 1000))
             except FileNotFoundError:
                 continue
     newest = max(changes, key=lambda change: change.time)
-    # Report the path as the user wrote it, unless something inside the folder has changed.
+    # Report the path as the user wrote it, unless something inside the directory has changed.
     return Change(path, newest.time) if newest.path == str(place) or newest.path == path else newest

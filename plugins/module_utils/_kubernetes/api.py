@@ -43,8 +43,8 @@ except ImportError:
     HAS_KUBERNETES = False
 
 Object = dict[str, Any]
-Given = TypeVar("Given")
-Gained = TypeVar("Gained")
+Item = TypeVar("Item")
+Answer = TypeVar("Answer")
 
 # The options of modules, named as in kubernetes.core; documented in the fragment api_access.
 ARGUMENTS: dict[str, Any] = {
@@ -432,18 +432,18 @@ class Api:
         dry_run: bool = False,
     ) -> Sequence[tuple[Object, str] | ApiError]:
         """Apply objects in parallel. Returns for each, in order, the result of apply, or the error that it raised."""
-        return self.at_the_same_time(lambda thing: self.apply(thing, field_manager, force, dry_run), things)
+        return self.in_parallel(lambda thing: self.apply(thing, field_manager, force, dry_run), things)
 
-    def at_the_same_time(
-        self, work: Callable[[Given], Gained], on: Iterable[Given], at_once: int = 0
-    ) -> Sequence[Gained | ApiError]:
+    def in_parallel(
+        self, work: Callable[[Item], Answer], on: Iterable[Item], at_once: int = 0
+    ) -> Sequence[Answer | ApiError]:
         """Run work on all items in parallel, with a limit. Returns the results in order, including ApiErrors.
 
         Once the API stops answering, the remaining items are skipped.
         """
         gone = threading.Event()
 
-        def guarded(item: Given) -> Gained | ApiError:
+        def guarded(item: Item) -> Answer | ApiError:
             if gone.is_set():
                 return NotTried(Request("ask", "the API"), "skipped, because the API had stopped answering")
             try:
@@ -469,7 +469,7 @@ class Api:
         """Like ask(), for requests such as evictions, to which 429 and 500 are answers that the caller has to see."""
         return self._ask(verb, path, body, query, JSON, busy=BUSY - {429, 500})
 
-    def silence(self, seconds: float = CONNECT_SECONDS) -> str:
+    def why_unreachable(self, seconds: float = CONNECT_SECONDS) -> str:
         """Return why the API server does not answer, or nothing if it does. Tries once. seconds: to connect."""
         return self.probe(seconds)[0]
 

@@ -32,8 +32,8 @@ def load_kubeconfig(configuration: Any, kubeconfig: Any, context: str | None, ot
     name = ", ".join(source.document.source for source in sources) or f"kubeconfig {listed or DEFAULT}"
     try:
         if sources:
-            data, folder = user_kubeconfig.in_use(sources, context, other_credentials)
-            KubeConfigLoader(data, config_base_path=folder).load_and_set(configuration)
+            data, directory = user_kubeconfig.in_use(sources, context, other_credentials)
+            KubeConfigLoader(data, config_base_path=directory).load_and_set(configuration)
         elif "KUBERNETES_SERVICE_HOST" in os.environ and not listed:
             load_incluster_config(client_configuration=configuration)
         else:

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, FileError, Key, Node
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError, FileFault, Key, Node
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
     Document,
     one_document,
@@ -33,10 +33,10 @@ SERVER = re.compile(r"(?:(https?)://)?((?:[^\s/@]+@)?(?:[\w.-]+|\[[\w:.%]+\])(?:
 
 @dataclass(frozen=True)
 class Source:
-    """A kubeconfig, and the folder in which its relative paths begin."""
+    """A kubeconfig, and the directory in which its relative paths begin."""
 
     document: Document
-    folder: str = ""
+    directory: str = ""
 
 
 @dataclass(frozen=True)
@@ -64,14 +64,14 @@ def from_data(data: Mapping[str, Any]) -> Source:
 
 
 def in_use(sources: Sequence[Source], context: str | None, other_credentials: bool) -> tuple[dict[str, Any], str]:
-    """Return a kubeconfig with only the context in use, and the folder for its credential plugin. Raises FileError.
+    """Return a kubeconfig with only the context in use, and the directory for its credential plugin. Raises FileError.
 
     context: by default the current one. other_credentials: whether the caller has some, so that no user is needed.
     """
     for source in sources:
         if not isinstance(source.document.data, Mapping):
             problem = "is empty" if source.document.data is None else "is not a mapping with clusters and contexts"
-            raise FileError(source.document.source, Fault("", f"the file {problem}", "Use another kubeconfig."))
+            raise FileError(source.document.source, FileFault("", f"the file {problem}", "Use another kubeconfig."))
     current = next((one for one in reversed(sources) if one.document.data.get("current-context")), sources[0])
     top = Entry(current, (), {"current-context": context or current.document.data.get("current-context")})
     chosen = _named(sources, "context", top, "current-context", asked=bool(context))
@@ -87,7 +87,7 @@ def in_use(sources: Sequence[Source], context: str | None, other_credentials: bo
         "contexts": [{"name": "used", "context": {"cluster": "used", "user": "used"}}],
         "clusters": [{"name": "used", "cluster": settings}],
         "users": [{"name": "used", "user": user}],
-    }, cluster.source.folder
+    }, cluster.source.directory
 
 
 def _entries(sources: Sequence[Source], kind: str) -> dict[str, tuple[Source, int]]:
@@ -113,7 +113,7 @@ def _named(sources: Sequence[Source], kind: str, owner: Entry, key: str, asked: 
     if str(name) not in entries:
         problem = f"{kind} {shortened(repr(str(name)))} does not exist"
         if asked:
-            raise FileError(owner.source.document.source, Fault("", problem, known))
+            raise FileError(owner.source.document.source, FileFault("", problem, known))
         raise owner.error(key, problem, known)
     source, number = entries[str(name)]
     path, items = (f"{kind}s", number, kind), source.document.data[f"{kind}s"]
@@ -134,7 +134,7 @@ def _checked(entry: Entry) -> dict[str, Any]:
             raise entry.error(key, "must be text", "Put it in quotes.")
         text = settings[key] = str(settings[key]) if key == "password" else str(settings[key]).strip()
         if key in FILES:
-            settings[key] = str(Path(entry.source.folder, text))
+            settings[key] = str(Path(entry.source.directory, text))
         elif key in ENCODED:
             try:
                 base64.b64decode("".join(text.split()), validate=True)

@@ -98,7 +98,7 @@ def to_evict(pods: Iterable[Object], nodes: Collection[str]) -> list[Object]:
     ]
 
 
-def may_go(namespace: str, discard: Sequence[str]) -> bool:
+def may_discard(namespace: str, discard: Sequence[str]) -> bool:
     """Return whether a drain may lose pods and data of a namespace. discard: the patterns of the operator."""
     return any(fnmatchcase(namespace, pattern) for pattern in (*OWN_NAMESPACES, *discard))
 
@@ -113,7 +113,7 @@ def losses(pods: Iterable[Object], discard: Sequence[str]) -> list[str]:
     for pod in pods:
         metadata = pod["metadata"]
         accepted = metadata.get("annotations", {}).get(SAFE_TO_EVICT) == "true"
-        if accepted or is_leaving(pod) or may_go(metadata["namespace"], discard):
+        if accepted or is_leaving(pod) or may_discard(metadata["namespace"], discard):
             continue
         where, advice = f"{title(pod)} on {pod['spec']['nodeName']}", _advice(metadata["namespace"])
         if not owner_of(pod):
@@ -169,7 +169,7 @@ def stranded_volumes(
     for volume in volumes:
         namespace, name = _claim_of(volume)
         lasts = volume["status"].get("phase") == "Bound" and (namespace, name) not in ephemeral
-        if lasts and not may_go(namespace, discard) and (holders := _holders(volume, leaving, nodes)):
+        if lasts and not may_discard(namespace, discard) and (holders := _holders(volume, leaving, nodes)):
             found.append(
                 f"The claim {namespace}/{name} has local data on {', '.join(holders)}, which no other node can "
                 f"mount. {_advice(namespace)}"

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Draining nodes through the API: a dry run, the evictions, and the release. Runs on the controller."""
+"""Draining nodes through the API: a dry run, the evictions, and the uncordon. Runs on the controller."""
 
 from __future__ import annotations
 
@@ -39,13 +39,13 @@ def read_nodes(api: Api) -> dict[str, Object]:
 
 def webhook_refusals(api: Api, accepted: Collection[str] = ()) -> list[str]:
     """Return the webhooks that would block. accepted: the risks that the operator takes."""
-    if "webhooks" in accepted or _awaits_release(api):
+    if "webhooks" in accepted or _awaits_uncordon(api):
         return []
     found = [item for kind in ("validating", "mutating") for item in api.list(WEBHOOKS.format(kind))]
     return blocking_webhooks(found, api.list(RESOURCES["EndpointSlice"].path())) if found else []
 
 
-def _awaits_release(api: Api) -> bool:
+def _awaits_uncordon(api: Api) -> bool:
     """Return whether a killed run has left a node cordoned. That may be why pods are missing, until a run goes on."""
     return any(drain.is_marked(node) and is_ready(node) for node in read_nodes(api).values())
 
@@ -66,7 +66,7 @@ def refusals(api: Api, names: Sequence[str], discard: Sequence[str], accepted: C
             passing.append((pod, own[0]))
         elif evict(api, pod, dry_run=True):
             found.append(lasting)
-    if not _awaits_release(api):
+    if not _awaits_uncordon(api):
         found += wait_for(lambda: _refused_now(api, passing), 0 if found else PATIENCE_SECONDS, 2 * PAUSE_SECONDS)
     return list(dict.fromkeys(found))
 
@@ -108,7 +108,7 @@ def _apply(api: Api, node: Object, metadata: Object, spec: Object) -> None:
     api.apply(wanted, FIELD_MANAGER, force=True, live=node)
 
 
-def release(api: Api, names: Sequence[str]) -> list[str]:
+def uncordon(api: Api, names: Sequence[str]) -> list[str]:
     """Uncordon those of these nodes that we have cordoned, and return their names."""
     marked = {name: node for name, node in read_nodes(api).items() if name in names and drain.is_marked(node)}
     for node in marked.values():
@@ -116,7 +116,7 @@ def release(api: Api, names: Sequence[str]) -> list[str]:
     return sorted(marked)
 
 
-def empty(
+def drain_nodes(
     api: Api,
     names: Sequence[str],
     reason: str,
@@ -127,7 +127,7 @@ def empty(
 ) -> list[str]:
     """Cordon these nodes and evict their pods. Return the evicted pods. Raises PlainkubeError after the given time.
 
-    The caller releases the nodes, also after a failure. meanwhile: is called before each round, and may raise.
+    The caller uncordons the nodes, also after a failure. meanwhile: is called before each round, and may raise.
     """
     nodes = {name: node for name, node in read_nodes(api).items() if name in names}
     for node in nodes.values():
@@ -164,7 +164,7 @@ def empty(
     )
 
 
-def give_up(api: Api, name: str, seconds: float) -> list[str]:
+def mark_out_of_service(api: Api, name: str, seconds: float) -> list[str]:
     """Free the pods and volumes of a node whose host is off. Return what is still attached after the given time."""
     path = RESOURCES["Node"].path(name=name)
     for is_last in attempts(seconds, PAUSE_SECONDS):

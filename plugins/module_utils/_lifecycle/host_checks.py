@@ -24,7 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import uni
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import explain_down
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.maintenance import reboot_reason
 
-# Next to the programs in use, since temporary folders may not allow programs to run.
+# Next to the programs in use, since temporary directories may not allow programs to run.
 TRIALS = f"{ROOT}/.trial"
 PKI = "/etc/kubernetes/pki"
 SOAK_PAUSE_SECONDS = 2
@@ -38,20 +38,20 @@ MAY_EXIT_ONCE = ("kube-controller-manager.service", "kube-scheduler.service")
 
 def free_mib(path: str) -> int:
     """Return the free space on the file system of a path, or of its nearest parent that exists."""
-    there = next(folder for folder in (Path(path), *Path(path).parents) if folder.exists())
+    there = next(directory for directory in (Path(path), *Path(path).parents) if directory.exists())
     return shutil.disk_usage(there).free // 2**20
 
 
-def newest_snapshot(folder: str) -> str:
-    """Return the path of the last snapshot in a folder, or an empty string. Their names begin with the time."""
-    return max(map(str, Path(folder).glob("etcd-*.db")), default="")
+def newest_snapshot(directory: str) -> str:
+    """Return the path of the last snapshot in a directory, or an empty string. Their names begin with the time."""
+    return max(map(str, Path(directory).glob("etcd-*.db")), default="")
 
 
 def replaced_version(program: str) -> str:
     """Return the version of a program that is kept beside the one in use, or an empty string."""
     in_use = Path("/usr/local/bin", program).resolve().parent
-    kept = [folder for folder in Path(ROOT, program).glob("[0-9]*") if folder != in_use]
-    return max(kept, key=lambda folder: folder.stat().st_mtime).name if kept else ""
+    kept = [directory for directory in Path(ROOT, program).glob("[0-9]*") if directory != in_use]
+    return max(kept, key=lambda directory: directory.stat().st_mtime).name if kept else ""
 
 
 def api_server(url: str) -> dict[str, Any]:

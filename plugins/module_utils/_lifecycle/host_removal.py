@@ -21,7 +21,7 @@ STAGES = {
 }
 
 
-class Leaving(NamedTuple):
+class HostToRemove(NamedTuple):
     """What is known about the host to remove.
 
     answers: the controller reaches it. declared_lost: the operator says that it is off for good. has_node and
@@ -37,7 +37,7 @@ class Leaving(NamedTuple):
     is_edge: bool = False
 
 
-def stages(host: Leaving) -> list[str]:
+def stages(host: HostToRemove) -> list[str]:
     """Return the stages that are left. A reset and site.yml change nothing where they are done."""
     needed = {
         "drain": host.answers and host.has_node,
@@ -51,7 +51,7 @@ def stages(host: Leaving) -> list[str]:
     return [name for name in STAGES if needed[name]]
 
 
-def refusals(hosts: Sequence[Leaving], members: Sequence[Mapping[str, Any]]) -> list[str]:
+def refusals(hosts: Sequence[HostToRemove], members: Sequence[Mapping[str, Any]]) -> list[str]:
     """Return why these hosts must not be removed now. members: all of etcd's, as etcd_info returns them."""
     found = [refusal for host in hosts for refusal in _doubts(host)]
     if len(hosts) > 1 and (living := [host.name for host in hosts if host.answers]):
@@ -60,7 +60,7 @@ def refusals(hosts: Sequence[Leaving], members: Sequence[Mapping[str, Any]]) -> 
     return found + redundancy.refusals(names, [redundancy.of_etcd(members)], for_good=True)
 
 
-def _doubts(host: Leaving) -> list[str]:
+def _doubts(host: HostToRemove) -> list[str]:
     """Return why a host that does not answer may still be at work."""
     found = []
     signs = [
@@ -80,7 +80,7 @@ def _doubts(host: Leaving) -> list[str]:
     return found
 
 
-def outcome(hosts: Sequence[Leaving], left: Sequence[Mapping[str, Any]]) -> str:
+def outcome(hosts: Sequence[HostToRemove], left: Sequence[Mapping[str, Any]]) -> str:
     """Return what a run says at its end. left: the other members of etcd."""
     words = []
     for host in hosts:

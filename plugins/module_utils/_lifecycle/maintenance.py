@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any, NamedTuple
 
 
-class Host(NamedTuple):
+class HostNeeds(NamedTuple):
     """What a host needs.
 
     updates: it has some pending. reboot: why one is due, or empty. unsettled: a killed run has left it out of service.
@@ -43,7 +43,7 @@ def _flavour(kernel: str) -> str:
     return re.sub(r"[^a-z]|deb|el", "", kernel)
 
 
-def order(hosts: Mapping[str, Host], quorum: Collection[str], leader: str) -> list[str]:
+def order(hosts: Mapping[str, HostNeeds], quorum: Collection[str], leader: str) -> list[str]:
     """Return the hosts that need something: an unsettled one first, then those outside the quorum, etcd's leader last.
 
     quorum: the hosts of etcd and of the control plane.
@@ -52,7 +52,7 @@ def order(hosts: Mapping[str, Host], quorum: Collection[str], leader: str) -> li
     return sorted(due, key=lambda name: (not hosts[name].unsettled, name in quorum, name == leader, name))
 
 
-def line(name: str, host: Host, is_drained: bool, outages: Sequence[str]) -> str:
+def line(name: str, host: HostNeeds, is_drained: bool, outages: Sequence[str]) -> str:
     """Return what happens to a host, for the plan. outages: what stops while it reboots."""
     parts = ["install updates"] if host.updates else []
     parts += [f"reboot, since {host.reboot}"] if host.reboot else []

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The question before each interruption: can the cluster do without these hosts now? Pure functions."""
+"""The check before each interruption: can the cluster do without these hosts now? Pure functions."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"
 TAINTS_OF_SICKNESS = ("node.cloudprovider.kubernetes.io/", "node.cilium.io/")
 
 
-class Duty(NamedTuple):
-    """Work that hosts share. hosts: all that are meant to do it. working: those that are known to do it now."""
+class RedundantService(NamedTuple):
+    """A service on several hosts. hosts: all that are meant to run it. working: those that are known to run it now."""
 
     kind: str
     hosts: frozenset[str]
@@ -45,28 +45,30 @@ class Duty(NamedTuple):
         return len(self.hosts) > self.needs(len(self.hosts))
 
 
-def duty(kind: str, hosts: Mapping[str, bool]) -> Duty:
-    """Return a duty. hosts: whether each one works."""
-    return Duty(kind, frozenset(hosts), frozenset(name for name, works in hosts.items() if works))
+def redundant_service(kind: str, hosts: Mapping[str, bool]) -> RedundantService:
+    """Return a service. hosts: whether each one works."""
+    return RedundantService(kind, frozenset(hosts), frozenset(name for name, works in hosts.items() if works))
 
 
-def of_etcd(members: Iterable[Mapping[str, Any]]) -> Duty:
-    """Return the duty of the members that vote. members: as etcd_info returns them."""
-    return duty(ETCD, {member["name"]: bool(member["healthy"]) for member in members if not member["learner"]})
+def of_etcd(members: Iterable[Mapping[str, Any]]) -> RedundantService:
+    """Return the service of the members that vote. members: as etcd_info returns them."""
+    return redundant_service(
+        ETCD, {member["name"]: bool(member["healthy"]) for member in members if not member["learner"]}
+    )
 
 
-def of_api(hosts: Iterable[Mapping[str, Any]], slices: Iterable[Object]) -> Duty:
-    """Return the duty of the control-plane hosts. slices: those of the Service kubernetes."""
+def of_api(hosts: Iterable[Mapping[str, Any]], slices: Iterable[Object]) -> RedundantService:
+    """Return the service of the control-plane hosts. slices: those of the Service kubernetes."""
     serving = {
         address for one in slices for endpoint in one.get("endpoints") or () for address in endpoint["addresses"]
     }
-    return duty("api", {host["name"]: host["address"] in serving for host in hosts})
+    return redundant_service("api", {host["name"]: host["address"] in serving for host in hosts})
 
 
-def of_workers(names: Iterable[str], nodes: Mapping[str, Object]) -> Duty:
-    """Return the duty of the workers that are not reserved for special pods."""
+def of_workers(names: Iterable[str], nodes: Mapping[str, Object]) -> RedundantService:
+    """Return the service of the workers that are not reserved for special pods."""
     ordinary = [name for name in names if name not in nodes or not _is_reserved(nodes[name])]
-    return duty("workers", {name: name in nodes and drain.takes_pods(nodes[name]) for name in ordinary})
+    return redundant_service("workers", {name: name in nodes and drain.takes_pods(nodes[name]) for name in ordinary})
 
 
 def _is_reserved(node: Object) -> bool:
@@ -74,8 +76,8 @@ def _is_reserved(node: Object) -> bool:
     return drain.is_reserved({**node, "spec": {"taints": taints}})
 
 
-def of_ingress(instances: Iterable[Mapping[str, Any]], pods: Iterable[Object]) -> dict[str, Duty]:
-    """Return the duty of each instance of the ingress controller, by its name. pods: those of its namespace.
+def of_ingress(instances: Iterable[Mapping[str, Any]], pods: Iterable[Object]) -> dict[str, RedundantService]:
+    """Return the service of each instance of the ingress controller, by its name. pods: those of its namespace.
 
     The hosts come from the inventory, because a dead one loses its pod. Pods add what the inventory does not know.
     """
@@ -85,7 +87,7 @@ def of_ingress(instances: Iterable[Mapping[str, Any]], pods: Iterable[Object]) -
         if owner.get("kind") == "DaemonSet" and node:
             hosts = found.setdefault(owner["name"], {})
             hosts[node] = hosts.get(node, False) or drain.serves(pod)
-    return {name: duty("ingress", hosts) for name, hosts in found.items()}
+    return {name: redundant_service("ingress", hosts) for name, hosts in found.items()}
 
 
 def rollout_refusals(
@@ -95,7 +97,9 @@ def rollout_refusals(
 
     Kubernetes starts with the hosts that have no working pod, but it does not wait for one that cannot get a pod.
     """
-    able = duty("ingress", {name: name in working or (name in nodes and _is_in_service(nodes[name])) for name in hosts})
+    able = redundant_service(
+        "ingress", {name: name in working or (name in nodes and _is_in_service(nodes[name])) for name in hosts}
+    )
     return [line for name in able.working if name in working for line in refusals([name], [able], accepted)]
 
 
@@ -103,10 +107,12 @@ def _is_in_service(node: Object) -> bool:
     return is_ready(node) and all(one["key"] != OUT_OF_SERVICE for one in node["spec"].get("taints") or ())
 
 
-def silent_ones(duties: Iterable[Duty], going: Collection[str], is_silent: Callable[[str], bool]) -> set[str]:
+def unreachable_hosts(
+    services: Iterable[RedundantService], going: Collection[str], is_silent: Callable[[str], bool]
+) -> set[str]:
     """Return enough of the silent hosts to decide whether the cluster can do without these, and ask about no more."""
     found = set(filter(is_silent, going))
-    for one in duties:
+    for one in services:
         missing = one.needs(len(one.hosts))
         for name in one.working.difference(going):
             if is_silent(name):
@@ -116,25 +122,25 @@ def silent_ones(duties: Iterable[Duty], going: Collection[str], is_silent: Calla
     return found
 
 
-def without(duties: Iterable[Duty], silent: Collection[str]) -> list[Duty]:
-    """Return the duties without the help of hosts that do not answer. A Node stays Ready for a while after its end."""
-    return [one._replace(working=one.working.difference(silent)) for one in duties]
+def without(services: Iterable[RedundantService], silent: Collection[str]) -> list[RedundantService]:
+    """Return the services without the hosts that do not answer. A Node stays Ready for a while after its end."""
+    return [one._replace(working=one.working.difference(silent)) for one in services]
 
 
-def with_help(duties: Iterable[Duty], hosts: Collection[str]) -> list[Duty]:
-    """Return the duties as they are once these hosts are back in service."""
-    return [one._replace(working=one.working | one.hosts.intersection(hosts)) for one in duties]
+def with_recovered(services: Iterable[RedundantService], hosts: Collection[str]) -> list[RedundantService]:
+    """Return the services as they are once these hosts are back in service."""
+    return [one._replace(working=one.working | one.hosts.intersection(hosts)) for one in services]
 
 
 def refusals(
-    going: Collection[str], duties: Iterable[Duty], accepted: Collection[str] = (), for_good: bool = False
+    going: Collection[str], services: Iterable[RedundantService], accepted: Collection[str] = (), for_good: bool = False
 ) -> list[str]:
     """Return what would stop without these hosts, although the cluster was built to survive that.
 
     accepted: the kinds whose outage the operator accepts. for_good: the hosts are removed, not only interrupted.
     """
     found = []
-    for one in duties:
+    for one in services:
         # A plan asks this for each host, so it only counts the hosts that stay.
         taken, size = one.working.intersection(going), len(one.hosts) - for_good * len(one.hosts.intersection(going))
         is_enough = len(one.working) - len(taken) >= one.needs(size)
@@ -164,15 +170,15 @@ def address_refusals(
     ]
 
 
-def outages(host: str, duties: Iterable[Duty]) -> list[str]:
+def outages(host: str, services: Iterable[RedundantService]) -> list[str]:
     """Return what stops with this host because the cluster has no spare for it."""
-    return list(dict.fromkeys(OUTAGES[one.kind] for one in duties if host in one.working and not one.has_spare))
+    return list(dict.fromkeys(OUTAGES[one.kind] for one in services if host in one.working and not one.has_spare))
 
 
-def outages_without(going: Collection[str], duties: Iterable[Duty]) -> list[str]:
+def outages_without(going: Collection[str], services: Iterable[RedundantService]) -> list[str]:
     """Return what stops while these hosts are gone, whether the cluster has spares or not."""
     ending = (
-        one for one in duties if len(one.working.difference(going)) < one.needs(len(one.hosts)) <= len(one.working)
+        one for one in services if len(one.working.difference(going)) < one.needs(len(one.hosts)) <= len(one.working)
     )
     return list(dict.fromkeys(OUTAGES[one.kind] for one in ending))
 

@@ -47,7 +47,7 @@ class Request(NamedTuple):
     replaced: str = ""
 
 
-class Host(NamedTuple):
+class NodeRelease(NamedTuple):
     """What a node runs. unsettled: a run was killed while it upgraded or drained this node."""
 
     release: Release
@@ -93,7 +93,7 @@ def target_of(request: Request, releases: Sequence[Release], known: Sequence[str
     return served_version(releases, known) if request.roll_back and minors_between(installed, target) >= 0 else target
 
 
-def plan(request: Request, hosts: Mapping[str, Host], known: Sequence[str], snapshot: str = "") -> Plan:
+def plan(request: Request, hosts: Mapping[str, NodeRelease], known: Sequence[str], snapshot: str = "") -> Plan:
     """Return the stages that are left. known: the catalogue's versions. snapshot: the last one before an upgrade."""
     masters = {name: host.release for name, host in sorted(hosts.items()) if host.release.control_plane}
     if not masters:
@@ -109,7 +109,7 @@ def plan(request: Request, hosts: Mapping[str, Host], known: Sequence[str], snap
     is_patch = bool(others) and all(minor(version) == minor(target) for version in others)
     has_finished = bool(snapshot and request.replaced) and minors_between(request.replaced, target) > 0
     if request.roll_back and (others or has_finished):
-        return Plan(target, refusals=[PATCH_BACK if is_patch else closed(installed, snapshot)])
+        return Plan(target, refusals=[PATCH_BACK if is_patch else no_rollback_message(installed, snapshot)])
     former = _former(target, served, list(masters.values()))
     emulated = minor(served) if minor(served) != minor(target) else ""
     stages = _forward(target, former, emulated, list(masters), hosts)
@@ -153,7 +153,7 @@ def _former(target: str, served: str, masters: Sequence[Release]) -> str:
 
 
 def _forward(
-    target: str, former: str, emulated: str, masters: list[str], hosts: Mapping[str, Host]
+    target: str, former: str, emulated: str, masters: list[str], hosts: Mapping[str, NodeRelease]
 ) -> dict[str, Stage]:
     """Return all stages that are left. Those of the control plane change nothing on hosts that have passed them."""
     # Workers first: a control-plane host is the worse canary.
@@ -178,7 +178,7 @@ def _forward(
 def _way_back(request: Request, target: str, masters: Mapping[str, Release], snapshot: str) -> Plan:
     installed = newest(release.control_plane for release in masters.values())
     if any(numbers(release.serves) > numbers(minor(target)) for release in masters.values()):
-        return Plan(target, refusals=[closed(installed, snapshot)])
+        return Plan(target, refusals=[no_rollback_message(installed, snapshot)])
     if not request.roll_back:
         refusal = (
             f"The upgrade to Kubernetes {installed} has begun, but plainkube_kubernetes_version is {target}. To go on, "
@@ -193,7 +193,7 @@ def back_to(version: str, masters: list[str]) -> Stage:
     return Stage(f"take the control plane back to {version}, one host at a time", masters, Release(version))
 
 
-def closed(installed: str, snapshot: str) -> str:
+def no_rollback_message(installed: str, snapshot: str) -> str:
     """Return the message that the control plane cannot go back."""
     last = (
         f"The last snapshot before that is {snapshot}" if snapshot else "No etcd host has a snapshot from before that"

@@ -37,7 +37,9 @@ def noted(api: Api) -> tuple[list[str], list[Workload]]:
 
 def note(api: Api, hosts: Sequence[str], ignored: Sequence[str] = ()) -> None:
     """Add the workloads of these hosts to the note. ignored: patterns of namespaces whose pods need not return."""
-    pods = [pod for pod in api.list(RESOURCES["Pod"].path()) if not drain.may_go(pod["metadata"]["namespace"], ignored)]
+    pods = [
+        pod for pod in api.list(RESOURCES["Pod"].path()) if not drain.may_discard(pod["metadata"]["namespace"], ignored)
+    ]
     if found := workloads.merged(noted(api)[1], workloads.affected(pods, hosts)):
         data = {"hosts": " ".join(hosts), "workloads": json.dumps([one._asdict() for one in found])}
         api.apply({**NOTE, "data": data}, FIELD_MANAGER, force=True)

@@ -31,39 +31,43 @@ def not_offered(family: str, names: Sequence[str], check_mode: bool) -> list[str
     try:
         if not (missing := missing_packages(family, names)):
             return []
-        with tempfile.TemporaryDirectory() as folder:
+        with tempfile.TemporaryDirectory() as directory:
             return sorted(
-                _by_apt(missing, Path(folder)) if family == "debian" else _by_dnf(missing, folder, check_mode)
+                _by_apt(missing, Path(directory)) if family == "debian" else _by_dnf(missing, directory, check_mode)
             )
     except (PlainkubeError, OSError):  # the installation reports what is wrong
         return []
 
 
-def _by_apt(names: Sequence[str], folder: Path) -> set[str]:
+def _by_apt(names: Sequence[str], directory: Path) -> set[str]:
     def apt(*words: str) -> commands.Finished:
-        return commands.run(["apt-get", "--config-file", str(folder / "apt.conf"), *words], SECONDS)
+        return commands.run(["apt-get", "--config-file", str(directory / "apt.conf"), *words], SECONDS)
 
     def lacking(*options: str) -> set[str]:
         return set(map("".join, re.findall(APT_LACKS, apt(*options, "--simulate", "install", "--", *names).stderr)))
 
-    (folder / "apt.conf").write_text(APT_SETTINGS, encoding="utf-8")
+    (directory / "apt.conf").write_text(APT_SETTINGS, encoding="utf-8")
     # A new host often has no lists. To fetch them twice would slow down every such installation.
     if not apt("indextargets", "--format", "$(FILENAME)", "Created-By: Packages").stdout.strip() or not lacking():
         return set()
     # apt downloads as a user of its own.
-    folder.chmod(0o755)
-    (folder / "lists/partial").mkdir(parents=True)
-    current = ("-o", f"Dir::State::lists={folder}/lists")
+    directory.chmod(0o755)
+    (directory / "lists/partial").mkdir(parents=True)
+    current = ("-o", f"Dir::State::lists={directory}/lists")
     return set() if apt(*current, "update", "--error-on=any").rc else lacking(*current)
 
 
-def _by_dnf(names: Sequence[str], folder: str, check_mode: bool) -> set[str]:
+def _by_dnf(names: Sequence[str], directory: str, check_mode: bool) -> set[str]:
     def errors(*options: str) -> str:
-        own = [f"--setopt=logdir={folder}", f"--setopt=persistdir={folder}", "--setopt=*.skip_if_unavailable=False"]
+        own = [
+            f"--setopt=logdir={directory}",
+            f"--setopt=persistdir={directory}",
+            "--setopt=*.skip_if_unavailable=False",
+        ]
         return commands.run(["dnf", "--quiet", "--assumeno", *own, *options, "install", *names], SECONDS).stderr
 
     if not re.search(f"{DNF_LACKS}|no cache for", errors("--cacheonly")):
         return set()
     # A real run fills the cache that the installation is about to use.
-    found = re.search(DNF_LACKS, errors(f"--setopt=cachedir={folder}") if check_mode else errors())
+    found = re.search(DNF_LACKS, errors(f"--setopt=cachedir={directory}") if check_mode else errors())
     return set(found[1].split()) if found else set()

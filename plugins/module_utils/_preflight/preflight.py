@@ -16,7 +16,7 @@ from functools import partial
 from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_FOLDER, OWN_NETWORK
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_DIRECTORY, OWN_NETWORK
 from ansible_collections.plainkube.cluster.plugins.module_utils._packages import distributions
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import clocks, resources, routes
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.findings import Facts, Finding, Words
@@ -243,7 +243,7 @@ def _networks(facts: Facts) -> Iterator[Words]:
     names = [name for name in facts["foreign_networks"] if name < OWN_NETWORK]
     if names:
         problem = f"another pod network takes precedence over {OWN_NETWORK}: {', '.join(names)}"
-        yield problem, f"Move its configuration out of {NETWORK_FOLDER}."
+        yield problem, f"Move its configuration out of {NETWORK_DIRECTORY}."
 
 
 def _node_dns(facts: Facts) -> Iterator[Words]:

@@ -65,14 +65,14 @@ UNDO_UNIT = "/etc/systemd/system/plainkube-undo.service"
 
 
 def nearest_existing(path: str) -> Path:
-    """Return the path, or its nearest existing parent folder, which is on the same file system."""
+    """Return the path, or its nearest existing parent directory, which is on the same file system."""
     here = Path(path)
     while not here.exists():
         here = here.parent
     return here
 
 
-def folder_facts(minimum_disk_mib: dict[str, int]) -> list[dict[str, Any]]:
+def directory_facts(minimum_disk_mib: dict[str, int]) -> list[dict[str, Any]]:
     facts = []
     for path, minimum in sorted(minimum_disk_mib.items()):
         here = nearest_existing(path)
@@ -92,7 +92,7 @@ def folder_facts(minimum_disk_mib: dict[str, int]) -> list[dict[str, Any]]:
 
 
 def unusable_mounts(host: dict[str, Any]) -> list[dict[str, str]]:
-    """Return the folders that are read-only, or noexec although they get programs. Data folders may be noexec."""
+    """Return the directories that are read-only, or noexec although they get programs. Those for data may be noexec."""
     node = host["control_plane"] or host["worker"]
     programs = ["/usr/local/lib/plainkube", *([ROOT] if node or host["etcd"] else [])]
     written = ["/etc", "/var/lib/plainkube", *programs]
@@ -111,7 +111,7 @@ def unusable_mounts(host: dict[str, Any]) -> list[dict[str, str]]:
 def mount_of(path: Path) -> str:
     """Return the mount point of a resolved path. Unlike os.path.ismount, this also finds bind mounts."""
     points = {line.split()[1].replace("\\040", " ") for line in text_of("/proc/self/mounts").splitlines()}
-    return next((str(folder) for folder in (path, *path.parents) if str(folder) in points), "/")
+    return next((str(directory) for directory in (path, *path.parents) if str(directory) in points), "/")
 
 
 def with_owner(listener: dict[str, Any]) -> dict[str, Any]:
@@ -180,7 +180,7 @@ def resolved(names: Iterable[str]) -> dict[str, bool]:
 
 
 def fsync_p99_milliseconds(path: str) -> float | None:
-    """Return the duration of a synchronous write in a folder, or None if it is not writable."""
+    """Return the duration of a synchronous write in a directory, or None if it is not writable."""
     durations: list[float] = []
     block = os.urandom(FSYNC_BYTES)
     try:
@@ -204,7 +204,9 @@ def remnants(own_units: Iterable[str]) -> list[dict[str, str]]:
     for unit in own_units:
         # /lib is often a link to /usr/lib: report the file only once.
         places = {
-            str(Path(folder, unit).resolve()) for folder in host_facts.UNIT_FOLDERS if Path(folder, unit).exists()
+            str(Path(directory, unit).resolve())
+            for directory in host_facts.UNIT_DIRECTORIES
+            if Path(directory, unit).exists()
         }
         strangers = [path for path in sorted(places) if not is_ours(Path(path))]
         found += [{"path": path, "of": "another installer", "package": package_of(path)} for path in strangers]
@@ -214,7 +216,7 @@ def remnants(own_units: Iterable[str]) -> list[dict[str, str]]:
 def foreign_networks() -> list[str]:
     """Return the names of pod network configurations that are not ours."""
     return sorted(
-        path.name for path in Path(host_facts.NETWORK_FOLDER).glob("*.conf*") if path.name != host_facts.OWN_NETWORK
+        path.name for path in Path(host_facts.NETWORK_DIRECTORY).glob("*.conf*") if path.name != host_facts.OWN_NETWORK
     )
 
 
@@ -258,7 +260,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "_is_root": os.geteuid() == 0,
         **package_facts(host["programs"]),
         "kernel_modules": kernel_module_states(host["kernel_modules"]),
-        "folders": folder_facts(host["minimum_disk_mib"]),
+        "folders": directory_facts(host["minimum_disk_mib"]),
         "listeners": owned_listeners({port["port"] for port in host["ports"]}),
         "mounts": unusable_mounts(host),
         "sysctls": {"overridden": sysctls.contradictions(host["sysctls"]), "locked": sysctls.locked(host["sysctls"])},

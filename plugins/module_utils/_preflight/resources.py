@@ -19,8 +19,8 @@ Facts = Mapping[str, Any]
 Words = tuple[str, str]
 
 MINIMUM_INODES = 20000
-# A folder that already has its data needs only a tenth of the minimum as a reserve.
-RESERVE_OF_FILLED_FOLDERS = 0.1
+# A directory that already has its data needs only a tenth of the minimum as a reserve.
+RESERVE_OF_FILLED_DIRECTORIES = 0.1
 WILDCARD_ADDRESSES = ("0.0.0.0", "::")
 
 
@@ -75,15 +75,15 @@ def swap(facts: Facts) -> Iterator[Words]:
 
 
 def disk(facts: Facts) -> Iterator[Words]:
-    """Folders on one file system share its space, so their minimums are added up."""
+    """Directories on one file system share its space, so their minimums are added up."""
     needs: dict[int, list[tuple[Facts, float]]] = {}
-    for folder in facts["folders"]:
-        share = RESERVE_OF_FILLED_FOLDERS if folder["filled"] else 1
-        needs.setdefault(folder["device"], []).append((folder, folder["minimum_mib"] * share))
-    for folders in needs.values():
-        first = folders[0][0]
-        paths = ", ".join(folder["path"] for folder, _need in folders)
-        wanted = round(sum(need for _folder, need in folders))
+    for directory in facts["folders"]:
+        share = RESERVE_OF_FILLED_DIRECTORIES if directory["filled"] else 1
+        needs.setdefault(directory["device"], []).append((directory, directory["minimum_mib"] * share))
+    for directories in needs.values():
+        first = directories[0][0]
+        paths = ", ".join(directory["path"] for directory, _need in directories)
+        wanted = round(sum(need for _directory, need in directories))
         if first["free_mib"] < wanted:
             remedy = (
                 "Free some space or enlarge the file system. preflight_minimum_disk_mib has the minimum of each folder."
@@ -99,10 +99,10 @@ def mounts(facts: Facts) -> Iterator[Words]:
     paths: dict[tuple[str, str], list[str]] = {}
     for found in facts["mounts"]:
         paths.setdefault((found["mount"], found["option"]), []).append(found["path"])
-    for (mount, option), folders in paths.items():
+    for (mount, option), directories in paths.items():
         need, wanted = ("writes to", "rw") if option == "ro" else ("runs programs from", "exec")
         remedy = f"Run `mount -o remount,{wanted} {mount}`, and remove {option} from its line in /etc/fstab."
-        yield f"{mount} is mounted with {option}, but the cluster {need} {', '.join(folders)}", remedy
+        yield f"{mount} is mounted with {option}, but the cluster {need} {', '.join(directories)}", remedy
 
 
 def foreign_files(facts: Facts) -> Iterator[Words]:

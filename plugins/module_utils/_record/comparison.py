@@ -108,7 +108,7 @@ def accept(risk: str) -> str:
     return f"""-e '{{"plainkube_accept_risks": ["{risk}"]}}'"""
 
 
-def stranger_fault(host: str, other: str, cluster: str) -> str:
+def foreign_host_fault(host: str, other: str, cluster: str) -> str:
     """Return the refusal of a host that belongs to another cluster."""
     return (
         f"{host} belongs to the cluster '{other}', not to '{cluster}'. Remove it from this inventory, or reset it with "
@@ -119,7 +119,9 @@ def stranger_fault(host: str, other: str, cluster: str) -> str:
 def compare(wanted: Wanted, seen: Mapping[str, Seen], copy: Record | None = None) -> Verdict:
     """Return what a run must refuse, announce and remember. copy: the record in the state directory."""
     if strangers := {name: host.other_cluster for name, host in sorted(seen.items()) if host.other_cluster}:
-        return Verdict(Record(wanted.cluster), [stranger_fault(*pair, wanted.cluster) for pair in strangers.items()])
+        return Verdict(
+            Record(wanted.cluster), [foreign_host_fault(*pair, wanted.cluster) for pair in strangers.items()]
+        )
     keepers = {name: host for name, host in seen.items() if wanted.hosts[name].keeps_record}
     last, warnings = _last(wanted, seen, keepers, copy)
     nodes = {name: node for host in keepers.values() for name, node in host.nodes.items()}

@@ -32,20 +32,20 @@ KEPT_SETTINGS = "/var/lib/plainkube-kept"
 ROLE_LABELS = {"control_plane": "control-plane", "workers": "worker", "ingress": "ingress"}
 
 
-def ask_api(path: str, folder: str = "/etc/kubernetes") -> tuple[int, str]:
+def ask_api(path: str, directory: str = "/etc/kubernetes") -> tuple[int, str]:
     """Return the status and the body with which this host's API server answers. Raises OSError."""
-    server = re.search(r"server: (https://\S+)", text_of(f"{folder}/admin.conf"))
+    server = re.search(r"server: (https://\S+)", text_of(f"{directory}/admin.conf"))
     if not server:
-        raise FileNotFoundError(f"{folder}/admin.conf")
-    tls = Tls(f"{folder}/pki/ca.crt", f"{folder}/pki/admin.crt", f"{folder}/pki/admin.key")
+        raise FileNotFoundError(f"{directory}/admin.conf")
+    tls = Tls(f"{directory}/pki/ca.crt", f"{directory}/pki/admin.crt", f"{directory}/pki/admin.key")
     # Any recent answer will do, so the server need not ask etcd.
     return ask(f"{server[1]}{path}?resourceVersion=0", 5, tls)
 
 
-def nodes(folder: str = "/etc/kubernetes") -> dict[str, dict[str, Any]]:
+def nodes(directory: str = "/etc/kubernetes") -> dict[str, dict[str, Any]]:
     """Return the nodes that this host's API server knows, as hosts of a record. Empty without an answer."""
     with contextlib.suppress(OSError, ValueError):
-        items = json.loads(ask_api("/api/v1/nodes", folder)[1]).get("items") or ()
+        items = json.loads(ask_api("/api/v1/nodes", directory)[1]).get("items") or ()
         return {item["metadata"]["name"]: _host(item) for item in items}
     return {}
 

@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables i
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import flag_value
 
 STORE = "/opt/plainkube"
-UNIT_FOLDER = "/etc/systemd/system"
+UNIT_DIRECTORY = "/etc/systemd/system"
 UNIT_SUFFIXES = (".service", ".timer", ".socket", ".path", ".target", ".mount", ".slice")
 SYSUSERS = "/etc/sysusers.d/plainkube.conf"
 # Units of the distribution that earlier releases ran with our configuration.
@@ -41,10 +41,10 @@ KUBE_ROUTER_TUNNEL = re.compile(r"tun-[0-9a-f]{11}")
 KUBE_ROUTER_TABLE = "77"
 # The protocol number of the routes that kube-router has learned.
 KUBE_ROUTER_PROTOCOL = "17"
-# A folder that belongs to the file system itself.
+# A directory that belongs to the file system itself.
 LOST_AND_FOUND = "lost+found"
 
-# The places that are searched for files with our header, including subfolders.
+# The places that are searched for files with our header, including subdirectories.
 HEADER_PLACES = (
     "/etc/cni/net.d",
     "/etc/containerd",
@@ -62,11 +62,11 @@ HEADER_PLACES = (
     "/etc/systemd/logind.conf.d",
     "/etc/sysusers.d",
     "/etc/tmpfiles.d",
-    UNIT_FOLDER,
+    UNIT_DIRECTORY,
     "/usr/local/lib/plainkube",
 )
 LINK_PLACES = ("/usr/local/bin", "/opt/cni/bin")
-# Folders that are removed at the end if they are empty, innermost first.
+# Directories that are removed at the end if they are empty, innermost first.
 PRUNED = (
     "/etc/containerd/certs.d/*",
     "/etc/containerd/certs.d",
@@ -92,9 +92,9 @@ PRUNED = (
 )
 # Components that connect pods to a bridge.
 BRIDGING = {"node-routes", "flanneld"}
-# Our own temporary files in the same places, and our temporary folders.
+# Our own temporary files in the same places, and our temporary directories.
 TEMPORARY = re.compile(r"\.plainkube-[a-z]+$")
-TEMPORARY_FOLDERS = "/run/plainkube*"
+TEMPORARY_DIRECTORIES = "/run/plainkube*"
 POD_CGROUP = re.compile(r"^\d+:[^:]*:/kubepods(\.slice)?(/|$)", re.MULTILINE)
 KUBE_ROUTER_SET = re.compile(r"(?:inet6:)?(?:KUBE-(?:SRC|DST)-[A-Z0-9]+|kube-router-[a-z-]+)")
 
@@ -122,7 +122,7 @@ class UnitFact:
 
 
 @dataclass(frozen=True)
-class FolderFact:
+class DirectoryFact:
     """A path that a component leaves.
 
     real: its resolved path; keep: it is a mount point or a link; empty: it is empty and belongs to root.
@@ -152,7 +152,7 @@ class Facts:
     temporary_files: Sequence[str] = ()
     links: Mapping[str, str] = field(default_factory=dict)
     store: bool = False
-    folders: Mapping[str, FolderFact] = field(default_factory=dict)
+    folders: Mapping[str, DirectoryFact] = field(default_factory=dict)
     mounts: Sequence[str] = ()
     namespaces: Sequence[str] = ()
     processes: Sequence[Process] = ()
@@ -172,7 +172,7 @@ class Facts:
     leavings: Cleanups = field(default_factory=dict)
 
     def left(self, components: set[str], kind: str) -> list[str]:
-        """Return what components leave on a host, of one kind: folders, tables, interfaces or mounts."""
+        """Return what components leave on a host, of one kind: directories, tables, interfaces or mounts."""
         return [name for component in sorted(components) for name in self.leavings.get(component, {}).get(kind, ())]
 
 
@@ -247,28 +247,28 @@ def mount_points(mountinfo: str) -> list[str]:
     ]
 
 
-def is_below(path: str, folder: str) -> bool:
-    return path.startswith(folder.rstrip("/") + "/")
+def is_below(path: str, directory: str) -> bool:
+    return path.startswith(directory.rstrip("/") + "/")
 
 
-def doomed_processes(processes: Sequence[Process], ours: set[str]) -> list[Process]:
+def processes_to_kill(processes: Sequence[Process], ours: set[str]) -> list[Process]:
     """Return the processes of pods, those whose program is in our store, and all descendants of our shims."""
-    doomed = {
+    to_remove = {
         process.pid
         for process in processes
         if is_below(process.program, STORE) or ("kubelet" in ours and POD_CGROUP.search(process.cgroups))
     }
-    shims = {process.pid for process in processes if process.pid in doomed and "containerd-shim" in process.program}
+    shims = {process.pid for process in processes if process.pid in to_remove and "containerd-shim" in process.program}
     grown = True
     while grown:
         children = {process.pid for process in processes if process.parent in shims} - shims
         grown = bool(children)
         shims |= children
-    return [process for process in processes if process.pid in doomed | shims]
+    return [process for process in processes if process.pid in to_remove | shims]
 
 
 def faults(facts: Facts) -> list[str]:
-    """Return the obstacles that the user has to remove first, such as file systems mounted inside folders to remove."""
+    """Return what the user has to remove first, such as file systems mounted inside directories to remove."""
     ours = components(facts)
     undone = set(mounts_to_undo(facts, ours))
     found = []
@@ -277,8 +277,8 @@ def faults(facts: Facts) -> list[str]:
             f"etcd.service has its data in {facts.etcd_data}, and top-level folders are never removed. "
             "Correct --data-dir in the unit, then run the reset again."
         )
-    for path, folder in sorted(wanted_folders(facts, ours).items()):
-        inside = [point for point in facts.mounts if is_below(point, folder.real) and point not in undone]
+    for path, directory in sorted(wanted_directories(facts, ours).items()):
+        inside = [point for point in facts.mounts if is_below(point, directory.real) and point not in undone]
         if inside:
             found.append(
                 f"{path} cannot be removed: {', '.join(inside)} is mounted inside it. "
@@ -298,20 +298,20 @@ def mounts_to_undo(facts: Facts, ours: set[str]) -> list[str]:
     ]
 
 
-def places(folders: Iterable[str], etcd_data: str) -> set[str]:
-    """Return the paths or patterns that components leave, with the actual data folder of etcd."""
+def places(directories: Iterable[str], etcd_data: str) -> set[str]:
+    """Return the paths or patterns that components leave, with the actual data directory of etcd."""
     return {
         etcd_data + path[len(ETCD_DATA) :] if path == ETCD_DATA or path.startswith(ETCD_DATA + ".") else path
-        for path in folders
+        for path in directories
     }
 
 
-def wanted_folders(facts: Facts, ours: set[str]) -> dict[str, FolderFact]:
-    """Return the existing files and folders that have to be removed or emptied."""
+def wanted_directories(facts: Facts, ours: set[str]) -> dict[str, DirectoryFact]:
+    """Return the existing files and directories that have to be removed or emptied."""
     patterns = places(facts.left(ours, "folders"), facts.etcd_data)
     return {
-        path: folder
-        for path, folder in facts.folders.items()
+        path: directory
+        for path, directory in facts.folders.items()
         if any(fnmatch.fnmatchcase(path, pattern) for pattern in patterns)
     }
 
@@ -353,7 +353,7 @@ def _kill(facts: Facts, ours: set[str]) -> Iterator[Step]:
     """Kill the processes that do not end with their unit or pod."""
     running = "|".join(re.escape(unit.name) for unit in facts.units if unit.running)
     of_unit = re.compile(rf"/({running})(/|$)", re.MULTILINE)
-    for process in doomed_processes(facts.processes, ours):
+    for process in processes_to_kill(facts.processes, ours):
         if (running and of_unit.search(process.cgroups)) or (facts.pods and POD_CGROUP.search(process.cgroups)):
             continue
         yield Step("kill", "kill", str(process.pid), process.program)
@@ -387,9 +387,9 @@ def _network(facts: Facts, ours: set[str]) -> Iterator[Step]:
     for name in facts.left(ours, "interfaces"):
         if name in facts.interfaces:
             yield Step("network", "link", name)
-    doomed = set(facts.left(ours, "tables"))
+    to_remove = set(facts.left(ours, "tables"))
     for family, name in facts.tables:
-        if name in doomed:
+        if name in to_remove:
             yield Step("network", "table", f"{family} {name}")
     if "kubelet" not in ours:
         return
@@ -412,30 +412,30 @@ def _network(facts: Facts, ours: set[str]) -> Iterator[Step]:
 
 
 def _data(facts: Facts, ours: set[str]) -> Iterator[Step]:
-    wanted = wanted_folders(facts, ours)
+    wanted = wanted_directories(facts, ours)
     # These go last: if this reset is interrupted, the next one has to identify the cluster again.
     proving = {path for path in wanted for proof in facts.left({"identity"}, "files") if is_below(proof, path)}
-    for path, folder in sorted(wanted.items(), key=lambda item: (item[0] in proving, item[0])):
-        if folder.keep and not folder.empty:
+    for path, directory in sorted(wanted.items(), key=lambda item: (item[0] in proving, item[0])):
+        if directory.keep and not directory.empty:
             yield Step("data", "empty", path, "a mount point or link, which stays")
-        elif not folder.keep:
+        elif not directory.keep:
             yield Step("data", "remove", path)
 
 
-def _in_folders_to_go(path: str, facts: Facts) -> bool:
-    return any(is_below(path, folder) for folder in wanted_folders(facts, components(facts)))
+def _in_directories_to_go(path: str, facts: Facts) -> bool:
+    return any(is_below(path, directory) for directory in wanted_directories(facts, components(facts)))
 
 
 def _files(facts: Facts) -> Iterator[Step]:
     """Remove files with our header, except units and the sysusers file, and temporary files of killed runs."""
     for path in sorted({*facts.header_files, *facts.temporary_files}):
-        if path != SYSUSERS and not is_unit_file(path) and not _in_folders_to_go(path, facts):
+        if path != SYSUSERS and not is_unit_file(path) and not _in_directories_to_go(path, facts):
             yield Step("files", "remove", path)
 
 
 def is_unit_file(path: str) -> bool:
     """Return whether this is a unit file. Drop-ins are not evidence that a component is ours."""
-    return posixpath.dirname(path) == UNIT_FOLDER and path.endswith(UNIT_SUFFIXES)
+    return posixpath.dirname(path) == UNIT_DIRECTORY and path.endswith(UNIT_SUFFIXES)
 
 
 def _evidence(facts: Facts) -> Iterator[Step]:

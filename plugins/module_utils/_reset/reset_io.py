@@ -27,7 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts impo
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import (
-    FolderFact,
+    DirectoryFact,
     Process,
     ResetError,
     Step,
@@ -72,22 +72,22 @@ def gather(leavings: reset.Cleanups) -> reset.Facts:
     headed, temporary = _our_files()
     links = dict(_our_links())
     store = os.path.lexists(reset.STORE)
-    temporary += matching(reset.TEMPORARY_FOLDERS)
+    temporary += matching(reset.TEMPORARY_DIRECTORIES)
     if not (headed or temporary or links or store):
         return reset.Facts()
     units = _units(headed)
     running = {unit.name for unit in units if unit.running}
-    etcd_data = data_directory(_text(posixpath.join(reset.UNIT_FOLDER, "etcd.service")))
+    etcd_data = data_directory(_text(posixpath.join(reset.UNIT_DIRECTORY, "etcd.service")))
     sysusers = _text(reset.SYSUSERS)
     mounts = reset.mount_points(_text("/proc/self/mountinfo"))
-    of_networks = "".join(_text(posixpath.join(reset.UNIT_FOLDER, unit)) for unit, _word in networks.UNITS.values())
+    of_networks = "".join(_text(posixpath.join(reset.UNIT_DIRECTORY, unit)) for unit, _word in networks.UNITS.values())
     return reset.Facts(
         units=units,
         header_files=headed,
         temporary_files=temporary,
         links=links,
         store=store,
-        folders=_folders(leavings, etcd_data, mounts),
+        folders=_directories(leavings, etcd_data, mounts),
         mounts=mounts,
         namespaces=matching("/run/netns/cni-*"),
         processes=list(_processes()),
@@ -161,8 +161,8 @@ def _our_files() -> tuple[list[str], list[str]]:
 def _files_at(place: str) -> Iterator[str]:
     if os.path.isfile(place):  # noqa: PTH113 - one kind of path in this loop
         yield place
-    for folder, _folders, names in os.walk(place):
-        for path in (posixpath.join(folder, name) for name in names):
+    for directory, _directories, names in os.walk(place):
+        for path in (posixpath.join(directory, name) for name in names):
             # The target of a link is found in its own place.
             if not os.path.islink(path):  # noqa: PTH114
                 yield path
@@ -207,13 +207,13 @@ def _instances(template: str) -> list[str]:
     return [line.split()[0] for line in listed.splitlines()]
 
 
-def _folders(leavings: reset.Cleanups, etcd_data: str, mounts: Sequence[str]) -> dict[str, FolderFact]:
+def _directories(leavings: reset.Cleanups, etcd_data: str, mounts: Sequence[str]) -> dict[str, DirectoryFact]:
     patterns = reset.places((path for left in leavings.values() for path in left.get("folders", ())), etcd_data)
     found = {}
     for path in sorted({path for pattern in patterns for path in matching(pattern)}):
         real = os.path.realpath(path)
         inside = os.listdir(real) if os.path.isdir(real) else [""]  # noqa: PTH112, PTH208
-        found[path] = FolderFact(
+        found[path] = DirectoryFact(
             real=real,
             keep=real in mounts or os.path.islink(path),  # noqa: PTH114
             empty=not set(inside) - {reset.LOST_AND_FOUND} and os.stat(real).st_uid == 0,  # noqa: PTH116
@@ -222,16 +222,16 @@ def _folders(leavings: reset.Cleanups, etcd_data: str, mounts: Sequence[str]) ->
 
 
 def _processes() -> Iterator[Process]:
-    for folder in matching("/proc/[0-9]*"):
-        fields = _text(f"{folder}/stat").rpartition(")")[2].split()
+    for directory in matching("/proc/[0-9]*"):
+        fields = _text(f"{directory}/stat").rpartition(")")[2].split()
         # Z: a zombie, which has already ended.
         if len(fields) < 2 or fields[0] == "Z":
             continue
         try:
-            program = os.readlink(f"{folder}/exe").removesuffix(" (deleted)")  # noqa: PTH115
+            program = os.readlink(f"{directory}/exe").removesuffix(" (deleted)")  # noqa: PTH115
         except OSError:
             program = ""
-        yield Process(int(posixpath.basename(folder)), int(fields[1]), program, _text(f"{folder}/cgroup"))
+        yield Process(int(posixpath.basename(directory)), int(fields[1]), program, _text(f"{directory}/cgroup"))
 
 
 def _pods() -> dict[str, str]:
@@ -325,9 +325,9 @@ def _unmount(step: Step) -> None:
 
 
 def _remove_cgroup(step: Step) -> None:
-    for folder, _folders, _files in os.walk(step.target, topdown=False):
+    for directory, _directories, _files in os.walk(step.target, topdown=False):
         with contextlib.suppress(FileNotFoundError):
-            Path(folder).rmdir()
+            Path(directory).rmdir()
 
 
 def _stop_slice(step: Step) -> None:
@@ -362,22 +362,22 @@ def _empty(step: Step) -> None:
                 shutil.rmtree(entry.path)
         else:
             Path(entry.path).unlink()
-    # Its user is removed, and the next user with the same ID must not own this folder.
+    # Its user is removed, and the next user with the same ID must not own this directory.
     os.chown(real, 0, 0)
 
 
-def _require_no_mounts(folder: str) -> None:
-    """Raise ResetError if something is still mounted inside: removing the folder would delete its contents."""
-    inside = [point for point in reset.mount_points(_text("/proc/self/mountinfo")) if reset.is_below(point, folder)]
+def _require_no_mounts(directory: str) -> None:
+    """Raise ResetError if something is still mounted inside: removing the directory would delete its contents."""
+    inside = [point for point in reset.mount_points(_text("/proc/self/mountinfo")) if reset.is_below(point, directory)]
     if inside:
-        raise ResetError(f"{folder} was not removed, since {', '.join(inside)} could not be unmounted")
+        raise ResetError(f"{directory} was not removed, since {', '.join(inside)} could not be unmounted")
 
 
 def _prune() -> None:
     for pattern in reset.PRUNED:
-        for folder in matching(pattern):
+        for directory in matching(pattern):
             with contextlib.suppress(OSError):
-                Path(folder).rmdir()
+                Path(directory).rmdir()
 
 
 ONE: dict[str, Callable[[Step], Any]] = {

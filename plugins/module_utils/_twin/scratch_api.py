@@ -50,15 +50,15 @@ READY = "/readyz?exclude=informer-sync"
 NO_ADMISSION = "MutatingAdmissionWebhook,ValidatingAdmissionWebhook,MutatingAdmissionPolicy,ValidatingAdmissionPolicy"
 
 
-def contents(snapshot: str, folder: str, encryption: str, service_cidrs: str) -> Object:
+def contents(snapshot: str, directory: str, encryption: str, service_cidrs: str) -> Object:
     """Return the listing of a snapshot's objects, and the versions of its kubelets. Raises PlainkubeError.
 
-    folder: a private one. encryption: the path of an EncryptionConfiguration with the keys of its Secrets.
+    directory: a private one. encryption: the path of an EncryptionConfiguration with the keys of its Secrets.
     """
 
     def work() -> Object:
         _leave_network()
-        etcd = ScratchServer(folder, Connection(endpoints=()), "etcd")
+        etcd = ScratchServer(directory, Connection(endpoints=()), "etcd")
         etcd.restore(snapshot, "run site.yml")
         with etcd, _api_server(etcd, encryption, service_cidrs) as get:
             kubelets = {node["status"]["nodeInfo"]["kubeletVersion"] for node in pages(get, "/api/v1/nodes")}
@@ -98,7 +98,7 @@ def _leave_network() -> None:
 
 @contextmanager
 def _api_server(etcd: ScratchServer, encryption: str, service_cidrs: str) -> Iterator[Get]:
-    certificate, key, log = (str(Path(etcd.folder, f"api.{ending}")) for ending in ("crt", "key", "log"))
+    certificate, key, log = (str(Path(etcd.directory, f"api.{ending}")) for ending in ("crt", "key", "log"))
     self_signed(certificate, key, "/CN=scratch")
     [port] = free_ports(1)
     flags = {

@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import secret_keys
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import stored as etcd_stored
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import SNAPSHOT_NAME, Configuration
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup_io import bring, scratch
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup_io import fetch_verified, scratch
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import Restic
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import Cluster, Stored
 from ansible_collections.plainkube.cluster.plugins.module_utils._twin.scratch_api import contents
@@ -55,12 +55,12 @@ def read(source: Source, backup: Mapping[str, Any], keys: Mapping[str, str]) -> 
     }
     with _in_memory() as file:
         restic = _restic(source, file)
-        with scratch(restic.configuration, "twin") as folder:
-            bring(restic, stored, folder, copies=2)
-            snapshot = str(Path(folder, SNAPSHOT_NAME))
+        with scratch(restic.configuration, "twin") as directory:
+            fetch_verified(restic, stored, directory, copies=2)
+            snapshot = str(Path(directory, SNAPSHOT_NAME))
             if missing := sorted(set(secret_keys.in_snapshot(snapshot)) - {secret_keys.OTHER, *keys}):
                 raise PlainkubeError(f"the key {missing[0]} of the Secrets of {source['of']} is unknown. {KEYS_ADVICE}")
-            found = contents(snapshot, folder, file(json.dumps(encryption)), source["service_cidrs"])
+            found = contents(snapshot, directory, file(json.dumps(encryption)), source["service_cidrs"])
     if reason := found["unreadable"].get("Secret"):
         raise PlainkubeError(f"the Secrets of {source['of']} cannot be decrypted: {reason}. {KEYS_ADVICE}")
     return base64.b64encode(zlib.compress(json.dumps(found).encode())).decode()

@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
     Api,
     NoKubeconfig,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login, Miss
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login, RelayFailure
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.tunnel import tunnel
 
 try:
@@ -38,7 +38,7 @@ PATIENCE_SECONDS = 6.0
 PAUSE_SECONDS = 0.5
 
 
-class Way(NamedTuple):
+class Route(NamedTuple):
     """host: the one that relays, empty if none has to. server: the URL of the API, empty for that of the kubeconfig."""
 
     host: str = ""
@@ -48,7 +48,7 @@ class Way(NamedTuple):
 class NoRoute(PlainkubeError):
     """The API answers neither the controller nor a control-plane host."""
 
-    def __init__(self, url: str, silence: str, misses: list[Miss]) -> None:
+    def __init__(self, url: str, silence: str, misses: list[RelayFailure]) -> None:
         lines = [f"The controller cannot connect to the API server at {url}: {silence}", *(m.words for m in misses)]
         advice = "Check that the API servers are running, and that the controller reaches their port or, with SSH, "
         super().__init__(
@@ -88,14 +88,14 @@ def route_to(kubeconfig: str, login: Login, check: bool) -> Iterator[str]:
         yield DIRECT
         return
     note = Path(C.DEFAULT_LOCAL_TMP, "api-route-" + hashlib.sha256(kubeconfig.encode()).hexdigest()[:16])
-    known = Way(*json.loads(note.read_bytes())) if note.exists() else Way()
+    known = Route(*json.loads(note.read_bytes())) if note.exists() else Route()
     way, command = _search(kubeconfig, login, known, check)
     write_atomically(str(note), json.dumps(way).encode(), 0o600)
     with tunnel(command) if command else nullcontext(DIRECT) as route:
         yield f"{route} {way.server}".strip()
 
 
-def _search(kubeconfig: str, login: Login, known: Way, check: bool) -> tuple[Way, list[str]]:
+def _search(kubeconfig: str, login: Login, known: Route, check: bool) -> tuple[Route, list[str]]:
     """Return a way to the API, and the command of its relay if it has one."""
     api = _client(kubeconfig, DIRECT)
     if known.host:
@@ -112,24 +112,24 @@ def _search(kubeconfig: str, login: Login, known: Way, check: bool) -> tuple[Way
             client = _client(kubeconfig, f"{DIRECT} {server}") if server else api
             silences[server], is_ready = client.probe(DIRECT_SECONDS)
             if is_ready:
-                return Way(server=server), []
+                return Route(server=server), []
         # One that is not ready may still answer, or else its error says more than ours could.
         if unready := [server for server in servers if not silences[server]]:
-            return Way(server=unready[0]), []
+            return Route(server=unready[0]), []
         host, command, misses = login.relay_to(api.url)
         if host:
-            return Way(host), command
+            return Route(host), command
         error = NoRoute(api.url, silences[""], misses)
         if check and error.no_cluster_yet:
             raise error
         for name, server in others.items():
             host, command, _misses = login.relay_to(server, name)
             if host:
-                return Way(host, server), command
+                return Route(host, server), command
         # The last try has the usual timeout, because a slow connection is better than none.
-        if last and api.silence():
+        if last and api.why_unreachable():
             raise error
-    return Way(), []
+    return Route(), []
 
 
 def _client(kubeconfig: str, route: str) -> Api:
@@ -156,6 +156,6 @@ def remove_key_files() -> None:
     """Remove the temporary files to which the Kubernetes client has written the keys of a kubeconfig.
 
     The client removes them when Python exits, but Ansible's workers exit without cleaning up: the administrator's key
-    would stay in the temporary folder after every run.
+    would stay in the temporary directory after every run.
     """
     kube_config._cleanup_temp_files()

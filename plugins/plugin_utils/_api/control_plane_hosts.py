@@ -24,7 +24,7 @@ UNIT = "/etc/systemd/system/kube-apiserver.service"
 
 
 @dataclass(frozen=True)
-class Miss:
+class RelayFailure:
     """Why the API cannot be reached through a host."""
 
     words: str
@@ -66,7 +66,7 @@ class Login:
         """Return whether a URL has the address that moves between the control-plane hosts."""
         return bool(urlsplit(url).hostname == self._value("plainkube_api_address"))
 
-    def relay_to(self, url: str, only: str = "") -> tuple[str, list[str], list[Miss]]:
+    def relay_to(self, url: str, only: str = "") -> tuple[str, list[str], list[RelayFailure]]:
         """Return the first host that reaches the API, the command that runs a relay on it, and why others failed."""
         members = (self._value("cluster_facts") or {}).get("topology", {}).get("control_plane", [])
         addresses = {str(member["name"]): str(member["address"]) for member in members}
@@ -78,13 +78,13 @@ class Login:
             try:
                 found = self._try(host, url, [str(server.port or 443), *targets])
             except AnsibleError as error:
-                found = Miss(f"The controller cannot log in to {host}: {' '.join(str(error).split())}")
-            if not isinstance(found, Miss):
+                found = RelayFailure(f"The controller cannot log in to {host}: {' '.join(str(error).split())}")
+            if not isinstance(found, RelayFailure):
                 return host, found, []
             misses.append(found)
         return "", [], misses
 
-    def _try(self, host: str, url: str, arguments: list[str]) -> list[str] | Miss:
+    def _try(self, host: str, url: str, arguments: list[str]) -> list[str] | RelayFailure:
         """Run the relay once on a host. With ControlPersist, this also logs in for later ones. Raises AnsibleError."""
         variables = self._variables["hostvars"][host]
         # One line without quotes of its own, which every login shell passes on as it is.
@@ -96,10 +96,10 @@ class Login:
         if CONNECTED not in output:
             reason = (errors.decode(errors="replace").strip().splitlines() or ["no answer"])[-1]
             if connection.exec_command(f"test -e {UNIT}", sudoable=False)[0] == 1:
-                return Miss(f"{host} has no API server yet", has_no_server=True)
-            return Miss(f"{host} cannot connect to {url} either: {reason}")
+                return RelayFailure(f"{host} has no API server yet", has_no_server=True)
+            return RelayFailure(f"{host} cannot connect to {url} either: {reason}")
         if connection.transport != "ssh":
-            return Miss(f"{host} reaches it, but its connection, {connection.transport}, cannot carry a tunnel")
+            return RelayFailure(f"{host} reaches it, but its connection, {connection.transport}, cannot carry a tunnel")
         return _ssh_command(connection, relay)
 
     def _connection(self, variables: Mapping[str, Any]) -> Any:

@@ -42,7 +42,7 @@ class NotStarted(PlainkubeError):
     """A new pod did not become ready."""
 
 
-class Undone(PlainkubeError):
+class RolledBack(PlainkubeError):
     """A new pod did not become ready, and the old DaemonSets run on all their nodes again."""
 
 
@@ -56,8 +56,8 @@ class Handover:
     def replace(self, old: Sequence[Object], new: Sequence[Object]) -> None:
         """Replace the old DaemonSets by the new ones.
 
-        old is empty if an interrupted run has deleted them. Then there is no way back. Raises Undone, NotStarted, and
-        other PlainkubeErrors.
+        old is empty if an interrupted run has deleted them. Then there is no way back. Raises RolledBack, NotStarted,
+        and other PlainkubeErrors.
         """
         try:
             self._replace(old, new)
@@ -67,7 +67,7 @@ class Handover:
             restored = [self._api.apply(_as_applied(thing), objects.FIELD_MANAGER, force=True)[0] for thing in old]
             self._replace(new, [{**thing, "kind": "DaemonSet"} for thing in restored])
             names = ", ".join(title(thing) for thing in old)
-            raise Undone(f"{failure}. {names} runs on all nodes again. Fix the cause and run this again.") from None
+            raise RolledBack(f"{failure}. {names} runs on all nodes again. Fix the cause and run this again.") from None
 
     def remove_leftovers(self) -> None:
         """Delete the pods and revisions that no DaemonSet owns, which an interrupted run can leave."""

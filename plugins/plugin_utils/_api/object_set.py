@@ -26,11 +26,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.sele
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.applied_fields import is_applied
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.former_objects import FORMER, Query
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.handover import Handover, Undone
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.handover import Handover, RolledBack
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
 
-Given = TypeVar("Given")
-Gained = TypeVar("Gained")
+Item = TypeVar("Item")
+Answer = TypeVar("Answer")
 
 # The API serves a new kind a few seconds after its definition.
 ESTABLISHED_SECONDS = 60
@@ -148,7 +148,7 @@ class ObjectSet:
         old = [thing for thing in replaced if thing["kind"] == "DaemonSet"]
         try:
             Handover(self._api, new[0]["metadata"]["namespace"]).replace(old, new)
-        except Undone:
+        except RolledBack:
             # Otherwise, its IngressClass could remain the default one, which nobody serves.
             self._remove(self._marked(self._name))
             raise
@@ -167,7 +167,7 @@ class ObjectSet:
                     return []
                 raise
 
-        return [thing for answer in self.together(find, queries) for thing in answer]
+        return [thing for answer in self.in_parallel(find, queries) for thing in answer]
 
     def _remove_leftovers(self) -> None:
         """Delete the pods that an interrupted replacement has left without a DaemonSet."""
@@ -178,7 +178,7 @@ class ObjectSet:
     def _apply(self, things: Sequence[Object]) -> list[Object]:
         """Apply objects in parallel and return the results."""
         applied = []
-        for thing, (before, after) in zip(things, self.together(self._apply_one, things)):
+        for thing, (before, after) in zip(things, self.in_parallel(self._apply_one, things)):
             if before is None:
                 self.outcome.created.append(after)
             elif before is after:
@@ -235,7 +235,7 @@ class ObjectSet:
             def remove(thing: Object) -> bool:
                 return self._api.delete(objects.identity(thing), dry_run=self._check)
 
-            gone = self.together(remove, phase)
+            gone = self.in_parallel(remove, phase)
             self.outcome.removed += [thing for thing, was_there in zip(phase, gone) if was_there]
 
     def wait_for_definitions(self, applied: Iterable[Object]) -> None:
@@ -274,10 +274,10 @@ class ObjectSet:
         cause = last_warning(self._api, self._pods_of(things[0])) if things[0]["kind"] in objects.WITH_PODS else ""
         raise PlainkubeError(f"{'; '.join(lines)}.{cause} To see why, run: {objects.describe_command(things[0])}")
 
-    def together(self, work: Callable[[Given], Gained], on: Iterable[Given]) -> list[Gained]:
+    def in_parallel(self, work: Callable[[Item], Answer], on: Iterable[Item]) -> list[Answer]:
         """Run work on all items in parallel. Raises PlainkubeError with all errors."""
         items = list(on)
-        answers = self._api.at_the_same_time(work, items)
+        answers = self._api.in_parallel(work, items)
         errors = [(item, answer) for item, answer in zip(items, answers) if isinstance(answer, ApiError)]
         if errors:
             # If the server does not answer, report that once and not for each object.

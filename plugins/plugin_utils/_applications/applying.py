@@ -20,7 +20,9 @@ def require_schema(cluster: Cluster, things: Sequence[Object]) -> None:
     checked = list(filter(plan.is_built_in, things))
     refusals = [
         Refusal(thing, ApiError(Request("patch", title(thing)), reason, status))
-        for thing, (status, reason) in zip(checked, cluster.objects.together(cluster.objection, checked), strict=True)
+        for thing, (status, reason) in zip(
+            checked, cluster.objects.in_parallel(cluster.objection, checked), strict=True
+        )
         if status == 400 and not ONLY_WHOLE.search(reason) and "admission webhook" not in reason
     ]
     if refusals:

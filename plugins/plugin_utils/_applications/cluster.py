@@ -115,7 +115,7 @@ class Cluster:
 
     def existing(self, things: Iterable[Object]) -> dict[objects.Key, Object]:
         """Return those of these objects that exist, as they are stored. Raises PlainkubeError."""
-        return {objects.key(live): live for live in self.objects.together(self.live, things) if live}
+        return {objects.key(live): live for live in self.objects.in_parallel(self.live, things) if live}
 
     def listed(self, resource: Resource, selector: str) -> list[Object]:
         """Return the metadata of the objects with some labels, none if the API does not serve their kind."""
@@ -148,7 +148,7 @@ class Cluster:
     def offer(self, things: Sequence[Object]) -> list[Refusal]:
         """Apply objects in parallel, and return those that the API refuses. Raises PlainkubeError if it is silent."""
         refusals = []
-        for thing, answer in zip(things, self.api.at_the_same_time(self._apply_one, things), strict=True):
+        for thing, answer in zip(things, self.api.in_parallel(self._apply_one, things), strict=True):
             if isinstance(answer, Unreachable):
                 raise PlainkubeError(refusal(thing, answer))
             if isinstance(answer, ApiError):

@@ -244,7 +244,7 @@ class Deployment:
         is_inherited = record.releases.get(_id(application), record.cluster) != record.cluster
         was_rendered = self._was_rendered(release.name)
         release.converge(
-            releases.Circumstances(self._capabilities, claim, define, was_rendered, is_inherited, not early)
+            releases.ReleaseContext(self._capabilities, claim, define, was_rendered, is_inherited, not early)
         )
         record.releases[_id(application)] = record.cluster
 

@@ -70,7 +70,9 @@ def _with_first_keys(thing: Object, first: Object, live: Object) -> Object:
 def _write(
     cluster: Cluster, things: Sequence[Object], live: Mapping[objects.Key, Object], is_thorough: bool = False
 ) -> bool:
-    results = cluster.objects.together(lambda one: _repaired(cluster, one, live[objects.key(one)], is_thorough), things)
+    results = cluster.objects.in_parallel(
+        lambda one: _repaired(cluster, one, live[objects.key(one)], is_thorough), things
+    )
     for after in filter(None, results):
         cluster.note_change(live[objects.key(after)], after)
     return all(results)

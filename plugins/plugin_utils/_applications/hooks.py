@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications im
 INSTALL, UPGRADE = "install", "upgrade"
 
 
-class Course(NamedTuple):
+class Operation(NamedTuple):
     """How Helm makes the next revision."""
 
     verb: str

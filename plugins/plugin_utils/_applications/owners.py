@@ -17,7 +17,7 @@ FLUX = {"helm.toolkit.fluxcd.io": "HelmRelease", "kustomize.toolkit.fluxcd.io": 
 ARGO, TRACKING = "argoproj.io", "argocd.argoproj.io/tracking-id"
 
 
-class Claimant(NamedTuple):
+class GitOpsOwner(NamedTuple):
     """A custom resource of a GitOps controller. Without a namespace, it can be in any."""
 
     program: str
@@ -27,12 +27,12 @@ class Claimant(NamedTuple):
     name: str
 
 
-def claimants(live: Object) -> Iterator[Claimant]:
+def gitops_owners(live: Object) -> Iterator[GitOpsOwner]:
     """Yield the resources of Flux and Argo CD that a stored object names as its owner."""
     labels, (group, kind, _namespace, name) = live["metadata"].get("labels") or {}, key(live)
     for flux, owner in FLUX.items():
         if f"{flux}/name" in labels:
-            yield Claimant("Flux", flux, owner, labels.get(f"{flux}/namespace", ""), labels[f"{flux}/name"])
+            yield GitOpsOwner("Flux", flux, owner, labels.get(f"{flux}/namespace", ""), labels[f"{flux}/name"])
     application, _colon, tracked = plan.annotations_of(live).get(TRACKING, "").partition(":")
     # Operators copy the annotation to what they create, so it names its object.
     if not (tracked.startswith(f"{group}/{kind}:") and tracked.endswith(f"/{name}")):
@@ -40,7 +40,7 @@ def claimants(live: Object) -> Iterator[Claimant]:
         application = labels.get("app.kubernetes.io/instance", "") if is_synced else ""
     if application:
         namespace, _underscore, name = application.rpartition("_")
-        yield Claimant("Argo CD", ARGO, "Application", namespace, name)
+        yield GitOpsOwner("Argo CD", ARGO, "Application", namespace, name)
 
 
 class Owners:
@@ -59,7 +59,7 @@ class Owners:
 
     def in_git(self, live: Object) -> str:
         """Return the resource of Flux or Argo CD that has a stored object, or nothing."""
-        for one in claimants(live):
+        for one in gitops_owners(live):
             for namespace, name in self._listed(one.group, one.kind):
                 if name == one.name and one.namespace in ("", namespace):
                     return f"{one.program}'s {one.kind} {namespace}/{name}"

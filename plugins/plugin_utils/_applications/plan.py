@@ -198,7 +198,7 @@ def predecessors(refusal: str, leaving: Iterable[Object]) -> list[Object]:
     return [thing for thing in leaving if words & _occupied(thing)]
 
 
-def rivals(things: Iterable[Object], leaving: Iterable[Object]) -> list[Object]:
+def competing_workloads(things: Iterable[Object], leaving: Iterable[Object]) -> list[Object]:
     """Return the workloads that are to be deleted, and have a volume claim or a host's port that these objects need."""
     needed = {one for thing in things for one in _exclusive(thing)}
     return [thing for thing in leaving if needed & _exclusive(thing)]

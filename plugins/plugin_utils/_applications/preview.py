@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications im
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.history import Revision
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.hooks import INSTALL, UPGRADE, Course
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.hooks import INSTALL, UPGRADE, Operation
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.revising import MOST_HOOKS, Context
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import SECONDS, Capabilities
 
@@ -39,7 +39,7 @@ class Preview:
         """Render the chart. Raises PlainkubeError."""
         self._context, self._cluster, self._chart = context, context.cluster, chart
         self._namespace, self._capabilities = chart.application["namespace"], capabilities
-        self.course = self._usual = Course(UPGRADE if is_installed else INSTALL)
+        self.course = self._usual = Operation(UPGRADE if is_installed else INSTALL)
         self.is_exact = False
         self.at_first: list[Object] = []
         self.live: dict[Key, Object] = {}
@@ -117,14 +117,14 @@ class Preview:
         """For an application that runs, installation hooks only complete a failed installation, and replace nothing."""
         due = self.due
         if not failed:
-            self.course = Course(INSTALL, with_hooks=False)
+            self.course = Operation(INSTALL, with_hooks=False)
         elif (
             not failed[-1].lacks_installation_hooks
             or any(ADOPTION in revision.labels for revision in failed)
             or hooks.with_data(due, self.live)
             or self._replaced_keys()
         ):
-            self.course = Course(UPGRADE)
+            self.course = Operation(UPGRADE)
             self._look()
         if skipped := [title(hook) for hook in due if key(hook) not in map(key, self.due)]:
             self.notes.append(f"it runs already, so these installation hooks are skipped: {', '.join(skipped)}.")

@@ -32,7 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.re
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import SECONDS, Capabilities
 
 
-class Circumstances(NamedTuple):
+class ReleaseContext(NamedTuple):
     """What a release has to know of the other applications, and of its past.
 
     claim: takes its objects and those that exist. Raises PlainkubeError, or returns what other applications have.
@@ -90,7 +90,7 @@ class Release:
         is_pending = history.is_pending(history.read(self._cluster, self.namespace, self.name))
         return all(map(self._cluster.serves, preview.things)) and not is_pending
 
-    def converge(self, known: Circumstances) -> None:
+    def converge(self, known: ReleaseContext) -> None:
         """Make a revision if the inputs have changed or an object is missing, and wait. Raises PlainkubeError."""
         if history.is_pending(self.revisions):
             self.revisions = history.settled(self._cluster, self.namespace, self.name, self._timeout)
@@ -103,7 +103,7 @@ class Release:
                 return
         self._change(known)
 
-    def _keep(self, known: Circumstances, live: Mapping[Key, Object]) -> None:
+    def _keep(self, known: ReleaseContext, live: Mapping[Key, Object]) -> None:
         """Revert edits, and finish what an interrupted run has begun."""
         others, state = known.claim(self.things, live), self._unfinished.get(self._id)
         self.revisions[-1].show_all()
@@ -123,7 +123,7 @@ class Release:
         marks = {"metadata": {"labels": {"app.kubernetes.io/managed-by": "Helm"}, "annotations": notes}}
         return [fields.merged(thing, marks) for thing in things]
 
-    def _change(self, known: Circumstances) -> None:
+    def _change(self, known: ReleaseContext) -> None:
         cluster, preview = self._cluster, self._preview(known)
         earlier, self.things, self.hooks = self.revisions, preview.things, preview.hooks
         before = {key(thing): thing for revision in earlier for thing in revision.things}
@@ -151,7 +151,7 @@ class Release:
         except PlainkubeError as error:
             raise self._after_rollback(error, {*others, *live}, preview.at_first) from error
 
-    def _preview(self, known: Circumstances) -> Preview:
+    def _preview(self, known: ReleaseContext) -> Preview:
         """Apply the chart's crds/, and find out what the next revision has, now that it is its turn."""
         cluster = self._cluster
         planned = self.planned if self._planned_at == cluster.changes else None
@@ -220,10 +220,10 @@ class Release:
         self._unfinished[self._id] = self._unfinished[self._id]._replace(is_compared=is_complete)
         self._context.record.save()
 
-    def _wait(self, known: Circumstances, others: Collection[Key]) -> None:
+    def _wait(self, known: ReleaseContext, others: Collection[Key]) -> None:
         state = self._unfinished.get(self._id)
         if state and (leaving := self._leaving({*map(key, self.things), *others})):
-            pruning.delete(self._cluster, plan.rivals(self.things, leaving))
+            pruning.delete(self._cluster, plan.competing_workloads(self.things, leaving))
         deadline = self._deadline if known.waits or self._way_back else 0
         readiness.wait(self._cluster, self.things, deadline)
         if state and deadline and not self._cluster.check:

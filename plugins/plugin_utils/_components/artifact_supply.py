@@ -39,7 +39,7 @@ SHARED_BY_NETWORK = {"none": ["cni-plugins"]}
 
 
 def settings(action: ActionBase, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Return source, folder, proxy, checksums and catalogue, from the arguments or the contract's variables."""
+    """Return source, directory, proxy, checksums and catalogue, from the arguments or the contract's variables."""
 
     def variable(name: str) -> Any:
         value = task_vars.get(name)
@@ -142,7 +142,7 @@ def fetched_by_host(action: ActionBase, task_vars: Mapping[str, Any], wanted: li
 
 
 def _push(action: ActionBase, title: str, local: str, name: str) -> str:
-    """Copy a file to the host's temporary folder. The module removes it after the installation."""
+    """Copy a file to the host's temporary directory. The module removes it after the installation."""
     shell = action._connection._shell
     if not shell.tmpdir:
         action._make_tmp_path()

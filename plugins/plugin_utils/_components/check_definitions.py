@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError, pick, require_sound
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError, pick, require_valid
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
@@ -34,5 +34,5 @@ def named_definitions(
     available = records.checks(Renderer(templar, task_vars))
     available.update({name: (definition, templar) for name, definition in definitions.items()})
     picked = {name: known.template(definition) for name, (definition, known) in pick(available, names).items()}
-    require_sound(picked)
+    require_valid(picked)
     return picked

@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._changes.compone
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import gather
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import flaws
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import failures_and_warnings
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
@@ -131,7 +131,9 @@ class Comparer:
         suspects = idle_plays.failed_checks(self._host)
         if asked := sorted(names.intersection(suspects) - self._failures.keys()):
             definitions = named_definitions(None, asked, self._action._templar, renderer.variables)
-            [found] = self._action.claimed_call(self._task_vars, partial(flaws, definitions, FAILING_SECONDS))
+            [found] = self._action.locked_call(
+                self._task_vars, partial(failures_and_warnings, definitions, FAILING_SECONDS)
+            )
             self._failures |= found["failed"]
             idle_plays.keep_failed_checks(self._host, {*suspects} - {*asked} | found["failed"].keys())
         return {name: words for name, words in self._failures.items() if name in names}
@@ -167,8 +169,8 @@ class Comparer:
             for item in places["artifacts"]
             if not fault_of(self.catalogue, item["name"], item["version"])
         ]
-        checking = [partial(flaws, self._checks, 0)] if self._checks else []
-        facts, *health = self._action.claimed_call(self._task_vars, partial(gather, places), *checking)
+        checking = [partial(failures_and_warnings, self._checks, 0)] if self._checks else []
+        facts, *health = self._action.locked_call(self._task_vars, partial(gather, places), *checking)
         if health:
             self._checks, self.is_healthy = None, not any(health[0].values())
             idle_plays.keep_failed_checks(self._host, health[0]["failed"])

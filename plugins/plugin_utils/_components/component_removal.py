@@ -43,7 +43,7 @@ def _traces(record: Record) -> Traces:
 def plan(names: Collection[str], staying: Collection[str]) -> Removal:
     """Return what goes with these components. Their data stays, and so does whatever they share with others.
 
-    staying: the other components of the host. A folder that any required component uses stays on every host.
+    staying: the other components of the host. A directory that any required component uses stays on every host.
     """
     going = [record for name, record in records().items() if name in names]
     others = [record for name, record in records().items() if name in staying or name not in optional()]

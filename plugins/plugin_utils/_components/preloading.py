@@ -66,6 +66,8 @@ def _preload_for_nodes() -> None:
     paths = [path for role in OF_EVERY_NODE for pattern in patterns for path in (ROLES / role).glob(pattern)]
     for name in {name for path in paths for name in FILTER.findall(path.read_text(encoding="utf-8"))}:
         environment().filters.get(name)
-    own = [record for role in of_all_roles() if role.folder.name in OF_EVERY_NODE for record in role.records.values()]
+    own = [
+        record for role in of_all_roles() if role.directory.name in OF_EVERY_NODE for record in role.records.values()
+    ]
     for item in (item for record in own for item in listed(record, "files") if "entry_point" in item):
         files_of(item["path"], item["entry_point"])

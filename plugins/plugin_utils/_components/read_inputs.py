@@ -31,7 +31,7 @@ class ReadInputs:
     def is_read(self, host: str, variable: str) -> bool:
         """Return whether the run has the input's role, and the host one of that role's components."""
         role = role_of(new_name(variable), role_names())
-        components = [name for one in of_all_roles() if one.folder.name == role for name in one.records]
+        components = [name for one in of_all_roles() if one.directory.name == role for name in one.records]
         try:
             if self._roles.isdisjoint([role, *site_roles.running(components)]):
                 return False

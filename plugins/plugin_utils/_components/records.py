@@ -37,7 +37,7 @@ class RecordError(PlainkubeError):
 class Role(NamedTuple):
     """A role that has components, unrendered."""
 
-    folder: Path
+    directory: Path
     records: dict[str, Any]
     defaults: dict[str, Any]
     derived: dict[str, Any]
@@ -70,9 +70,9 @@ def by_role(names: list[str], task: Renderer) -> Iterator[tuple[list[str], Rende
     roles = [role_of(name) for name in names]
     # As in a play with all these roles, an input of one may refer to that of another.
     variables = {name: value for role in roles for name, value in {**role.defaults, **role.derived}.items()}
-    for folder, group in groupby(names, lambda name: str(role_of(name).folder)):
-        search_path = [folder, *task.variables.get("ansible_search_path", [])]
-        yield list(group), task.of_role(variables, {"role_path": folder, "ansible_search_path": search_path})
+    for directory, group in groupby(names, lambda name: str(role_of(name).directory)):
+        search_path = [directory, *task.variables.get("ansible_search_path", [])]
+        yield list(group), task.of_role(variables, {"role_path": directory, "ansible_search_path": search_path})
 
 
 def _completed(record: dict[str, list[Any]]) -> dict[str, list[Any]]:
@@ -133,7 +133,7 @@ def inspections(task: Renderer) -> list[tuple[str, str, dict[str, Any]]]:
 def drain_tasks(components: Collection[str]) -> list[dict[str, str]]:
     """Return the role, and its task files `before` and `after`, for those of the components that have them."""
     found = [(role, record) for role in of_all_roles() for name, record in role.records.items() if name in components]
-    return [{"role": role.folder.name, **record["drain"]} for role, record in found if "drain" in record]
+    return [{"role": role.directory.name, **record["drain"]} for role, record in found if "drain" in record]
 
 
 def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str]:
@@ -147,7 +147,7 @@ def of_family(lists: Sequence[Mapping[str, list[str]]], family: str) -> list[str
 def rights(task: Renderer) -> list[str]:
     """Return the paths of the templates with RBAC and admission rules, for all components of the cluster."""
     return [
-        str(role.folder / "templates" / template)
+        str(role.directory / "templates" / template)
         for role, record, known in _with(["rights"], task)
         if known.template(record.get("when", True))
         for template in record["rights"]
@@ -157,7 +157,7 @@ def rights(task: Renderer) -> list[str]:
 def objects(component: str) -> list[str]:
     """Return the paths of the templates with a component's API objects."""
     role = role_of(component)
-    return [str(role.folder / "templates" / template) for template in role.records[component].get("objects", ())]
+    return [str(role.directory / "templates" / template) for template in role.records[component].get("objects", ())]
 
 
 def checks(task: Renderer) -> dict[str, tuple[dict[str, Any], Renderer]]:

@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    Host,
+    HostIdentity,
     cluster_of,
     format_faults,
     listed,
@@ -27,11 +27,16 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     read_host,
     shown,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import ARRIVING, FILES, FOLDERS, LAST
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
+    ARRIVING,
+    DIRECTORIES,
+    FILES,
+    LAST,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     CLUSTER_RECORD,
-    StateFolder,
+    StateDirectory,
     authority_certificate,
 )
 
@@ -39,27 +44,29 @@ NO_OVERRIDE = "Correct the inventory or plainkube_state_dir, or power the host o
 
 
 @dataclass(frozen=True)
-class Doomed:
+class HostToReset:
     """A host to reset, with the result of reset_facts."""
 
-    host: Host
+    host: HostIdentity
     etcd_name: str = ""
     etcd_data: str = ""
     members: Sequence[Mapping[str, Any]] = field(default_factory=tuple)
     silent: str = ""
 
 
-def doomed(name: str, facts: Mapping[str, Any]) -> Doomed:
+def host_to_reset(name: str, facts: Mapping[str, Any]) -> HostToReset:
     """Return a host with its facts."""
     host = read_host(name, facts["identity"])
-    return Doomed(host, facts["etcd_name"], facts["etcd_data"], facts["members"], facts["silent"])
+    return HostToReset(host, facts["etcd_name"], facts["etcd_data"], facts["members"], facts["silent"])
 
 
-def announcement(cluster: str, hosts: Sequence[str], folder: StateFolder, remove_state: bool, in_job: bool) -> str:
+def announcement(
+    cluster: str, hosts: Sequence[str], directory: StateDirectory, remove_state: bool, in_job: bool
+) -> str:
     """Return the description of what the reset removes. in_job: this is a job of AWX."""
-    keys = f"The controller's folder {folder.path} with the keys of all CAs"
-    # In a job, only a folder outside of the home directory can be a volume that outlasts it.
-    if in_job and Path.home() in folder.path.parents:
+    keys = f"The controller's folder {directory.path} with the keys of all CAs"
+    # In a job, only a directory outside of the home directory can be a volume that outlasts it.
+    if in_job and Path.home() in directory.path.parents:
         keys = "The etcd hosts' sealed state with the keys of all CAs"
     return (
         f"This removes the cluster {cluster} from {', '.join(hosts)}: all pods and their local data, the etcd "
@@ -83,7 +90,11 @@ def override(names: Iterable[str]) -> str:
 
 
 def identity_faults(
-    folder: StateFolder, cluster: str, hosts: Sequence[Doomed], unverified: Iterable[str] = (), advise: bool = True
+    directory: StateDirectory,
+    cluster: str,
+    hosts: Sequence[HostToReset],
+    unverified: Iterable[str] = (),
+    advise: bool = True,
 ) -> list[str]:
     """Return why hosts may belong to another cluster.
 
@@ -92,7 +103,7 @@ def identity_faults(
     """
     if unreadable := format_faults(asked.host for asked in hosts):
         return unreadable
-    own = {name: _authorities(folder, name) for name in AUTHORITIES}
+    own = {name: _authorities(directory, name) for name in AUTHORITIES}
     foreign: dict[str, list[str]] = {}
     doubtful: dict[str, list[str]] = {}
     for asked in hosts:
@@ -103,7 +114,7 @@ def identity_faults(
         others = {cluster_of(certificate, name) for name, certificate in strangers.items()} - {cluster}
         doubt = ""
         if strangers:
-            doubt = _doubt(folder, cluster, any(own.values()))
+            doubt = _doubt(directory, cluster, any(own.values()))
         elif asked.etcd_data and not host.authorities:
             doubt = f"cannot tell which cluster the data in {asked.etcd_data} belongs to"
         elif host.authorities and _other_name(asked):
@@ -122,60 +133,60 @@ def identity_faults(
     ]
 
 
-def _other_name(asked: Doomed) -> str:
+def _other_name(asked: HostToReset) -> str:
     """Return the name of a host in its cluster if the inventory has another one, else an empty string."""
     names = {node_name(asked.host), asked.etcd_name} - {""}
     return "" if asked.host.name in names else min(names, default="")
 
 
-def _authorities(folder: StateFolder, name: str) -> set[str]:
-    """Return the folder's CA, and during a rotation both of its generations."""
-    path, rotation = authority_certificate(name), folder.generations.rotation
-    texts = [folder.read(path)] if folder.exists(path) else []
+def _authorities(directory: StateDirectory, name: str) -> set[str]:
+    """Return the directory's CA, and during a rotation both of its generations."""
+    path, rotation = authority_certificate(name), directory.generations.rotation
+    texts = [directory.read(path)] if directory.exists(path) else []
     texts += [side[name].public.encode() for side in (rotation.old, rotation.new) if name in side] if rotation else []
     return {shown(certificate) for text in texts for certificate in x509.load_certificates(text)[:1]}
 
 
-def _doubt(folder: StateFolder, cluster: str, has_own: bool) -> str:
+def _doubt(directory: StateDirectory, cluster: str, has_own: bool) -> str:
     """Return why it is not certain that a host belongs to this cluster although its CAs have the right name."""
     if has_own:
-        return f"part of a cluster named '{cluster}', but not of the one whose CAs are in {folder.path}"
-    return f"part of a cluster named '{cluster}', but {folder.path} has no CA to verify that it is the same one"
+        return f"part of a cluster named '{cluster}', but not of the one whose CAs are in {directory.path}"
+    return f"part of a cluster named '{cluster}', but {directory.path} has no CA to verify that it is the same one"
 
 
-def owner_fault(folder: StateFolder, cluster: str) -> str:
-    """Return a message if the state folder belongs to another cluster, or an empty string."""
-    if not folder.exists(CLUSTER_NAME):
+def owner_fault(directory: StateDirectory, cluster: str) -> str:
+    """Return a message if the state directory belongs to another cluster, or an empty string."""
+    if not directory.exists(CLUSTER_NAME):
         return ""
-    owner = folder.read(CLUSTER_NAME).decode("utf-8", "replace").strip()
+    owner = directory.read(CLUSTER_NAME).decode("utf-8", "replace").strip()
     if owner == cluster:
         return ""
     return (
-        f"The state directory {folder.path} belongs to the cluster '{owner}', not to '{cluster}'. Correct "
+        f"The state directory {directory.path} belongs to the cluster '{owner}', not to '{cluster}'. Correct "
         "plainkube_state_dir or plainkube_cluster_name."
     )
 
 
-def _restore_folder() -> str:
-    """Return the name of the subfolder in which a restore keeps a snapshot. A killed one leaves it behind."""
+def _restore_directory() -> str:
+    """Return the name of the subdirectory in which a restore keeps a snapshot. A killed one leaves it behind."""
     defaults = yaml.safe_load((ROLES / "etcd_restore" / "defaults" / "main.yml").read_text(encoding="utf-8"))
     return Path(defaults["etcd_restore_controller_folder"]).name
 
 
-def removal_fault(folder: StateFolder) -> str:
-    """Return a message if a state folder that is to be removed has other content too, or an empty string."""
-    own = {*FILES, *FOLDERS, LAST, ARRIVING, CLUSTER_RECORD, _restore_folder()}
-    names = [path.name for path in folder.path.iterdir()] if folder.path.exists() else []
+def removal_fault(directory: StateDirectory) -> str:
+    """Return a message if a state directory that is to be removed has other content too, or an empty string."""
+    own = {*FILES, *DIRECTORIES, LAST, ARRIVING, CLUSTER_RECORD, _restore_directory()}
+    names = [path.name for path in directory.path.iterdir()] if directory.path.exists() else []
     others = [name for name in names if name.removesuffix(TEMPORARY_SUFFIX) not in own]
     if not others:
         return ""
     return (
-        f"reset_remove_state would remove {folder.path} with {listed(others)}, which does not belong to the cluster's "
-        "state. Move it to another place first."
+        f"reset_remove_state would remove {directory.path} with {listed(others)}, which does not belong to the "
+        "cluster's state. Move it to another place first."
     )
 
 
-def quorum_fault(etcd: Mapping[str, str], hosts: Sequence[Doomed], unverified: Iterable[str] = ()) -> str:
+def quorum_fault(etcd: Mapping[str, str], hosts: Sequence[HostToReset], unverified: Iterable[str] = ()) -> str:
     """Return why etcd would lose its quorum without these hosts, or an empty string. Removing all members is allowed.
 
     etcd: the addresses of all etcd hosts in the inventory by name. etcd's own member list determines who has a vote.
@@ -217,7 +228,7 @@ def quorum_fault(etcd: Mapping[str, str], hosts: Sequence[Doomed], unverified: I
     )
 
 
-def _is_member(host: Host) -> bool:
+def _is_member(host: HostIdentity) -> bool:
     return "etcd" in host.authorities
 
 

@@ -28,31 +28,31 @@ def is_fixed(template: str) -> bool:
 
 def has_fixed_objects(template: str) -> bool:
     """Return whether this is the path of a record's template of API objects that no variable changes."""
-    ours = (str(folder / name) for key in ("objects", "rights") for folder, name in _entries(key))
+    ours = (str(directory / name) for key in ("objects", "rights") for directory, name in _entries(key))
     return template in ours and is_fixed(Path(template).read_text("utf-8"))
 
 
 def is_fixed_file(path: str) -> bool:
     """Return whether the records give a file on a host a content that no variable changes."""
     found = [
-        _has_fixed_content(folder, item)
-        for folder, item in _entries("files")
+        _has_fixed_content(directory, item)
+        for directory, item in _entries("files")
         if item.get("path", path_of_template(item.get("template", ""))) == path
     ]
     return path.startswith(PROGRAMS) or (bool(found) and all(found))
 
 
-def _has_fixed_content(folder: Path, item: Mapping[str, Any]) -> bool:
+def _has_fixed_content(directory: Path, item: Mapping[str, Any]) -> bool:
     if "template" in item:
-        return is_fixed(item["template"]) and is_fixed((folder / item["template"]).read_text("utf-8"))
+        return is_fixed(item["template"]) and is_fixed((directory / item["template"]).read_text("utf-8"))
     return "content" in item and is_fixed(item["content"])
 
 
 def _entries(key: str) -> Iterator[tuple[Path, Any]]:
-    """Yield the entries of a list in all records, each after the folder with its role's templates."""
+    """Yield the entries of a list in all records, each after the directory with its role's templates."""
     for role in of_all_roles():
         for record in role.records.values():
-            yield from ((role.folder / "templates", entry) for entry in listed(record, key))
+            yield from ((role.directory / "templates", entry) for entry in listed(record, key))
 
 
 def is_brief(change: FileChange) -> bool:

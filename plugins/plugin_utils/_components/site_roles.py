@@ -22,13 +22,13 @@ NODE_ROLES = ("container_runtime", "api_proxy", "node_dns", "node", "kube_proxy"
 
 def node_components() -> list[str]:
     """Return the components that a node may have in its transaction, in order."""
-    of_role = {role.folder.name: role.records for role in of_all_roles()}
+    of_role = {role.directory.name: role.records for role in of_all_roles()}
     return [name for role in NODE_ROLES for name, record in of_role[role].items() if "files" in record]
 
 
 def running(components: Iterable[str]) -> list[str]:
     """Return the roles that install and remove these components."""
-    roles = {role for name in components for role in records()[name].get("run_by", [role_of(name).folder.name])}
+    roles = {role for name in components for role in records()[name].get("run_by", [role_of(name).directory.name])}
     return sorted({"node" if role in NODE_ROLES else role for role in roles})
 
 

@@ -106,8 +106,8 @@ class PlayReader:
         if both := derived.keys() & self._task.variables.keys():
             raise PlainkubeError(f"{', '.join(sorted(both))} is also set outside its role")
         if scope.roles:
-            folders = [*reversed(scope.roles), scope.roles[-1] / "tasks"]
-            search_path = [*map(str, folders), *self._task.variables.get("ansible_search_path", [])]
+            directories = [*reversed(scope.roles), scope.roles[-1] / "tasks"]
+            search_path = [*map(str, directories), *self._task.variables.get("ansible_search_path", [])]
             derived |= {"role_path": search_path[0], "ansible_search_path": search_path}
         return self._task.of_role(_variables(roles, "defaults"), derived)
 

@@ -10,13 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import checked, with_lines
 from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import OF_UNITS, DrillError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA, document
 
 Experiment = Mapping[str, Any]
-FAULTS = (*OF_UNITS, "drop", "drain")
+ACTIONS = (*OF_UNITS, "drop", "drain")
 
 
 def shipped() -> list[str]:
@@ -42,10 +42,10 @@ def load(name: str) -> dict[str, Any]:
     return {**read.data, "name": re.sub(r"[^\w.-]", "-", path.stem)}
 
 
-def _contradictions(experiment: Experiment) -> Iterator[Fault]:
+def _contradictions(experiment: Experiment) -> Iterator[FileFault]:
     action, hypothesis = experiment["action"], experiment["hypothesis"]
-    if sum(kind in action for kind in FAULTS) != 1:
-        yield Fault("action", f"must have exactly one of {', '.join(FAULTS)}")
+    if sum(kind in action for kind in ACTIONS) != 1:
+        yield FileFault("action", f"must have exactly one of {', '.join(ACTIONS)}")
     named = {
         "hypothesis.longest_outage": hypothesis["longest_outage"],
         "hypothesis.failed_percent": hypothesis.get("failed_percent", ()),
@@ -55,4 +55,4 @@ def _contradictions(experiment: Experiment) -> Iterator[Fault]:
     for path, probes in named.items():
         for probe in probes:
             if probe not in experiment["steady_state"]:
-                yield Fault(path, f"the probe {probe} does not run", "Add it to steady_state.")
+                yield FileFault(path, f"the probe {probe} does not run", "Add it to steady_state.")

@@ -140,7 +140,7 @@ def endpoint(text: str) -> tuple[str, int] | None:
     return (parts.hostname, port) if sound and parts.hostname and port else None
 
 
-def fault(experiment: Experiment, cluster: Cluster, hit: Sequence[str], host: str) -> dict[str, Any]:
+def injection_for(experiment: Experiment, cluster: Cluster, hit: Sequence[str], host: str) -> dict[str, Any]:
     """Return the fault of one host, as injection.begin() takes it."""
     action = experiment["action"]
     if "drain" in action:
@@ -228,7 +228,7 @@ def make(experiment: Experiment, cluster: Cluster, hit: Sequence[str], seconds: 
         "experiment": dict(experiment),
         "seconds": seconds,
         "observer": observer,
-        "faults": {host: found for host in hit if (found := fault(experiment, cluster, hit, host))},
+        "faults": {host: found for host in hit if (found := injection_for(experiment, cluster, hit, host))},
         "probes": list(probes(experiment, cluster, hit, observer)),
         "action": f"{words[0]} for {seconds} s",
         "rollback": f"{words[1]}, by a timer on each host; the cluster must be healthy {recovery} s later",

@@ -12,7 +12,7 @@ import jinja2
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import verdict
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.plan import description
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.verdict import Course, Plan
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.verdict import Plan, Timeline
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
 
 STAGES = {"began": "fault begins", "ending": "rollback begins", "ended": "rollback is done"}
@@ -20,7 +20,7 @@ LIMITS = ("longest_outage", "failed_percent")
 TICKS_AT_MOST = 7
 
 
-def report(plan: Plan, course: Course, cluster: str) -> dict[str, Any]:
+def report(plan: Plan, course: Timeline, cluster: str) -> dict[str, Any]:
     """Return the report as data."""
     word, reasons = verdict.judge(plan, course)
     probes = [_probe(plan, course, probe) for probe in plan["probes"]]
@@ -47,7 +47,7 @@ def report(plan: Plan, course: Course, cluster: str) -> dict[str, Any]:
     }
 
 
-def _probe(plan: Plan, course: Course, probe: Mapping[str, Any]) -> dict[str, Any]:
+def _probe(plan: Plan, course: Timeline, probe: Mapping[str, Any]) -> dict[str, Any]:
     own, zero = [one for one in course.samples if one[0] == probe["name"]], course.began
     hypothesis, kind = plan["experiment"]["hypothesis"], probe["kind"]
     found = verdict.outages(own, probe["name"], zero, course.now)
@@ -72,7 +72,7 @@ def _probe(plan: Plan, course: Course, probe: Mapping[str, Any]) -> dict[str, An
     }
 
 
-def _events(course: Course) -> Iterator[tuple[float, str]]:
+def _events(course: Timeline) -> Iterator[tuple[float, str]]:
     for host, note in course.notes.items():
         yield from ((note[key], f"{host}: {words}") for key, words in STAGES.items() if key in note)
     yield from ((at, text) for at, text in course.events)

@@ -33,7 +33,7 @@ class Outage(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Course:
+class Timeline:
     """What has happened in a drill.
 
     notes: of each host with a fault, see injection. stuck: why a host's rollback is not confirmed. problems: what kept
@@ -62,7 +62,7 @@ class Course:
         return float(max((note.get("ending", self.now) for note in self.notes.values()), default=self.now))
 
 
-def course_of(plan: Plan, results: Mapping[str, Mapping[str, Any]], now: float) -> Course:
+def timeline_of(plan: Plan, results: Mapping[str, Mapping[str, Any]], now: float) -> Timeline:
     """Return the course of a drill from the results of _steps/drill_step.py, by step and host."""
 
     def problems(step: str) -> dict[str, str]:
@@ -75,7 +75,7 @@ def course_of(plan: Plan, results: Mapping[str, Mapping[str, Any]], now: float) 
         for host in plan["faults"]
     }
     lost = [f"the probes on {host} are lost ({why})" for host, why in problems("finished").items()]
-    return Course(
+    return Timeline(
         samples=seen["samples"],
         now=seen["now"] or now,
         notes=notes,
@@ -126,13 +126,13 @@ def exceeded(plan: Plan, limits: Mapping[str, int], samples: Sequence[Sample], s
     return found
 
 
-def failed_percent(course: Course, probe: str) -> int:
+def failed_percent(course: Timeline, probe: str) -> int:
     """Return how many percent of a probe's attempts have failed while the fault lasted."""
     failed = [bool(one[3]) for one in course.samples if one[0] == probe and course.began <= one[1] < course.ending]
     return math.ceil(100 * sum(failed) / len(failed)) if failed else 0
 
 
-def _too_many_failures(plan: Plan, course: Course) -> Iterator[str]:
+def _too_many_failures(plan: Plan, course: Timeline) -> Iterator[str]:
     """If every second request fails, no outage is long."""
     limits = plan["experiment"]["hypothesis"].get("failed_percent", {})
     for probe in plan["probes"]:
@@ -141,13 +141,13 @@ def _too_many_failures(plan: Plan, course: Course) -> Iterator[str]:
             yield f"{probe['name']} failed in {share}% of the attempts, and the limit is {limit}%"
 
 
-def not_recovered(plan: Plan, course: Course) -> list[str]:
+def not_recovered(plan: Plan, course: Timeline) -> list[str]:
     """Return what shows that the cluster is not as it was."""
     failing = [f"{probe} is not steady" for probe in unsteady(plan, course.samples, course.now)]
     return [*failing, *course.unhealthy]
 
 
-def judge(plan: Plan, course: Course) -> tuple[str, list[str]]:
+def judge(plan: Plan, course: Timeline) -> tuple[str, list[str]]:
     """Return the verdict and its reasons."""
     if course.abort:
         return ABORTED, [course.abort]
@@ -164,7 +164,7 @@ def judge(plan: Plan, course: Course) -> tuple[str, list[str]]:
     return (INCONCLUSIVE, doubts) if doubts else (HELD, [])
 
 
-def _doubts(plan: Plan, course: Course) -> Iterator[str]:
+def _doubts(plan: Plan, course: Timeline) -> Iterator[str]:
     """Yield the signs that the cluster has not had the planned fault."""
     for host, note in course.notes.items():
         if "ending" not in note or note["ending"] - note["injected"] < plan["seconds"] - SLACK_SECONDS:
@@ -177,7 +177,7 @@ def _doubts(plan: Plan, course: Course) -> Iterator[str]:
         yield f"{' and '.join(kinds)} kept passing, so the fault may have had no effect"
 
 
-def last_message(plan: Plan, course: Course) -> str:
+def last_message(plan: Plan, course: Timeline) -> str:
     """Return the verdict, and the state in which the drill leaves the cluster."""
     verdict, reasons = judge(plan, course)
     opening = {

@@ -24,8 +24,8 @@ SHOWN = 10
 LEVELS = ("CRITICAL", "WARNING", "NOTE")
 
 
-def folder_of(source: str) -> str:
-    """Return the folder of a section in the archive."""
+def directory_of(source: str) -> str:
+    """Return the directory of a section in the archive."""
     return "cluster" if source == CLUSTER else f"hosts/{source}"
 
 
@@ -61,7 +61,7 @@ def _findings(sections: Mapping[str, Section]) -> list[tuple[str, str, str]]:
     for (rank, _kind, see), texts in sorted(groups.items(), key=lambda item: item[0][0]):
         first, *others = texts
         hosts = ", ".join(texts) if len(set(texts.values())) == 1 else f"{first} (similar on {', '.join(others)})"
-        file = see[1:] if see.startswith("/") else f"{folder_of(first)}/{see}" * (see in sections[first]["files"])
+        file = see[1:] if see.startswith("/") else f"{directory_of(first)}/{see}" * (see in sections[first]["files"])
         text = ("" if first == CLUSTER else f"{hosts}: ") + shortened(texts[first], 400)
         lines.append((Rank(rank).level, printable(text), file))
     return lines
@@ -106,7 +106,7 @@ def _versions(sections: Mapping[str, Section]) -> Iterator[str]:
 def files_of(title: str, controller: str, sections: Mapping[str, Section]) -> dict[str, str]:
     """Return all files of the archive by name. controller: its line for the list of versions."""
     log = [
-        f"{folder_of(source)}: {name}: {outcome}: {shortened(reason, 1000)}"
+        f"{directory_of(source)}: {name}: {outcome}: {shortened(reason, 1000)}"
         for source, section in sections.items()
         for outcome, name, reason in section["log"]
     ]
@@ -118,7 +118,7 @@ def files_of(title: str, controller: str, sections: Mapping[str, Section]) -> di
     return {
         **{name: "".join(f"{line}\n" for line in lines) for name, lines in own.items()},
         **{
-            f"{folder_of(source)}/{name}": text
+            f"{directory_of(source)}/{name}": text
             for source, section in sections.items()
             for name, text in sorted(section["files"].items())
         },
@@ -131,7 +131,7 @@ def packed(root: str, files: Mapping[str, str], moment: float) -> bytes:
     with tarfile.open(fileobj=buffer, mode="w:gz", compresslevel=6) as archive:
         for name, text in files.items():
             content = text.encode(errors="replace")
-            # Names come from hosts, and must not lead out of the folder.
+            # Names come from hosts, and must not lead out of the directory.
             member = tarfile.TarInfo("/".join([root, *(part for part in name.split("/") if part.strip("."))]))
             member.size, member.mode, member.mtime = len(content), 0o600, int(moment)
             archive.addfile(member, io.BytesIO(content))

@@ -37,7 +37,7 @@ class Rank(IntEnum):
 
 
 class Finding(NamedTuple):
-    """see: the file with the details, below the folder of the host or of the cluster."""
+    """see: the file with the details, below the directory of the host or of the cluster."""
 
     rank: int
     text: str

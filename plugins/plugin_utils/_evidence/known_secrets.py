@@ -57,10 +57,12 @@ def in_variables(names: Iterable[str], value_of: Callable[[str], Any]) -> set[st
     return with_lines(found)
 
 
-def in_state(folder: str) -> set[str]:
-    """Return the lines of the keys in the state folder."""
+def in_state(directory: str) -> set[str]:
+    """Return the lines of the keys in the state directory."""
     found = set()
-    for path in (path for pattern in ("secrets/*", "pki/**/*.key") for path in Path(folder).expanduser().glob(pattern)):
+    for path in (
+        path for pattern in ("secrets/*", "pki/**/*.key") for path in Path(directory).expanduser().glob(pattern)
+    ):
         with contextlib.suppress(OSError):
             found.update(BASE64.findall(path.read_text(encoding="utf-8", errors="replace").replace("\\n", "\n")))
     return found

@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ADMIN_KUBECONFIG,
     FORMER,
-    StateFolder,
+    StateDirectory,
     authority_certificate,
 )
 from cryptography.x509 import Certificate, DNSName, ExtensionNotFound, SubjectAlternativeName
@@ -102,13 +102,13 @@ def of_endpoint(endpoint: Mapping[str, Any], found: Found, files: Mapping[str, F
 
 
 def of_state(path: str) -> list[Entry]:
-    """Return the entries of the CAs, the signers and the admin kubeconfig in a state folder."""
+    """Return the entries of the CAs, the signers and the admin kubeconfig in a state directory."""
     try:
-        folder = StateFolder(path)
+        directory = StateDirectory(path)
         files = [
             file
             for pattern in ("pki/*.crt", "pki/*-chain.pem", f"{FORMER}/*.crt")
-            for file in sorted(folder.path.glob(pattern))
+            for file in sorted(directory.path.glob(pattern))
         ]
     except (PlainkubeError, OSError) as error:
         return [unknown(STATE, path, str(error))]
@@ -116,18 +116,18 @@ def of_state(path: str) -> list[Entry]:
     rotating = [
         of_certificate(STATE, authority_certificate(kind), certificate)
         for kind in (*AUTHORITIES, SIGNER)
-        for certificate in (folder.certificates(kind) if folder.generations.rotates(kind) else ())
+        for certificate in (directory.certificates(kind) if directory.generations.rotates(kind) else ())
     ]
     if not files:
         problem = "it has no certificates. If the state is sealed, set plainkube_state_passphrase"
         return [unknown(STATE, path, problem)]
-    bundles = (of_bundle(STATE, str(file.relative_to(folder.path)), in_file(str(file))) for file in files)
-    return [*rotating, *(entry for bundle in bundles for entry in bundle), *_of_kubeconfig(folder)]
+    bundles = (of_bundle(STATE, str(file.relative_to(directory.path)), in_file(str(file))) for file in files)
+    return [*rotating, *(entry for bundle in bundles for entry in bundle), *_of_kubeconfig(directory)]
 
 
-def _of_kubeconfig(folder: StateFolder) -> Sequence[Entry]:
+def _of_kubeconfig(directory: StateDirectory) -> Sequence[Entry]:
     try:
-        data = yaml.safe_load(folder.read(ADMIN_KUBECONFIG))
+        data = yaml.safe_load(directory.read(ADMIN_KUBECONFIG))
         fields = [
             data["users"][0]["user"]["client-certificate-data"],
             data["clusters"][0]["cluster"]["certificate-authority-data"],

@@ -69,7 +69,7 @@ def of_api(api: Api) -> list[Entry]:
         problem = "has no tls.crt" if found else "does not exist"
         return [unknown(API, _place(secret), f"{users[secret]} names it, but it {problem}")]
 
-    for secret, answer in zip(users, api.at_the_same_time(read, users), strict=True):
+    for secret, answer in zip(users, api.in_parallel(read, users), strict=True):
         entries += [unknown(API, _place(secret), str(answer))] if isinstance(answer, ApiError) else answer
     return entries
 

@@ -24,7 +24,7 @@ OK, RENEWS, UNUSED, IGNORED, EXPIRES, EXPIRED, FUTURE, UNKNOWN = (
 )  # fmt: skip
 FAILING = (EXPIRED, EXPIRES, FUTURE, UNKNOWN)
 FACTS = ("subject", "issuer", "dns_names", "serial", "sha256", "not_before", "not_after")
-KUBELET_FOLDER = "/var/lib/kubelet/pki/"
+KUBELET_DIRECTORY = "/var/lib/kubelet/pki/"
 # The share of the lifetime below which a renewal is overdue. A kubelet renews with a tenth left at the latest.
 SITE_SHARE, KUBELET_SHARE = 1 / 3, 1 / 12
 
@@ -44,7 +44,7 @@ def renewal_share(entry: Entry) -> float | None:
     paths = [entry["place"]] if entry["source"] in (FILE, STATE) else entry.get("files", [])
     if not paths or paths[0].startswith(f"{EDGE_CERTIFICATES}/"):
         return None
-    return KUBELET_SHARE if paths[0].startswith(KUBELET_FOLDER) else SITE_SHARE
+    return KUBELET_SHARE if paths[0].startswith(KUBELET_DIRECTORY) else SITE_SHARE
 
 
 def _state(entries: Sequence[Entry], now: datetime, minimum: timedelta, ignore: Sequence[str]) -> str:

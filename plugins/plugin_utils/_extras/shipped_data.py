@@ -32,7 +32,7 @@ class ShippedDataAction(ApiModuleAction):
         return answer
 
     def directory(self) -> str:
-        """Return where ansible-playbook was started. The playbook's folder may be that of an installed collection."""
+        """Return where ansible-playbook was started. The playbook may be in an installed collection."""
         return str(Path.cwd())
 
     def _low_level_execute_command(self, *arguments: Any, **options: Any) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-FOLDER = Path(__file__).resolve().parents[2] / "data" / "hardening"
+DIRECTORY = Path(__file__).resolve().parents[2] / "data" / "hardening"
 # For whose sake a rule of the benchmark is not met.
 SAKES = {"kubernetes": "Kubernetes needs it", "site": "Yours to decide", "scanner": "Met in another way"}
 
@@ -19,5 +19,5 @@ SAKES = {"kubernetes": "Kubernetes needs it", "site": "Yours to decide", "scanne
 def shipped(name: str) -> dict[str, Any]:
     """Return controls, files or exceptions. All callers share the result, and must not change it."""
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-    found: dict[str, Any] = yaml.load((FOLDER / f"{name}.yml").read_bytes(), Loader=loader)
+    found: dict[str, Any] = yaml.load((DIRECTORY / f"{name}.yml").read_bytes(), Loader=loader)
     return found

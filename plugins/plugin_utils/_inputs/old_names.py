@@ -28,14 +28,14 @@ def old_filter(name: str, successor: str, function: Callable[..., Any]) -> dict[
     return {name: with_warning}
 
 
-def with_old_paths(arguments: Mapping[str, Any], playbook_folder: str) -> dict[str, Any]:
-    """Return the arguments with relative input files that exist only in the playbook's folder as absolute paths."""
+def with_old_paths(arguments: Mapping[str, Any], playbook_directory: str) -> dict[str, Any]:
+    """Return the arguments with relative input files that exist only in the playbook's directory as absolute paths."""
     found = dict(arguments)
     for option in (*INPUT_FILES, *INPUT_FILES_ALIASES):
         given = arguments.get(option)
         if given and isinstance(given, str) and not os.path.lexists(given):
-            old = Path(playbook_folder, given).absolute()
-            if os.path.isfile(old):  # noqa: PTH113 - Path.is_file() raises for folders that may not be read
+            old = Path(playbook_directory, given).absolute()
+            if os.path.isfile(old):  # noqa: PTH113 - Path.is_file() raises for directories that may not be read
                 Display().warning(
                     f"{option}: {given} is not in the working folder, so {old} next to the playbook is used. "
                     "This keeps working. An absolute path avoids the warning."

@@ -27,11 +27,11 @@ MEANT_AS_NUMBER = re.compile(r"(?i)\S*(mode|mask|perm)\S* 0[0-7]+|\S* (0[xb]\w{1
 SUFFIXES = ("", ".yml", ".yaml")
 
 
-def variable_files(sources: Iterable[str], folders: Iterable[Path]) -> list[Path]:
-    """Return the YAML files of inventory sources, and those in group_vars and host_vars beside them or in folders."""
+def variable_files(sources: Iterable[str], directories: Iterable[Path]) -> list[Path]:
+    """Return the YAML files of inventory sources, and of group_vars and host_vars beside them or in directories."""
     paths = [Path(source) for source in sources]
-    beside = [*folders, *(path.parent for path in paths if path.is_file())]
-    paths += [folder / name for folder in beside for name in ("group_vars", "host_vars")]
+    beside = [*directories, *(path.parent for path in paths if path.is_file())]
+    paths += [directory / name for directory in beside for name in ("group_vars", "host_vars")]
     found = {file for path in paths for file in (path.rglob("*") if path.is_dir() else [path])}
     return sorted(file for file in found if file.suffix in SUFFIXES and file.is_file())
 

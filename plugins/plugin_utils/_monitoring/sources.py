@@ -44,7 +44,7 @@ class Sources:
     def rule_groups(self) -> list[dict[str, Any]]:
         """Return the groups of all alerting rules: the fixed ones, and those that depend on a role's inputs."""
         texts = [
-            known.file(trust_as_template((role.folder / "templates" / template).read_text("utf-8")), ())
+            known.file(trust_as_template((role.directory / "templates" / template).read_text("utf-8")), ())
             for role, record, known in self._records("alerts")
             for template in record["alerts"]
         ]

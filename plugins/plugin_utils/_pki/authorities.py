@@ -18,8 +18,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder, write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
+    sync_directory,
+    write_atomically,
+)
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_DIRECTORY
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, one_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
     INTERRUPTED,
@@ -41,7 +44,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     RESTORE,
     SERVICE_ACCOUNT_KEY,
     SERVICE_ACCOUNT_PUBLIC_KEY,
-    StateFolder,
+    StateDirectory,
     authority_certificate,
     authority_key,
     files_of,
@@ -104,19 +107,19 @@ class Outcome:
 
 
 class StateMaker:
-    """Creates and updates the files of a state folder. In check mode it only reports what it would do."""
+    """Creates and updates the files of a state directory. In check mode it only reports what it would do."""
 
-    def __init__(self, folder: StateFolder, now: datetime, check_mode: bool) -> None:
-        self.folder = folder
+    def __init__(self, directory: StateDirectory, now: datetime, check_mode: bool) -> None:
+        self.directory = directory
         self.now = now
         self.check_mode = check_mode
         self.outcomes: list[Outcome] = []
         self.warnings: list[str] = []
         self.authorities: dict[str, x509.Authority] = {}
 
-    def make_folder(self) -> None:
-        """Create the folder itself, accessible only to its owner."""
-        path = self.folder.path
+    def make_directory(self) -> None:
+        """Create the directory itself, accessible only to its owner."""
+        path = self.directory.path
         reasons: list[str] = []
         if not path.exists():
             reasons.append(MISSING)
@@ -124,7 +127,7 @@ class StateMaker:
                 path.mkdir(mode=0o700, parents=True)
         elif not path.is_dir():
             raise CertificateError(f"state_dir {path} is not a folder: choose another path or move it away")
-        if path.exists() and self.folder.mode() & 0o077:
+        if path.exists() and self.directory.mode() & 0o077:
             reasons.append(OPEN_TO_OTHERS)
             if not self.check_mode:
                 path.chmod(0o700)
@@ -136,17 +139,17 @@ class StateMaker:
             )
 
     def make_parts(self) -> None:
-        """Create the subfolders."""
+        """Create the subdirectories."""
         for part in ("pki", "secrets"):
             if not self.check_mode:
-                self.folder.file(part).mkdir(mode=0o700, exist_ok=True)
+                self.directory.file(part).mkdir(mode=0o700, exist_ok=True)
 
     def record_format(self) -> None:
-        """Record the version of the folder's format, so that a release that is too old for it refuses the folder."""
-        found = self.folder.version()
-        # Earlier releases can use a folder until it has something that they would misread.
-        is_plain = not self.folder.generations.number and not self.folder.key("cluster").parents
-        version = str(WITHOUT_GENERATIONS if is_plain else STATE_FOLDER.version)
+        """Record the version of the directory's format, so that a release that is too old refuses it."""
+        found = self.directory.version()
+        # Earlier releases can use a directory until it has something that they would misread.
+        is_plain = not self.directory.generations.number and not self.directory.key("cluster").parents
+        version = str(WITHOUT_GENERATIONS if is_plain else STATE_DIRECTORY.version)
         if found != version:
             self.write(FORMAT, f"{version}\n".encode(), 0o644)
             self.outcomes.append(Outcome(FORMAT, (f"was {found}" if found else MISSING,)))
@@ -159,7 +162,7 @@ class StateMaker:
         if comparison.secrets and not self.check_mode:
             raise CertificateError(
                 "\n".join(
-                    f"{self.folder.file(name)} is missing, but {', '.join(hosts)} have it: run this without --limit"
+                    f"{self.directory.file(name)} is missing, but {', '.join(hosts)} have it: run this without --limit"
                     for name, hosts in comparison.secrets.items()
                 )
             )
@@ -169,13 +172,13 @@ class StateMaker:
         return self.check_mode and bool(comparison.secrets or comparison.certificates)
 
     def name_cluster(self, cluster: str) -> None:
-        """Record the name of the cluster. Raises CertificateError if the folder belongs to another cluster."""
+        """Record the name of the cluster. Raises CertificateError if the directory belongs to another cluster."""
         reasons: tuple[str, ...] = ()
-        if self.folder.exists(CLUSTER_NAME):
-            found = self.folder.read(CLUSTER_NAME).decode("utf-8", "replace").strip()
+        if self.directory.exists(CLUSTER_NAME):
+            found = self.directory.read(CLUSTER_NAME).decode("utf-8", "replace").strip()
             if found != cluster:
                 raise CertificateError(
-                    f"state_dir {self.folder.path} belongs to cluster '{found}', not to '{cluster}': "
+                    f"state_dir {self.directory.path} belongs to cluster '{found}', not to '{cluster}': "
                     "each cluster needs its own state directory"
                 )
         else:
@@ -186,8 +189,8 @@ class StateMaker:
     def make_authorities(self, specs: Sequence[AuthoritySpec]) -> None:
         """Create missing CAs, and check the existing ones."""
         for spec in specs:
-            if self.folder.generations.rotates(spec.name):
-                self.authorities[spec.name] = self.folder.authority(spec.name)
+            if self.directory.generations.rotates(spec.name):
+                self.authorities[spec.name] = self.directory.authority(spec.name)
             else:
                 self._authority(spec)
 
@@ -195,12 +198,12 @@ class StateMaker:
         certificate_name, key_name = authority_certificate(spec.name), authority_key(spec.name)
         pending = certificate_name + PENDING_SUFFIX
         reasons: list[str] = []
-        if not self.folder.exists(certificate_name) and self.folder.exists(key_name):
+        if not self.directory.exists(certificate_name) and self.directory.exists(key_name):
             # The key is renamed before the certificate. If the certificate is still pending, a run was killed in
             # between. Otherwise it was lost.
-            if not self.folder.exists(pending):
+            if not self.directory.exists(pending):
                 raise CertificateError(
-                    f"{self.folder.file(certificate_name)} is missing, but {self.folder.file(key_name)} exists: "
+                    f"{self.directory.file(certificate_name)} is missing, but {self.directory.file(key_name)} exists: "
                     f"{RESTORE}"
                 )
             reasons.append(INTERRUPTED)
@@ -209,8 +212,8 @@ class StateMaker:
                 return
             self.rename(pending, certificate_name)
 
-        if self.folder.exists(certificate_name):
-            authority = self.folder.authority(spec.name)
+        if self.directory.exists(certificate_name):
+            authority = self.directory.authority(spec.name)
             self._check_authority(spec, authority)
             if x509.path_length(authority.certificate) != 0:
                 # Earlier releases signed another CA with it, whose key was on hosts.
@@ -224,10 +227,10 @@ class StateMaker:
             if self.check_mode:
                 self.outcomes.append(Outcome(certificate_name, tuple(reasons), moment(self.now + spec.lifetime)))
                 return
-            authority = new_authority(self.folder, spec, self.now)
+            authority = new_authority(self.directory, spec, self.now)
             self.write_authority(authority)
             if spec.parent:
-                forget_request(self.folder)
+                forget_request(self.directory)
                 self.record_format()
         self.authorities[spec.name] = authority
         self.outcomes.append(
@@ -248,7 +251,7 @@ class StateMaker:
 
     def _check_authority(self, spec: AuthoritySpec, authority: x509.Authority) -> None:
         """Raise CertificateError if an existing CA is not the desired one. Warn if it expires soon."""
-        path = self.folder.file(authority_certificate(spec.name))
+        path = self.directory.file(authority_certificate(spec.name))
         if authority.common_name != spec.common_name:
             raise CertificateError(
                 f"{path} is the CA '{authority.common_name}', not '{spec.common_name}': "
@@ -269,18 +272,20 @@ class StateMaker:
     def make_service_account_key(self) -> None:
         """Create the key that signs service-account tokens, and the file with its public key."""
         reasons: tuple[str, ...] = ()
-        if self.folder.generations.rotates("service-account"):
+        if self.directory.generations.rotates("service-account"):
             return
-        if self.folder.exists(SERVICE_ACCOUNT_KEY):
+        if self.directory.exists(SERVICE_ACCOUNT_KEY):
             try:
-                key = x509.load_key(self.folder.read(SERVICE_ACCOUNT_KEY), str(self.folder.file(SERVICE_ACCOUNT_KEY)))
+                key = x509.load_key(
+                    self.directory.read(SERVICE_ACCOUNT_KEY), str(self.directory.file(SERVICE_ACCOUNT_KEY))
+                )
             except CertificateError as error:
                 raise CertificateError(f"{error}: {RESTORE_SECRET}") from error
             if self.close(SERVICE_ACCOUNT_KEY):
                 reasons = (OPEN_TO_OTHERS,)
-        elif self.folder.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
+        elif self.directory.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
             raise CertificateError(
-                f"{self.folder.file(SERVICE_ACCOUNT_KEY)} is missing, but its public key exists: {RESTORE_SECRET}"
+                f"{self.directory.file(SERVICE_ACCOUNT_KEY)} is missing, but its public key exists: {RESTORE_SECRET}"
             )
         else:
             reasons = (MISSING,)
@@ -293,28 +298,28 @@ class StateMaker:
             self.write(SERVICE_ACCOUNT_KEY, x509.key_pem(key))
         self.outcomes.append(Outcome(SERVICE_ACCOUNT_KEY, reasons))
         public = x509.public_pem(key)
-        if not self.folder.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
+        if not self.directory.exists(SERVICE_ACCOUNT_PUBLIC_KEY):
             self.write(SERVICE_ACCOUNT_PUBLIC_KEY, public, 0o644)
             self.outcomes.append(Outcome(SERVICE_ACCOUNT_PUBLIC_KEY, (MISSING,)))
-        elif self.folder.read(SERVICE_ACCOUNT_PUBLIC_KEY) != public:
+        elif self.directory.read(SERVICE_ACCOUNT_PUBLIC_KEY) != public:
             raise CertificateError(
-                f"{self.folder.file(SERVICE_ACCOUNT_PUBLIC_KEY)} is not the public key of "
-                f"{self.folder.file(SERVICE_ACCOUNT_KEY)}: {RESTORE_SECRET}"
+                f"{self.directory.file(SERVICE_ACCOUNT_PUBLIC_KEY)} is not the public key of "
+                f"{self.directory.file(SERVICE_ACCOUNT_KEY)}: {RESTORE_SECRET}"
             )
 
     def make_encryption_key(self) -> None:
         """Create the key that encrypts Secrets. It is never overwritten: without it the data is lost."""
         reasons: tuple[str, ...] = ()
-        if self.folder.generations.rotates("encryption"):
+        if self.directory.generations.rotates("encryption"):
             return
-        if self.folder.exists(ENCRYPTION_KEY):
+        if self.directory.exists(ENCRYPTION_KEY):
             try:
-                size = len(base64.b64decode(self.folder.read(ENCRYPTION_KEY).strip(), validate=True))
+                size = len(base64.b64decode(self.directory.read(ENCRYPTION_KEY).strip(), validate=True))
             except binascii.Error:
                 size = 0
             if size != ENCRYPTION_KEY_BYTES:
                 raise CertificateError(
-                    f"{self.folder.file(ENCRYPTION_KEY)} is not a key of {ENCRYPTION_KEY_BYTES} bytes in base64: "
+                    f"{self.directory.file(ENCRYPTION_KEY)} is not a key of {ENCRYPTION_KEY_BYTES} bytes in base64: "
                     f"{RESTORE_SECRET}"
                 )
             if self.close(ENCRYPTION_KEY):
@@ -326,8 +331,10 @@ class StateMaker:
 
     def trusted(self, name: str) -> str:
         """Return the certificates of a CA that are trusted: its own, or those of the stage of its rotation."""
-        rotates = self.folder.generations.rotates(name)
-        return x509.certificate_pem(self.folder.certificates(name) if rotates else [self.authorities[name].certificate])
+        rotates = self.directory.generations.rotates(name)
+        return x509.certificate_pem(
+            self.directory.certificates(name) if rotates else [self.authorities[name].certificate]
+        )
 
     def make_admin_kubeconfig(self, cluster: str, spec: AdminSpec) -> None:
         """Create or renew the admin kubeconfig."""
@@ -389,27 +396,27 @@ class StateMaker:
         self.outcomes.append(Outcome(str(path), tuple(reasons), not_after))
 
     def write(self, name: str, content: bytes, mode: int = 0o600) -> None:
-        """Write a file in the folder, except in check mode."""
+        """Write a file in the directory, except in check mode."""
         if not self.check_mode:
-            write_atomically(str(self.folder.file(name)), content, mode)
+            write_atomically(str(self.directory.file(name)), content, mode)
 
     def rename(self, old: str, new: str) -> None:
-        """Rename a file in the folder, and sync the change to disk."""
-        self.folder.file(old).rename(self.folder.file(new))
-        sync_folder(str(self.folder.file(new).parent))
+        """Rename a file in the directory, and sync the change to disk."""
+        self.directory.file(old).rename(self.directory.file(new))
+        sync_directory(str(self.directory.file(new).parent))
 
     def close(self, name: str) -> bool:
         """Restrict a secret file to its owner. Return whether that was necessary."""
-        is_open = bool(self.folder.mode(name) & 0o077)
+        is_open = bool(self.directory.mode(name) & 0o077)
         if is_open and not self.check_mode:
-            self.folder.file(name).chmod(0o600)
+            self.directory.file(name).chmod(0o600)
         return is_open
 
 
-def new_authority(folder: StateFolder, spec: AuthoritySpec, now: datetime, unit: str = "") -> x509.Authority:
+def new_authority(directory: StateDirectory, spec: AuthoritySpec, now: datetime, unit: str = "") -> x509.Authority:
     """Return a new CA. Raises CertificateError while the company's CA has not signed it, if that has to."""
     if spec.parent:
-        return signed_by_parent(folder, spec.name, spec.common_name, unit, now)
+        return signed_by_parent(directory, spec.name, spec.common_name, unit, now)
     return x509.make_authority(spec.name, spec.common_name, spec.lifetime, 0, None, now, unit=unit)
 
 
@@ -447,7 +454,7 @@ def read_kubeconfig(path: Path) -> kubeconfig.Kubeconfig | None:
 
 
 def in_git_work_tree(path: Path) -> bool:
-    """Return whether the folder's files could be committed to a Git repository."""
+    """Return whether the directory's files could be committed to a Git repository."""
     try:
         # 0: ignored. 1: not ignored. 128: not a work tree.
         return commands.run(["git", "-C", str(path), "check-ignore", "--quiet", str(path / "pki")], 60).rc == 1

@@ -3,7 +3,8 @@
 """CAs that have expired, or are not valid yet because a clock was ahead.
 
 A rotation needs a cluster that works, so such a CA first gets a new certificate for its key.
-Hosts and state folders recognise a CA by its key. The cluster therefore keeps its identity, also if the run is killed.
+Hosts and state directories recognise a CA by its key. The cluster therefore keeps its identity, also if the run is
+killed.
 """
 
 from __future__ import annotations
@@ -20,9 +21,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
     Outcome,
     StateMaker,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import HostIdentity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    StateFolder,
+    StateDirectory,
     authority_certificate,
     authority_of,
 )
@@ -33,21 +34,23 @@ RENEWED = "had expired, and was renewed with the same key"
 RENEWED_EARLY = "was not valid yet, and was renewed with the same key"
 
 
-def invalid_keys(folder: StateFolder, name: str, now: datetime) -> list[Key]:
+def invalid_keys(directory: StateDirectory, name: str, now: datetime) -> list[Key]:
     """Return the generations of a CA that are not valid now, and that still have their secret."""
     return [
         key
-        for key in folder.keys(name, trusted=False)
+        for key in directory.keys(name, trusted=False)
         if key.secret and any(x509.why_invalid(one, now) for one in x509.load_certificates(key.public.encode()))
     ]
 
 
-def renew(maker: StateMaker, specs: Sequence[AuthoritySpec], hosts: Sequence[Host], missing: Sequence[str]) -> None:
+def renew(
+    maker: StateMaker, specs: Sequence[AuthoritySpec], hosts: Sequence[HostIdentity], missing: Sequence[str]
+) -> None:
     """Renew the CAs that are not valid now. missing: the etcd and control-plane hosts that are not in this run."""
     for spec in specs:
-        for key in invalid_keys(maker.folder, spec.name, maker.now):
+        for key in invalid_keys(maker.directory, spec.name, maker.now):
             # This refuses damaged files.
-            maker.folder.authority(spec.name)
+            maker.directory.authority(spec.name)
             old = authority_of(spec.name, key)
             ended = f"CA {spec.name} {x509.why_invalid(old.certificate, maker.now)}"
             if missing:
@@ -66,7 +69,7 @@ def renew(maker: StateMaker, specs: Sequence[AuthoritySpec], hosts: Sequence[Hos
             )
 
 
-def _of_hosts(old: x509.Authority, hosts: Sequence[Host], now: datetime) -> Certificate | None:
+def _of_hosts(old: x509.Authority, hosts: Sequence[HostIdentity], now: datetime) -> Certificate | None:
     """Return the certificate with which another controller has renewed this CA, so that both keep the same one."""
     for found in (host.authorities[old.name] for host in hosts if old.name in host.authorities):
         is_ours = x509.is_key_of(old.key, found) and x509.is_issued_by(found, old.certificate)
@@ -76,7 +79,7 @@ def _of_hosts(old: x509.Authority, hosts: Sequence[Host], now: datetime) -> Cert
 
 
 def _store(maker: StateMaker, name: str, key: Key, certificate: str) -> None:
-    generations = maker.folder.generations
+    generations = maker.directory.generations
     maker.write(authority_certificate(name) + KEPT_SUFFIX, key.public.encode(), 0o644)
     if not (generations.rotation and generations.rotates(name)):
         maker.write(authority_certificate(name), certificate.encode(), 0o644)
@@ -85,16 +88,16 @@ def _store(maker: StateMaker, name: str, key: Key, certificate: str) -> None:
             {kind: replace(key, public=certificate) if one == key else one for kind, one in keys.items()}
             for keys in (generations.rotation.old, generations.rotation.new)
         )
-        maker.folder.save(replace(generations, rotation=replace(generations.rotation, old=old, new=new)))
+        maker.directory.save(replace(generations, rotation=replace(generations.rotation, old=old, new=new)))
 
 
-def renewed_at(folder: StateFolder, name: str) -> datetime | None:
+def renewed_at(directory: StateDirectory, name: str) -> datetime | None:
     """Return since when a CA that hosts trust has had its new certificate, or None if it was never renewed."""
     kept = authority_certificate(name) + KEPT_SUFFIX
-    expired = x509.load_certificates(folder.read(kept)) if folder.exists(kept) else []
+    expired = x509.load_certificates(directory.read(kept)) if directory.exists(kept) else []
     starts = [
         x509.lifetime_start(present)
-        for present in folder.certificates(name)
+        for present in directory.certificates(name)
         if any(old != present and x509.is_issued_by(present, old) for old in expired)
     ]
     return max(starts, default=None)

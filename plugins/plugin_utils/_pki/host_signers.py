@@ -1,9 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Recognising the cluster's signers on its hosts, for a state folder that is older than they are. Changes nothing.
+"""Recognising the cluster's signers on its hosts, for a state directory that is older than they are. Changes nothing.
 
 A host can present any certificate. So the list of trusted CAs has a proof for each signer: an HMAC with the key of the
-cluster's CA, which every copy of the state folder has, and no host.
+cluster's CA, which every copy of the state directory has, and no host.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     ACCEPTED_SIGNERS,
     FORMER,
     TRUSTED_CLIENTS,
-    StateFolder,
+    StateDirectory,
     authority_certificate,
     authority_key,
 )
@@ -57,11 +57,11 @@ class Report:
 
 @dataclass(frozen=True)
 class HostSigners:
-    """The signers on the hosts, compared with a state folder.
+    """The signers on the hosts, compared with a state directory.
 
     listed: all that the hosts trust, empty if none has a list. proven: those that belong to this cluster. missing:
-    proven ones that the folder does not know. newer: the newest proven one, if the folder's is older. holders: the
-    hosts that sign with it.
+    proven ones that the directory does not know. newer: the newest proven one, if the directory's is older. holders:
+    the hosts that sign with it.
     """
 
     listed: tuple[Certificate, ...] = ()
@@ -72,7 +72,7 @@ class HostSigners:
     faults: tuple[str, ...] = ()
 
     def have_dropped(self, former: Certificate) -> bool:
-        """Return whether a run with a newer folder has ended the trust in a signer."""
+        """Return whether a run with a newer directory has ended the trust in a signer."""
         later = any(found.not_valid_before_utc > former.not_valid_before_utc for found in self.proven)
         return later and bool(self.listed) and key_of(former) not in map(key_of, self.listed)
 
@@ -100,37 +100,43 @@ def with_proofs(key: x509.PrivateKey, signers: Sequence[Certificate]) -> str:
     return "".join(f"{PROOF_LINE}{proof(key, signer)}\n{x509.certificate_pem([signer])}" for signer in signers)
 
 
-def _certificates(folder: StateFolder, *patterns: str) -> list[Certificate]:
-    names = [str(path.relative_to(folder.path)) for pattern in patterns for path in sorted(folder.path.glob(pattern))]
-    return [certificate for name in names for certificate in x509.load_certificates(folder.read(name))]
+def _certificates(directory: StateDirectory, *patterns: str) -> list[Certificate]:
+    names = [
+        str(path.relative_to(directory.path)) for pattern in patterns for path in sorted(directory.path.glob(pattern))
+    ]
+    return [certificate for name in names for certificate in x509.load_certificates(directory.read(name))]
 
 
-def _key(folder: StateFolder, authority: str) -> x509.PrivateKey | None:
+def _key(directory: StateDirectory, authority: str) -> x509.PrivateKey | None:
     try:
-        return x509.load_key(folder.read(authority_key(authority)), authority)
+        return x509.load_key(directory.read(authority_key(authority)), authority)
     except CertificateError:
         # Those who need the key report that.
         return None
 
 
-def compare_signers(folder: StateFolder, reports: Sequence[Report], complete: bool, now: datetime) -> HostSigners:
+def compare_signers(directory: StateDirectory, reports: Sequence[Report], complete: bool, now: datetime) -> HostSigners:
     """Return what the hosts know about signers. complete: whether all hosts have reported."""
-    authority = _key(folder, CLIENTS)
+    authority = _key(directory, CLIENTS)
     # A rotation decides alone which signers are trusted.
-    if authority is None or folder.generations.rotates(SIGNER):
+    if authority is None or directory.generations.rotates(SIGNER):
         return HostSigners()
     # Nodes only count after the loss of the control plane: the list of one that was switched off is outdated.
     witnesses = [report for report in reports if report.signer] or reports
     listed = list(dict.fromkeys(found for report in witnesses for found in report.certificates))
-    own = _certificates(folder, authority_certificate(SIGNER))
-    trusted = {key_of(found) for found in (*own, *_certificates(folder, f"{FORMER}/*.crt"))}
-    retired = {key_of(found) for found in _certificates(folder, f"{FORMER}/*{RETIRED_SUFFIX}")}
+    own = _certificates(directory, authority_certificate(SIGNER))
+    trusted = {key_of(found) for found in (*own, *_certificates(directory, f"{FORMER}/*.crt"))}
+    retired = {key_of(found) for found in _certificates(directory, f"{FORMER}/*{RETIRED_SUFFIX}")}
     known = (
-        trusted | retired | {x509.public_digest(key.public_key()) for key in (authority, _key(folder, SIGNER)) if key}
+        trusted
+        | retired
+        | {x509.public_digest(key.public_key()) for key in (authority, _key(directory, SIGNER)) if key}
     )
-    known |= set(map(key_of, folder.certificates(CLIENTS, trusted=False)))
+    known |= set(map(key_of, directory.certificates(CLIENTS, trusted=False)))
     proofs = {found for report in witnesses for found in PROOF.findall(report.trusted)}
-    accepted = folder.read(ACCEPTED_SIGNERS).decode(errors="replace").split() if folder.exists(ACCEPTED_SIGNERS) else []
+    accepted = (
+        directory.read(ACCEPTED_SIGNERS).decode(errors="replace").split() if directory.exists(ACCEPTED_SIGNERS) else []
+    )
     proven = [
         found
         for found in listed
@@ -145,7 +151,7 @@ def compare_signers(folder: StateFolder, reports: Sequence[Report], complete: bo
         tuple(found for found in unknown if found in proven),
         newer,
         tuple(sorted(report.host for report in reports if newer and report.signer == newer)),
-        _faults(folder, [found for found in unknown if found not in proven], reports, complete),
+        _faults(directory, [found for found in unknown if found not in proven], reports, complete),
     )
 
 
@@ -162,7 +168,7 @@ def _newer(signers: Sequence[Certificate], own: Sequence[Certificate]) -> Certif
 
 
 def _faults(
-    folder: StateFolder, unproven: Sequence[Certificate], reports: Sequence[Report], complete: bool
+    directory: StateDirectory, unproven: Sequence[Certificate], reports: Sequence[Report], complete: bool
 ) -> tuple[str, ...]:
     """Return a fault for each of these CAs that an API server trusts and that a kubelet may need."""
     faults = []
@@ -174,22 +180,22 @@ def _faults(
         )
         if hosts and needed:
             faults.append(
-                f"{', '.join(hosts)}: the state directory {folder.path} does not know the CA "
+                f"{', '.join(hosts)}: the state directory {directory.path} does not know the CA "
                 f"'{x509.common_name(found.subject)}' of {moment(found.not_valid_before_utc)}, which signs the "
                 "kubelets' certificates, so this run would disconnect them. The folder is probably an old copy: use "
                 "the newest one. If that is lost and no intruder had root on these hosts, accept the CA and run this "
-                f"again: echo {x509.fingerprint(found)} >> {shlex.quote(str(folder.file(ACCEPTED_SIGNERS)))}"
+                f"again: echo {x509.fingerprint(found)} >> {shlex.quote(str(directory.file(ACCEPTED_SIGNERS)))}"
             )
     return tuple(faults)
 
 
-def is_locked_out(folder: StateFolder, kubelet: Certificate, now: datetime) -> bool:
-    """Return whether API servers with the folder's list refuse a kubelet's certificate for its issuer or its start.
+def is_locked_out(directory: StateDirectory, kubelet: Certificate, now: datetime) -> bool:
+    """Return whether API servers with the directory's list refuse a kubelet's certificate for its issuer or its start.
 
-    A folder whose signer is due for replacement may be an old copy that was not compared with the control plane
+    A directory whose signer is due for replacement may be an old copy that was not compared with the control plane
     (--limit), and decides nothing. An expired certificate is one that the kubelet gives up by itself.
     """
-    own, trusted = (_certificates(folder, name) for name in (authority_certificate(SIGNER), TRUSTED_CLIENTS))
+    own, trusted = (_certificates(directory, name) for name in (authority_certificate(SIGNER), TRUSTED_CLIENTS))
     if not own or not trusted or time_reason(own[0].not_valid_before_utc, own[0].not_valid_after_utc, now):
         return False
     if not_valid_yet(kubelet.not_valid_before_utc, now):
@@ -197,9 +203,9 @@ def is_locked_out(folder: StateFolder, kubelet: Certificate, now: datetime) -> b
     return now < kubelet.not_valid_after_utc and not any(x509.is_issued_by(kubelet, found) for found in trusted)
 
 
-def has_wrong_signer(folder: StateFolder, kubelet: Certificate) -> bool:
+def has_wrong_signer(directory: StateDirectory, kubelet: Certificate) -> bool:
     """Return whether a kubelet's certificate is from the signer that a rotation is about to drop or withdraw."""
-    rotation = folder.generations.rotation
+    rotation = directory.generations.rotation
     if rotation is None or SIGNER not in rotation.new:
         return False
     [new] = x509.load_certificates(rotation.new[SIGNER].public.encode())

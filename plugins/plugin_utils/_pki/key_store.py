@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Begins and ends a rotation in the state folder. Call these functions with its lock."""
+"""Begins and ends a rotation in the state directory. Call these functions with its lock."""
 
 from __future__ import annotations
 
@@ -31,23 +31,23 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import USAGES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     FORMER,
-    StateFolder,
+    StateDirectory,
     files_of,
 )
 from cryptography.x509 import Certificate
 
 
-def present_keys(folder: StateFolder, kinds: Collection[str]) -> dict[str, Key]:
+def present_keys(directory: StateDirectory, kinds: Collection[str]) -> dict[str, Key]:
     """Return the keys that a rotation replaces. Former signers that are still trusted go with the present one."""
-    found = {kind: folder.key(kind) for kind in KEYS if kind in kinds}
+    found = {kind: directory.key(kind) for kind in KEYS if kind in kinds}
     if SIGNER in found:
-        former = "".join(path.read_text("ascii") for path in sorted(folder.file(FORMER).glob("*.crt")))
+        former = "".join(path.read_text("ascii") for path in sorted(directory.file(FORMER).glob("*.crt")))
         found[SIGNER] = replace(found[SIGNER], also=former)
     return found
 
 
 def new_keys(
-    folder: StateFolder, kinds: Collection[str], specs: Mapping[str, AuthoritySpec], number: int, now: datetime
+    directory: StateDirectory, kinds: Collection[str], specs: Mapping[str, AuthoritySpec], number: int, now: datetime
 ) -> dict[str, Key]:
     """Return a generation of these keys. Raises CertificateError while the company's CA has to sign one."""
     unit, made = f"generation {number}", {}
@@ -63,49 +63,53 @@ def new_keys(
             if kind == SIGNER:
                 authority = x509.make_authority(kind, spec.common_name, spec.lifetime, 0, None, now, USAGES, unit=unit)
             else:
-                authority = new_authority(folder, spec, now, unit)
+                authority = new_authority(directory, spec, now, unit)
             texts = (x509.certificate_pem([authority.certificate]), x509.key_pem(authority.key).decode())
             made[kind] = Key(*texts, x509.certificate_pem(authority.chain))
     return made
 
 
 def begin(
-    folder: StateFolder, before: Generations, old: Mapping[str, Key], specs: Mapping[str, AuthoritySpec], now: datetime
+    directory: StateDirectory,
+    before: Generations,
+    old: Mapping[str, Key],
+    specs: Mapping[str, AuthoritySpec],
+    now: datetime,
 ) -> None:
     """Create the next generation of the old keys, and enter the first stage. before: the generations so far."""
-    folder.file("secrets").mkdir(mode=0o700, exist_ok=True)
-    new = new_keys(folder, old, specs, before.number + 1, now)
-    folder.save(before.begun(old, new))
+    directory.file("secrets").mkdir(mode=0o700, exist_ok=True)
+    new = new_keys(directory, old, specs, before.number + 1, now)
+    directory.save(before.begun(old, new))
     if any(key.parents for key in new.values()):
-        parent.forget_request(folder)
+        parent.forget_request(directory)
 
 
-def end(folder: StateFolder, now: datetime) -> None:
+def end(directory: StateDirectory, now: datetime) -> None:
     """Write the keys that stay into their usual files, and forget the others. This can be interrupted and repeated."""
-    rotation = folder.generations.rotation
+    rotation = directory.generations.rotation
     if rotation is None:
         raise RotationError("no rotation has begun")
     going = rotation.old if rotation.issues_new else rotation.new
     certificates = {kind: x509.load_certificates((key.public + key.also).encode()) for kind, key in going.items()}
     digests = [x509.public_digest(one.public_key()) for kind in AUTHORITIES for one in certificates.get(kind, ())]
-    ended = folder.generations.ended(digests, moment(now))
+    ended = directory.generations.ended(digests, moment(now))
     for kind in rotation.new:
         for part, name in files_of(kind).items():
             if text := getattr(rotation.issuing(kind), part):
-                write_atomically(str(folder.file(name)), text.encode(), 0o600 if part == "secret" else 0o644)
+                write_atomically(str(directory.file(name)), text.encode(), 0o600 if part == "secret" else 0o644)
             else:
-                folder.file(name).unlink(missing_ok=True)
+                directory.file(name).unlink(missing_ok=True)
     if SIGNER in rotation.new and rotation.issues_new:
-        _retire_signers(folder, certificates[SIGNER])
-    folder.save(ended)
+        _retire_signers(directory, certificates[SIGNER])
+    directory.save(ended)
 
 
-def _retire_signers(folder: StateFolder, signers: list[Certificate]) -> None:
+def _retire_signers(directory: StateDirectory, signers: list[Certificate]) -> None:
     """Keep only the certificates, by which a signer is known as one that must never be trusted again."""
-    folder.file(FORMER).mkdir(mode=0o700, exist_ok=True)
+    directory.file(FORMER).mkdir(mode=0o700, exist_ok=True)
     for signer in signers:
         name = f"{place_of(signer)}.crt{RETIRED_SUFFIX}"
-        write_atomically(str(folder.file(name)), x509.certificate_pem([signer]).encode(), 0o644)
-    for path in folder.file(FORMER).iterdir():
+        write_atomically(str(directory.file(name)), x509.certificate_pem([signer]).encode(), 0o644)
+    for path in directory.file(FORMER).iterdir():
         if path.suffix != RETIRED_SUFFIX:
             path.unlink()

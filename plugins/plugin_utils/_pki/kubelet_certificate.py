@@ -8,15 +8,15 @@ from datetime import datetime, timezone
 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer, is_locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 
 
 def locked_out(pem: str, state_dir: str) -> bool:
     """Return whether the API servers no longer trust its issuer, or it is not valid yet."""
     now = datetime.now(timezone.utc)
-    return any(is_locked_out(StateFolder(state_dir), own, now) for own in x509.load_certificates(pem.encode())[:1])
+    return any(is_locked_out(StateDirectory(state_dir), own, now) for own in x509.load_certificates(pem.encode())[:1])
 
 
 def wrong_signer(pem: str, state_dir: str) -> bool:
     """Return whether it is from the signer that does not issue in this stage of a rotation."""
-    return any(has_wrong_signer(StateFolder(state_dir), own) for own in x509.load_certificates(pem.encode())[:1])
+    return any(has_wrong_signer(StateDirectory(state_dir), own) for own in x509.load_certificates(pem.encode())[:1])

@@ -27,7 +27,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    StateFolder,
+    StateDirectory,
     authority_certificate,
 )
 from cryptography.x509 import Certificate
@@ -77,12 +77,12 @@ class LeafCertificates:
         """Compare them. Raises CertificateError if the controller has lost the CAs that signed the present ones."""
         self.wanted, self.host = list(wanted), host
         self.now = datetime.now(timezone.utc)
-        folder = StateFolder(state_dir)
+        directory = StateDirectory(state_dir)
         # In check mode, some may not exist yet.
         self.authorities = {
-            name: folder.authority(name)
+            name: directory.authority(name)
             for name in sorted({leaf.authority for leaf in wanted})
-            if folder.exists(authority_certificate(name)) or not check_mode
+            if directory.exists(authority_certificate(name)) or not check_mode
         }
         self.present = [
             present_from(answer, self.authorities.get(leaf.authority))
@@ -93,11 +93,12 @@ class LeafCertificates:
         self.found = [differences(leaf, there, self.now) for leaf, there in zip(wanted, self.present, strict=True)]
         # The other generation of a rotation has the same name, on purpose.
         rotated = [
-            folder.generations.rotates(leaf.authority) and _is_from(answer, folder.certificates(leaf.authority, False))
+            directory.generations.rotates(leaf.authority)
+            and _is_from(answer, directory.certificates(leaf.authority, False))
             for leaf, answer in zip(wanted, answers, strict=True)
         ]
         for number, leaf in enumerate(wanted):
-            if rotated[number] and folder.is_lost(leaf.authority):
+            if rotated[number] and directory.is_lost(leaf.authority):
                 self.found[number] = _kept_if_it_works(self.found[number])
         self._refuse_strangers(state_dir, rotated)
 

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The old generation of a rotation whose state folder is lost, from what root can read on the hosts."""
+"""The old generation of a rotation whose state directory is lost, from what root can read on the hosts."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
     SHOWN_DIGITS,
-    Host,
+    HostIdentity,
     cluster_of,
     listed,
     shown,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
-    StateFolder,
+    StateDirectory,
     authority_key,
 )
 from cryptography.x509 import Certificate
@@ -52,13 +52,15 @@ PATHS = (
 Files = Mapping[str, str]
 
 
-def is_lost(folder: StateFolder) -> bool:
-    """Return whether the folder lacks the key of a CA, and no rotation has begun that replaces it."""
-    return not folder.generations.rotation and not all(folder.exists(authority_key(name)) for name in AUTHORITIES)
+def is_lost(directory: StateDirectory) -> bool:
+    """Return whether the directory lacks the key of a CA, and no rotation has begun that replaces it."""
+    return not directory.generations.rotation and not all(directory.exists(authority_key(name)) for name in AUTHORITIES)
 
 
-def refusals(folder: StateFolder, cluster: str, hosts: Sequence[Host], servers: Sequence[Files]) -> list[str]:
-    """Return why these hosts are not known to be one cluster of this name, or why the folder is in the way."""
+def refusals(
+    directory: StateDirectory, cluster: str, hosts: Sequence[HostIdentity], servers: Sequence[Files]
+) -> list[str]:
+    """Return why these hosts are not known to be one cluster of this name, or why the directory is in the way."""
     if not servers or not all(files[path] for files in servers for path in PATHS):
         return ["Not every control-plane host has the keys of an API server. Leave new hosts out of the inventory."]
     known = {name: set(map(shown, _united(servers, path))) for name, path in BUNDLES.items()}
@@ -75,26 +77,26 @@ def refusals(folder: StateFolder, cluster: str, hosts: Sequence[Host], servers: 
     if strangers or not shared:
         names = listed(strangers) or "The control-plane hosts"
         found.append(f"{names}: not a part of the one cluster '{cluster}'. Correct the inventory.")
-    named = folder.read(CLUSTER_NAME).decode(errors="replace").strip() if folder.exists(CLUSTER_NAME) else cluster
-    if named != cluster or any(digits not in known[name] for name in AUTHORITIES for digits in _own(folder, name)):
-        found.append(f"{folder.path} has keys that these hosts do not have. Move it away, and keep it.")
+    named = directory.read(CLUSTER_NAME).decode(errors="replace").strip() if directory.exists(CLUSTER_NAME) else cluster
+    if named != cluster or any(digits not in known[name] for name in AUTHORITIES for digits in _own(directory, name)):
+        found.append(f"{directory.path} has keys that these hosts do not have. Move it away, and keep it.")
     return found
 
 
-def _own(folder: StateFolder, name: str) -> list[str]:
-    """Return what identifies the certificate and the key that the folder still has of a CA."""
-    key = folder.key(name)
+def _own(directory: StateDirectory, name: str) -> list[str]:
+    """Return what identifies the certificate and the key that the directory still has of a CA."""
+    key = directory.key(name)
     digits = [shown(found) for found in x509.load_certificates(key.public.encode())]
     public = [x509.load_key(key.secret.encode(), authority_key(name)).public_key()] if key.secret else []
     return [*digits, *(x509.public_digest(one)[:SHOWN_DIGITS] for one in public)]
 
 
 def recovered(
-    before: Generations, hosts: Sequence[Host], servers: Sequence[Files]
+    before: Generations, hosts: Sequence[HostIdentity], servers: Sequence[Files]
 ) -> tuple[Generations, dict[str, Key]]:
     """Return the generations so far, and the keys in use. The CAs have no secret.
 
-    If the folder was lost during a rotation, everything that any API server trusts stays trusted until the end.
+    If the directory was lost during a rotation, everything that any API server trusts stays trusted until the end.
     """
     first = servers[0]
     old = {name: _key(_united(servers, path)) for name, path in BUNDLES.items()}

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, moment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from cryptography.x509 import Certificate
 
 KEY = "secrets/parent-request.key"
@@ -19,34 +19,39 @@ REQUEST, ANSWER = "parent-request.csr", "parent-answer.pem"
 SHORTEST = timedelta(days=30)
 
 
-def signed_by_parent(folder: StateFolder, name: str, common_name: str, unit: str, now: datetime) -> x509.Authority:
+def signed_by_parent(
+    directory: StateDirectory, name: str, common_name: str, unit: str, now: datetime
+) -> x509.Authority:
     """Return the CA that the company has signed. Until then, write the request and raise CertificateError."""
-    key = x509.load_key(folder.read(KEY), str(folder.file(KEY))) if folder.exists(KEY) else None
-    used = {*folder.generations.former, *(x509.public_digest(own.public_key()) for own in folder.certificates(name))}
+    key = x509.load_key(directory.read(KEY), str(directory.file(KEY))) if directory.exists(KEY) else None
+    used = {
+        *directory.generations.former,
+        *(x509.public_digest(own.public_key()) for own in directory.certificates(name)),
+    }
     # A killed run may have left the request of the present CA.
     if key is None or x509.public_digest(key.public_key()) in used:
-        forget_request(folder)
+        forget_request(directory)
         key = x509.new_key()
-        write_atomically(str(folder.file(KEY)), x509.key_pem(key), 0o600)
-    if not folder.exists(REQUEST):
-        write_atomically(str(folder.file(REQUEST)), x509.request_pem(common_name, unit, key), 0o644)
-    if not folder.exists(ANSWER):
+        write_atomically(str(directory.file(KEY)), x509.key_pem(key), 0o600)
+    if not directory.exists(REQUEST):
+        write_atomically(str(directory.file(REQUEST)), x509.request_pem(common_name, unit, key), 0o644)
+    if not directory.exists(ANSWER):
         raise CertificateError(
-            f"No host was changed. Have your CA sign {folder.file(REQUEST)} as a subordinate CA. Save the certificate, "
-            f"and those of your CAs up to the root, as {folder.file(ANSWER)}. Then run this again."
+            f"No host was changed. Have your CA sign {directory.file(REQUEST)} as a subordinate CA. Save the "
+            f"certificate, and those of your CAs up to the root, as {directory.file(ANSWER)}. Then run this again."
         )
-    source = str(folder.file(ANSWER))
-    blocks = [block.text for block in pem.blocks(folder.read(ANSWER), source) if block.label == "CERTIFICATE"]
+    source = str(directory.file(ANSWER))
+    blocks = [block.text for block in pem.blocks(directory.read(ANSWER), source) if block.label == "CERTIFICATE"]
     chain = chain_of(x509.load_certificates("".join(blocks).encode()), key)
     if fault := _fault(chain, common_name, now):
         raise CertificateError(f"{source} {fault}. No host was changed.")
     return x509.below(name, chain, key)
 
 
-def forget_request(folder: StateFolder) -> None:
+def forget_request(directory: StateDirectory) -> None:
     """Remove the request and its answer, once the CA is stored."""
     for name in (ANSWER, REQUEST, KEY):
-        folder.file(name).unlink(missing_ok=True)
+        directory.file(name).unlink(missing_ok=True)
 
 
 def chain_of(certificates: list[Certificate], key: x509.PrivateKey) -> list[Certificate]:

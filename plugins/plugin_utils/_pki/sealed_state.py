@@ -1,8 +1,8 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Encrypted ("sealed") copies of the controller's state folder, which are kept on the cluster's etcd hosts.
+"""Encrypted ("sealed") copies of the controller's state directory, which are kept on the cluster's etcd hosts.
 
-A copy is an ansible-vault file with a number that increases with each change. The folder keeps the copy that it last
+A copy is an ansible-vault file with a number that increases with each change. The directory keeps the copy that it last
 matched, to distinguish its own changes from those of another controller.
 """
 
@@ -21,13 +21,13 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
     TEMPORARY_SUFFIX,
-    sync_folder,
+    sync_directory,
     write_atomically,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import (
     SEALED_STATE,
-    STATE_FOLDER,
+    STATE_DIRECTORY,
     version_in,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
@@ -39,15 +39,15 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     CLUSTER_NAME,
     FORMAT,
     GENERATIONS,
-    StateFolder,
+    StateDirectory,
     authority_key,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 
-# A copy contains these files of the folder, and everything in these subfolders.
+# A copy contains these files of the directory, and everything in these subdirectories.
 FILES = (CLUSTER_NAME, ADMIN_KUBECONFIG)
-FOLDERS = ("pki", "secrets")
-# The copy that the folder last matched, and one that is being extracted into the folder.
+DIRECTORIES = ("pki", "secrets")
+# The copy that the directory last matched, and one that is being extracted into the directory.
 LAST = "sealed-state"
 ARRIVING = "sealed-state.arriving"
 # Only a rotation changes them.
@@ -55,12 +55,12 @@ AUTHORITY_KEYS = tuple(map(authority_key, AUTHORITIES))
 
 
 class SealedStateError(PlainkubeError):
-    """An encrypted copy cannot be decrypted, or must not replace the files in the folder."""
+    """An encrypted copy cannot be decrypted, or must not replace the files in the directory."""
 
 
 @dataclass(frozen=True)
 class State:
-    """The content of a state folder in an encrypted copy."""
+    """The content of a state directory in an encrypted copy."""
 
     cluster: str
     number: int
@@ -99,12 +99,12 @@ def unseal(text: str, passphrases: Sequence[str]) -> State | None:
         return None
     where = "The sealed state"
     fault = SEALED_STATE.fault(content.get("format"), where)
-    fault = fault or STATE_FOLDER.fault(version_in(content["files"].get(FORMAT, "")), where)
+    fault = fault or STATE_DIRECTORY.fault(version_in(content["files"].get(FORMAT, "")), where)
     if fault:
         raise SealedStateError(f"{fault}.")
     for name in content["files"]:
         # Users who know the passphrase are trusted, but may make mistakes.
-        if ".." in Path(name).parts or (name not in FILES and Path(name).parts[0] not in FOLDERS):
+        if ".." in Path(name).parts or (name not in FILES and Path(name).parts[0] not in DIRECTORIES):
             raise SealedStateError(f"The sealed state contains {name}, which does not belong into a state directory.")
     return State(content["cluster"], content["number"], content["files"])
 
@@ -152,35 +152,35 @@ def _history(files: Mapping[str, str]) -> set[str]:
     return {*generations.former, *(x509.public_digest(found.public_key()) for found in rotating)}
 
 
-class SealedFolder:
-    """A state folder with its encrypted copy."""
+class SealedDirectory:
+    """A state directory with its encrypted copy."""
 
-    def __init__(self, folder: StateFolder, cluster: str, passphrase: str, former: str = "") -> None:
-        self.folder, self.cluster, self.passphrase = folder, cluster, passphrase
+    def __init__(self, directory: StateDirectory, cluster: str, passphrase: str, former: str = "") -> None:
+        self.directory, self.cluster, self.passphrase = directory, cluster, passphrase
         self.passphrases = [passphrase, former]
 
     def files(self) -> dict[str, str]:
         """Return the files to encrypt, as text by their path."""
-        paths = [self.folder.file(name) for name in FILES]
-        paths += [path for part in FOLDERS for path in self.folder.file(part).rglob("*")]
+        paths = [self.directory.file(name) for name in FILES]
+        paths += [path for part in DIRECTORIES for path in self.directory.file(part).rglob("*")]
         return {
-            str(path.relative_to(self.folder.path)): path.read_text(encoding="utf-8")
+            str(path.relative_to(self.directory.path)): path.read_text(encoding="utf-8")
             for path in sorted(paths)
             if path.is_file() and path.suffix != TEMPORARY_SUFFIX
         }
 
     @contextlib.contextmanager
     def _locked(self) -> Iterator[None]:
-        """Lock the folder, creating it if needed, and complete an extraction that was interrupted."""
-        self.folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
-        with self.folder.lock():
-            if self.folder.exists(ARRIVING):
+        """Lock the directory, creating it if needed, and complete an extraction that was interrupted."""
+        self.directory.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        with self.directory.lock():
+            if self.directory.exists(ARRIVING):
                 self._arrive()
             yield
 
     def finish(self) -> None:
-        """Extract a copy that an interrupted run, or the user, has put into the folder, whatever the hosts have."""
-        if self.folder.exists(ARRIVING):
+        """Extract a copy that an interrupted run, or the user, has put into the directory, whatever the hosts have."""
+        if self.directory.exists(ARRIVING):
             with self._locked():
                 pass
 
@@ -206,12 +206,12 @@ class SealedFolder:
             if newer is None:
                 names = {name for name in {*copy.files, *present} if copy.files.get(name) != present.get(name)}
                 raise SealedStateError(
-                    f"The state directory {self.folder.path} differs from {where} in {', '.join(sorted(names))}, and "
-                    "it is unknown which one is newer. To use the sealed state, move the folder away."
+                    f"The state directory {self.directory.path} differs from {where} in {', '.join(sorted(names))}, "
+                    "and it is unknown which one is newer. To use the sealed state, move the folder away."
                 )
             if not same_cluster(present, copy.files):
                 raise SealedStateError(
-                    f"{where} has other CA keys than the state directory {self.folder.path}. One of them is from a "
+                    f"{where} has other CA keys than the state directory {self.directory.path}. One of them is from a "
                     "former cluster with this name: find out which, and remove it."
                 )
             if newer:
@@ -223,7 +223,7 @@ class SealedFolder:
                 self._write(LAST, seal(State(self.cluster, last.number + 1, files), self.passphrase))
 
     def sealed(self, check_mode: bool) -> tuple[str, str]:
-        """Return the name and text of the copy for the hosts. It is encrypted again if the folder has changed."""
+        """Return the name and text of the copy for the hosts. It is encrypted again if the directory has changed."""
         with contextlib.nullcontext() if check_mode else self._locked():
             present = self.files()
             text, last = self._last()
@@ -235,25 +235,27 @@ class SealedFolder:
         return name_of(text, last.number), text
 
     def _last(self) -> tuple[str, State | None]:
-        text = self.folder.read(LAST).decode() if self.folder.exists(LAST) else ""
+        text = self.directory.read(LAST).decode() if self.directory.exists(LAST) else ""
         return text, unseal(text, self.passphrases) if text else None
 
     def _write(self, name: str, text: str) -> None:
-        path = self.folder.file(name)
+        path = self.directory.file(name)
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         write_atomically(str(path), text.encode(), 0o600)
 
     def _arrive(self) -> None:
-        """Extract the pending copy into the folder. This can be interrupted and repeated."""
-        copy = unseal(self.folder.read(ARRIVING).decode(), self.passphrases)
+        """Extract the pending copy into the directory. This can be interrupted and repeated."""
+        copy = unseal(self.directory.read(ARRIVING).decode(), self.passphrases)
         if copy is None:
-            raise SealedStateError(f"{self.folder.file(ARRIVING)} cannot be decrypted with plainkube_state_passphrase.")
+            raise SealedStateError(
+                f"{self.directory.file(ARRIVING)} cannot be decrypted with plainkube_state_passphrase."
+            )
         for name in set(self.files()) - set(copy.files):
-            self.folder.file(name).unlink()
+            self.directory.file(name).unlink()
         for name, text in copy.files.items():
             self._write(name, text)
-        self.folder.file(ARRIVING).rename(self.folder.file(LAST))
-        sync_folder(str(self.folder.path))
+        self.directory.file(ARRIVING).rename(self.directory.file(LAST))
+        sync_directory(str(self.directory.path))
 
 
 def passphrases_of(task_vars: Mapping[str, Any], templar: Any) -> tuple[str, str]:
@@ -263,11 +265,16 @@ def passphrases_of(task_vars: Mapping[str, Any], templar: Any) -> tuple[str, str
     return present, former
 
 
-def refuse_to_lose(folder: StateFolder, passphrase: str, task_vars: Mapping[str, Any]) -> None:
+def refuse_to_lose(directory: StateDirectory, passphrase: str, task_vars: Mapping[str, Any]) -> None:
     """Raise SealedStateError if a new state would be lost together with the container of an AWX job."""
-    if jobs.is_job(task_vars) and not passphrase and Path.home() in folder.path.parents and not folder.path.exists():
+    if (
+        jobs.is_job(task_vars)
+        and not passphrase
+        and Path.home() in directory.path.parents
+        and not directory.path.exists()
+    ):
         raise SealedStateError(
-            f"{folder.path} is removed when this AWX job ends, and with it the only keys of the new cluster. Add a "
+            f"{directory.path} is removed when this AWX job ends, and with it the only keys of the new cluster. Add a "
             "credential with plainkube_state_passphrase to the job template, so that the hosts keep a sealed copy: "
             "docs/awx.md."
         )

@@ -28,7 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
     Outcome,
     StateMaker,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import HostIdentity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import (
     CLIENTS,
     RETIRED_SUFFIX,
@@ -66,21 +66,21 @@ class ControlPlane:
     new: bool = False
 
 
-def control_plane_of(signers: HostSigners, hosts: Sequence[Host], names: Collection[str]) -> ControlPlane:
+def control_plane_of(signers: HostSigners, hosts: Sequence[HostIdentity], names: Collection[str]) -> ControlPlane:
     """Return what the checked hosts tell about the control plane. names: all of its hosts."""
     checked = [host for host in hosts if host.name in names]
     return ControlPlane(signers, len(checked) == len(names), bool(checked) and not any(host.signer for host in checked))
 
 
 def make_signer(
-    maker: StateMaker, spec: AuthoritySpec, hosts: Sequence[Host], control_plane: ControlPlane, complete: bool
+    maker: StateMaker, spec: AuthoritySpec, hosts: Sequence[HostIdentity], control_plane: ControlPlane, complete: bool
 ) -> None:
     """Create or replace the signer, and write the list of trusted CAs. complete: whether all hosts were checked."""
     kubelets = [host.kubelet for host in hosts if host.kubelet]
     in_use = [host.signer for host in hosts if host.signer and control_plane.checked]
     signer = SignerMaker(maker, spec, kubelets, complete, in_use, control_plane)
-    if maker.folder.generations.rotates(spec.name):
-        maker.authorities[spec.name] = maker.folder.authority(spec.name)
+    if maker.directory.generations.rotates(spec.name):
+        maker.authorities[spec.name] = maker.directory.authority(spec.name)
     else:
         signer.make()
     signer.list_clients([CLIENTS])
@@ -102,7 +102,7 @@ class SignerMaker:
 
         in_use: the signers on the control-plane hosts, empty if not all are known.
         """
-        self.maker, self.folder, self.now = maker, maker.folder, maker.now
+        self.maker, self.directory, self.now = maker, maker.directory, maker.now
         self.spec, self.kubelets, self.complete, self.in_use = spec, kubelets, complete, in_use
         self.certificate_name, self.key_name = authority_certificate(spec.name), authority_key(spec.name)
         self.control_plane = control_plane or ControlPlane()
@@ -121,7 +121,7 @@ class SignerMaker:
         if present is None:
             if certificate and not self.complete:
                 raise CertificateError(
-                    f"{self.folder.file(self.key_name)} is missing or does not match its certificate. Run site.yml "
+                    f"{self.directory.file(self.key_name)} is missing or does not match its certificate. Run site.yml "
                     "without --limit: it creates a new signer."
                 )
             lost = KEY_LOST if certificate else CERTIFICATE_LOST if key else MISSING
@@ -148,43 +148,43 @@ class SignerMaker:
     def _adopt(self) -> list[str]:
         """Sign with the newer signer of the hosts, if its key was recovered. All controllers then use the same one."""
         newer = self.on_hosts.newer
-        if newer is None or not self.folder.exists(name := f"{place_of(newer)}.key"):
+        if newer is None or not self.directory.exists(name := f"{place_of(newer)}.key"):
             return []
-        key = x509.load_key(self.folder.read(name), str(self.folder.file(name)))
+        key = x509.load_key(self.directory.read(name), str(self.directory.file(name)))
         if self.maker.check_mode or not x509.is_key_of(key, newer):
             return []
         self._keep(self._certificate())
         # A date from a time as a former signer would end the trust too early after its replacement.
-        self.folder.file(f"{place_of(newer)}.crt{UNTIL_SUFFIX}").unlink(missing_ok=True)
+        self.directory.file(f"{place_of(newer)}.crt{UNTIL_SUFFIX}").unlink(missing_ok=True)
         self.maker.write_authority(x509.Authority(self.spec.name, newer, key))
         return [TAKEN_BACK]
 
     def _may_replace(self, present: x509.Authority, reasons: Sequence[str]) -> bool:
         """Return whether to replace the signer now. Raises CertificateError if it can neither go nor stay."""
-        # The folder may be an old copy, with a signer that the other API servers do not trust.
+        # The directory may be an old copy, with a signer that the other API servers do not trust.
         outdated = SUPERSEDED in reasons or self.control_plane.new
         invalid = x509.why_invalid(present.certificate, self.now)
         if self.complete or (self.control_plane.checked and (outdated or invalid)):
             return True
         if outdated:
             raise CertificateError(
-                f"{self.folder.file(self.certificate_name)} must be replaced ({', '.join(reasons)}) before a host "
+                f"{self.directory.file(self.certificate_name)} must be replaced ({', '.join(reasons)}) before a host "
                 "gets it. Run site.yml without --limit."
             )
         return False
 
     def _certificate(self) -> Certificate | None:
-        if not self.folder.exists(self.certificate_name):
+        if not self.directory.exists(self.certificate_name):
             return None
-        certificates = x509.load_certificates(self.folder.read(self.certificate_name))
+        certificates = x509.load_certificates(self.directory.read(self.certificate_name))
         return certificates[0] if len(certificates) == 1 else None
 
     def _key(self) -> x509.PrivateKey | None:
         """Return the key if it is valid and matches the certificate, if there is one."""
-        if not self.folder.exists(self.key_name):
+        if not self.directory.exists(self.key_name):
             return None
         try:
-            key = x509.load_key(self.folder.read(self.key_name), self.key_name)
+            key = x509.load_key(self.directory.read(self.key_name), self.key_name)
         except CertificateError:
             return None
         certificate = self._certificate()
@@ -194,10 +194,10 @@ class SignerMaker:
     def _finish_interrupted(self) -> list[str]:
         """Rename a pending certificate whose key an interrupted run has already renamed."""
         pending = self.certificate_name + PENDING_SUFFIX
-        if not self.folder.exists(pending) or not self.folder.exists(self.key_name):
+        if not self.directory.exists(pending) or not self.directory.exists(self.key_name):
             return []
-        certificates = x509.load_certificates(self.folder.read(pending))
-        key = x509.load_key(self.folder.read(self.key_name), self.key_name)
+        certificates = x509.load_certificates(self.directory.read(pending))
+        key = x509.load_key(self.directory.read(self.key_name), self.key_name)
         if not certificates or not x509.is_key_of(key, certificates[0]):
             return []
         if not self.maker.check_mode:
@@ -217,11 +217,11 @@ class SignerMaker:
         return [*reasons, *([over] if over else [])]
 
     def _keep(self, former: Certificate | None, with_key: bool = True) -> None:
-        """Add a signer to the former ones. with_key: it is the folder's own."""
+        """Add a signer to the former ones. with_key: it is the directory's own."""
         if former and not self.maker.check_mode:
-            self.folder.file(FORMER).mkdir(mode=0o700, exist_ok=True)
-            if with_key and self.folder.exists(self.key_name):
-                self.maker.write(f"{place_of(former)}.key", self.folder.read(self.key_name))
+            self.directory.file(FORMER).mkdir(mode=0o700, exist_ok=True)
+            if with_key and self.directory.exists(self.key_name):
+                self.maker.write(f"{place_of(former)}.key", self.directory.read(self.key_name))
             self.maker.write(f"{place_of(former)}.crt", x509.certificate_pem([former]).encode(), 0o644)
 
     def _replace(self, former: Certificate | None, key: x509.PrivateKey | None) -> x509.Authority:
@@ -242,13 +242,13 @@ class SignerMaker:
         if {CLIENTS, self.spec.name} <= set(authorities):
             present = authorities[self.spec.name].certificate
             listed = "".join(map(self.maker.trusted, others))
-            rotates = self.folder.generations.rotates(self.spec.name)
-            signers = self.folder.certificates(self.spec.name) if rotates else [present, *self._former(present)]
+            rotates = self.directory.generations.rotates(self.spec.name)
+            signers = self.directory.certificates(self.spec.name) if rotates else [present, *self._former(present)]
             text = (listed + with_proofs(authorities[CLIENTS].key, signers)).encode()
         reasons: tuple[str, ...] = ()
-        if not self.folder.exists(TRUSTED_CLIENTS):
+        if not self.directory.exists(TRUSTED_CLIENTS):
             reasons = (MISSING,)
-        elif self.folder.read(TRUSTED_CLIENTS) != text:
+        elif self.directory.read(TRUSTED_CLIENTS) != text:
             reasons = (CONTENT_DIFFERS,)
         if reasons:
             self.maker.write(TRUSTED_CLIENTS, text, 0o644)
@@ -260,9 +260,9 @@ class SignerMaker:
         for signer in missing:
             self._keep(signer, with_key=False)
         trusted = missing if self.maker.check_mode else []
-        for path in sorted(self.folder.file(FORMER).glob("*.crt")):
+        for path in sorted(self.directory.file(FORMER).glob("*.crt")):
             name = f"{FORMER}/{path.name}"
-            found = x509.load_certificates(self.folder.read(name))
+            found = x509.load_certificates(self.directory.read(name))
             if found and key_of(found[0]) == key_of(present):
                 continue
             if found and not self._is_over(name) and self._is_needed(found[0]):
@@ -277,8 +277,8 @@ class SignerMaker:
         That is so 91 days after all control-plane hosts were seen with the present signer. name: of its certificate.
         """
         until = name + UNTIL_SUFFIX
-        if self.folder.exists(until):
-            return self.now >= datetime.fromisoformat(self.folder.read(until).decode())
+        if self.directory.exists(until):
+            return self.now >= datetime.fromisoformat(self.directory.read(until).decode())
         present = self.maker.authorities[self.spec.name].certificate
         if self.in_use and all(found == present for found in self.in_use):
             self.maker.write(until, (self.now + LONGEST_LEAF).isoformat().encode())

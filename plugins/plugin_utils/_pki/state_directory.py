@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state folder of a cluster on the controller: CAs, shared secrets and the admin kubeconfig."""
+"""The state directory of a cluster on the controller: CAs, shared secrets and the admin kubeconfig."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_fil
     locked_within,
     write_atomically,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_FOLDER, version_in
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_DIRECTORY, version_in
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
     Generations,
@@ -32,13 +32,13 @@ from cryptography.x509 import Certificate
 
 CLUSTER_NAME = "cluster-name"
 CLUSTER_RECORD = "cluster.json"
-# The version of the folder's format. It is in pki because older releases refuse a sealed state with other new names.
+# The version of the directory's format. It is in pki because older releases refuse a sealed state with other new names.
 FORMAT = "pki/format"
 SERVICE_ACCOUNT_KEY = "secrets/service-account.key"
 SERVICE_ACCOUNT_PUBLIC_KEY = "secrets/service-account.pub"
 ENCRYPTION_KEY = "secrets/encryption-key"
 ADMIN_KUBECONFIG = "admin.conf"
-# The folder for replaced signers of the kubelets' certificates.
+# The directory for replaced signers of the kubelets' certificates.
 FORMER = "pki/former"
 # The CAs that API servers trust for clients.
 TRUSTED_CLIENTS = "pki/trusted-clients.crt"
@@ -74,14 +74,14 @@ def files_of(kind: str) -> dict[str, str]:
 
 
 def has_all_secrets(path: str, signer_in_use: str) -> bool:
-    """Return whether a folder has the shared secrets, and the signer that a host uses, if it uses one.
+    """Return whether a directory has the shared secrets, and the signer that a host uses, if it uses one.
 
-    A folder with another signer may be an old copy, which lacks the key of the host's.
+    A directory with another signer may be an old copy, which lacks the key of the host's.
     """
-    folder, signer = Path(path).expanduser(), authority_certificate("signer")
-    if not all(os.access(folder / name, os.R_OK) for name in (SERVICE_ACCOUNT_KEY, ENCRYPTION_KEY, signer)):
+    directory, signer = Path(path).expanduser(), authority_certificate("signer")
+    if not all(os.access(directory / name, os.R_OK) for name in (SERVICE_ACCOUNT_KEY, ENCRYPTION_KEY, signer)):
         return False
-    return signer_in_use.strip().encode() in (b"", (folder / signer).read_bytes().rstrip())
+    return signer_in_use.strip().encode() in (b"", (directory / signer).read_bytes().rstrip())
 
 
 def authority_of(name: str, key: Key) -> Authority:
@@ -90,18 +90,18 @@ def authority_of(name: str, key: Key) -> Authority:
     return Authority(name, certificate, load_key(key.secret.encode(), f"the key of the CA {name}"), tuple(parents))
 
 
-class StateFolder:
-    """Reads the files in the folder. Its path may start with ~, and does not have to exist yet.
+class StateDirectory:
+    """Reads the files in the directory. Its path may start with ~, and does not have to exist yet.
 
     The keys of a rotation that has not ended are in one file. Their usual names then read as the keys that issue.
     """
 
     def __init__(self, path: str) -> None:
-        """Raises CertificateError if the path is relative, or if the folder is from a newer release."""
+        """Raises CertificateError if the path is relative, or if the directory is from a newer release."""
         self.path = Path(path).expanduser()
         if not self.path.is_absolute():
             raise CertificateError(f"state_dir '{path}' is not an absolute path on the controller")
-        if fault := STATE_FOLDER.fault(self.version(), str(self.file(FORMAT))):
+        if fault := STATE_DIRECTORY.fault(self.version(), str(self.file(FORMAT))):
             raise CertificateError(fault)
         self.generations = self._generations()
 
@@ -121,8 +121,8 @@ class StateFolder:
             raise CertificateError("another run has changed the keys of the cluster: wait until it has ended")
         for part in ("pki", "secrets"):
             self.file(part).mkdir(mode=0o700, exist_ok=True)
-        # First, so that no earlier release uses a folder that it would misread.
-        write_atomically(str(self.file(FORMAT)), f"{STATE_FOLDER.version}\n".encode(), 0o644)
+        # First, so that no earlier release uses a directory that it would misread.
+        write_atomically(str(self.file(FORMAT)), f"{STATE_DIRECTORY.version}\n".encode(), 0o644)
         write_atomically(str(self.file(GENERATIONS)), json.dumps(generations.as_data(), indent=1).encode(), 0o600)
         self.generations = self._generations()
 
@@ -137,7 +137,7 @@ class StateFolder:
         }
 
     def version(self) -> str | None:
-        """Return the version of the folder's format, None if it has none. Raises CertificateError."""
+        """Return the version of the directory's format, None if it has none. Raises CertificateError."""
         try:
             return version_in(self.file(FORMAT).read_text(encoding="utf-8", errors="replace"))
         except (FileNotFoundError, NotADirectoryError):
@@ -167,7 +167,7 @@ class StateFolder:
         return bool(rotating[name]) if name in rotating else self.file(name).exists()
 
     def key(self, kind: str) -> Key:
-        """Return the generation of a key that issues. Parts that the folder lacks are empty."""
+        """Return the generation of a key that issues. Parts that the directory lacks are empty."""
         if self.generations.rotation and self.generations.rotates(kind):
             return self.generations.rotation.issuing(kind)
         parts = {
@@ -223,12 +223,12 @@ class StateFolder:
         return Authority(name, certificates[0], key, tuple(load_certificates(self.key(name).parents.encode())))
 
     def mode(self, name: str = "") -> int:
-        """Return the mode of a file, or of the folder itself."""
+        """Return the mode of a file, or of the directory itself."""
         return stat.S_IMODE(self.file(name).stat().st_mode)
 
     @contextlib.contextmanager
     def lock(self) -> Iterator[None]:
-        """Lock the existing folder. Raises CertificateError if another run holds the lock for too long."""
+        """Lock the existing directory. Raises CertificateError if another run holds the lock for too long."""
         descriptor = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY)
         try:
             if not locked_within(descriptor, LOCK_SECONDS):

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Finding out which hosts do the work that the cluster cannot be without."""
+"""Finding out on which hosts the cluster's redundant services work now."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task
 
 def observe(
     task: Task, api: Api, preflight: str, edges: Sequence[Mapping[str, Any]] = (), going: Collection[str] = ()
-) -> list[redundancy.Duty]:
-    """Return all duties but that of etcd, for the whole cluster, whatever --limit says.
+) -> list[redundancy.RedundantService]:
+    """Return all services but that of etcd, for the whole cluster, whatever --limit says.
 
     preflight: the variable that tells which hosts have not answered. edges: the results of interruption.serves().
     going: the only hosts that the caller will ask about, if it knows them. Reading a host's variables is slow.
@@ -29,10 +29,10 @@ def observe(
         redundancy.of_api(whole["topology"]["control_plane"], slices),
         redundancy.of_workers([name for name in kinds if "workers" in kinds[name]], drain_io.read_nodes(api)),
         *redundancy.of_ingress(whole["ingress_instances"], pods).values(),
-        redundancy.duty("edge", {name: name in serving for name in kinds if "edge" in kinds[name]}),
+        redundancy.redundant_service("edge", {name: name in serving for name in kinds if "edge" in kinds[name]}),
     ]
 
     def is_silent(name: str) -> bool:
         return name in kinds and bool(hostvars[name].get(preflight, {}).get("unreachable"))
 
-    return redundancy.without(found, redundancy.silent_ones(found, going or kinds, is_silent))
+    return redundancy.without(found, redundancy.unreachable_hosts(found, going or kinds, is_silent))

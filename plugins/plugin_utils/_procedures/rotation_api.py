@@ -36,7 +36,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    TRUSTED_CLIENTS,
+    StateDirectory,
+)
 
 FIELD_MANAGER = "plainkube-rotation"
 RESTARTED_FOR = "plainkube.io/restarted-for-"
@@ -61,29 +64,29 @@ def going_key_ids(rotation: Rotation) -> set[str]:
     return key_ids(every) - key_ids(rotation.issuing(SERVICE_ACCOUNT).public)
 
 
-def prove(api: Api, folder: StateFolder, seconds: float, extensions: bool = True) -> None:
-    """Wait until the API tells pods, and extensions, to trust what the folder does. Raises PlainkubeError."""
+def prove(api: Api, directory: StateDirectory, seconds: float, extensions: bool = True) -> None:
+    """Wait until the API tells pods, and extensions, to trust what the directory does. Raises PlainkubeError."""
 
     def faults() -> list[str]:
-        return [*_unpublished(api, folder), *(tidy_extensions(api, folder) if extensions else ())]
+        return [*_unpublished(api, directory), *(tidy_extensions(api, directory) if extensions else ())]
 
     if missing := wait_for(faults, seconds, PAUSE_SECONDS):
         raise RotationError(f"The API has not taken the keys within {seconds:g} s: {shortened('; '.join(missing))}")
 
 
-def knows_former_ca(api: Api, folder: StateFolder) -> bool:
+def knows_former_ca(api: Api, directory: StateDirectory) -> bool:
     """Return whether the data is from before the cluster's present CA, and its extensions are not tidied yet."""
     listed = x509.load_certificates((api.get(EXTENSIONS) or {}).get("data", {}).get("client-ca-file", "").encode())
     known = {x509.public_digest(one.public_key()) for one in listed}
-    if not known.isdisjoint(folder.generations.former):
+    if not known.isdisjoint(directory.generations.former):
         return True
     # During a rotation, the API servers have added both generations to that list. So any backup may be too old.
-    rotation = folder.generations.rotation
+    rotation = directory.generations.rotation
     return bool(rotation and "cluster" in rotation.new and rotation.issues_new)
 
 
-def _unpublished(api: Api, folder: StateFolder) -> Iterator[str]:
-    wanted = set(folder.certificates("cluster"))
+def _unpublished(api: Api, directory: StateDirectory) -> Iterator[str]:
+    wanted = set(directory.certificates("cluster"))
     leaving = {
         one["metadata"]["name"]
         for one in api.list_metadata(RESOURCES["Namespace"].path())
@@ -95,16 +98,16 @@ def _unpublished(api: Api, folder: StateFolder) -> Iterator[str]:
             yield f"ConfigMap {dependents.title(published)} has other CAs"
     # Users can make the API servers trust further keys.
     known = {key["kid"] for key in (api.get("/openid/v1/jwks", "application/jwk-set+json") or {"keys": []})["keys"]}
-    if known & key_ids(folder.bundle(SERVICE_ACCOUNT, trusted=False)) != key_ids(folder.bundle(SERVICE_ACCOUNT)):
+    if known & key_ids(directory.bundle(SERVICE_ACCOUNT, trusted=False)) != key_ids(directory.bundle(SERVICE_ACCOUNT)):
         yield "/openid/v1/jwks has other service-account keys"
 
 
-def tidy_extensions(api: Api, folder: StateFolder) -> list[str]:
+def tidy_extensions(api: Api, directory: StateDirectory) -> list[str]:
     """Remove the CAs that a rotation has dropped from those of extensions. Return what is not right yet."""
     live = api.get(EXTENSIONS) or {"data": {}}
     wanted = {
-        "client-ca-file": x509.load_certificates(folder.read(TRUSTED_CLIENTS)),
-        "requestheader-client-ca-file": folder.certificates("front-proxy"),
+        "client-ca-file": x509.load_certificates(directory.read(TRUSTED_CLIENTS)),
+        "requestheader-client-ca-file": directory.certificates("front-proxy"),
     }
     found = {name: x509.load_certificates(live["data"].get(name, "").encode()) for name in wanted}
     if any(set(found[name]) - set(wanted[name]) for name in wanted):
@@ -197,6 +200,6 @@ def rewrite_secrets(api: Api) -> None:
     secrets = api.list(RESOURCES["Secret"].path(), SECRET_PAGE)
     problems = []
     while page := list(islice(secrets, SECRET_PAGE)):
-        problems += [answer for answer in api.at_the_same_time(write, page) if isinstance(answer, ApiError)]
+        problems += [answer for answer in api.in_parallel(write, page) if isinstance(answer, ApiError)]
     if problems:
         raise RotationError("\n".join(["Not all Secrets could be encrypted again:", *problem_lines(problems[:20])]))

@@ -54,12 +54,12 @@ class Task:
         """Call functions of module_utils on the host, and return their answers. Raises HostError."""
         return self.action.call(self.variables, *calls)
 
-    def claimed_call(self, *calls: partial[Any]) -> list[Any]:
-        """Like call(), but fail if a later run has claimed the host."""
-        return self.action.claimed_call(self.variables, *calls)
+    def locked_call(self, *calls: partial[Any]) -> list[Any]:
+        """Like call(), but fail if a later run has taken the host's lock."""
+        return self.action.locked_call(self.variables, *calls)
 
     @property
-    def claim(self) -> str:
+    def run_id(self) -> str:
         """The ID of this run."""
         return str(self.action.run_of(self.variables)["id"])
 

@@ -30,7 +30,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     other_cluster,
     read_host,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import state_copy
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
@@ -49,7 +49,7 @@ class Run:
     def __init__(self, variables: Rendered, facts: Mapping[str, Facts | None], left_out: Sequence[Facts]) -> None:
         """facts: of the run's hosts, as preflight has them. left_out: the results of the hosts outside --limit."""
         self.variables, self.cluster_facts = variables, variables["cluster_facts"]
-        self.folder = StateFolder(variables["plainkube_state_dir"])
+        self.directory = StateDirectory(variables["plainkube_state_dir"])
         self.inventory = list(variables["ansible_inventory_sources"])
         self.wanted = wanted_by(self.cluster_facts, variables["plainkube_cluster_name"], release())
         every = {**{result["host"]: result["facts"] for result in left_out}, **facts}
@@ -70,7 +70,7 @@ class Run:
             facts["machine_id"],
             has_ca=bool(host.authorities),
             has_joined="cluster" in host.authorities,
-            other_cluster=other_cluster(self.folder, self.wanted.cluster, host),
+            other_cluster=other_cluster(self.directory, self.wanted.cluster, host),
             node_name=node_name(host),
             has_etcd=data["database"] or (data["own_unit"] and bool(host.authorities)),
             record=record,
@@ -83,7 +83,7 @@ class Run:
 
     def compare(self) -> dict[str, Any]:
         """Show the warnings, and return what later tasks need. Raises Faults."""
-        copy = state_copy.read(self.folder)
+        copy = state_copy.read(self.directory)
         verdict = comparison.compare(self.wanted, self.seen, copy)
         _refuse_or_announce(verdict)
         if self.wanted.protection is None and not verdict.record.protected:

@@ -23,26 +23,26 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     ADMIN_KUBECONFIG,
     CLUSTER_RECORD,
-    StateFolder,
+    StateDirectory,
 )
 
 PROBE_SECONDS = 3.0
 
 
-def read(folder: StateFolder) -> Record | None:
+def read(directory: StateDirectory) -> Record | None:
     """Return the copy. None if it is missing or damaged: the next run writes it again. Raises PlainkubeError."""
-    if folder.exists(CLUSTER_RECORD):
+    if directory.exists(CLUSTER_RECORD):
         with contextlib.suppress(DamagedRecord):
-            return parse(folder.read(CLUSTER_RECORD).decode(errors="replace"), str(folder.file(CLUSTER_RECORD)))
+            return parse(directory.read(CLUSTER_RECORD).decode(errors="replace"), str(directory.file(CLUSTER_RECORD)))
     return None
 
 
-def write(folder: StateFolder, record: Record, inventory: Sequence[str]) -> None:
+def write(directory: StateDirectory, record: Record, inventory: Sequence[str]) -> None:
     """Replace the copy, if the state directory exists. inventory: the paths of this run's."""
-    if folder.path.is_dir():
-        with folder.lock():
+    if directory.path.is_dir():
+        with directory.lock():
             text = replace(record, inventory=tuple(inventory)).text()
-            write_atomically(str(folder.file(CLUSTER_RECORD)), text.encode(), 0o600)
+            write_atomically(str(directory.file(CLUSTER_RECORD)), text.encode(), 0o600)
 
 
 def other_inventory(former: Sequence[str], present: Sequence[str]) -> str:
@@ -54,26 +54,26 @@ def other_inventory(former: Sequence[str], present: Sequence[str]) -> str:
     return next((str(path) for path in paths[0] if path.exists()), "")
 
 
-def keys_in(folder: StateFolder, by_default: bool, inventory: Sequence[str]) -> Keys:
+def keys_in(directory: StateDirectory, by_default: bool, inventory: Sequence[str]) -> Keys:
     """Return what the directory knows of its cluster. by_default: no variable has chosen this directory."""
-    copy = read(folder)
+    copy = read(directory)
     other = other_inventory(copy.inventory, inventory) if copy and by_default else ""
-    return Keys(str(folder.path), copy, urlsplit(_server(folder)).hostname or "", other)
+    return Keys(str(directory.path), copy, urlsplit(_server(directory)).hostname or "", other)
 
 
-def _server(folder: StateFolder) -> str:
-    kubeconfig = read_kubeconfig(folder.file(ADMIN_KUBECONFIG)) if folder.exists(ADMIN_KUBECONFIG) else None
+def _server(directory: StateDirectory) -> str:
+    kubeconfig = read_kubeconfig(directory.file(ADMIN_KUBECONFIG)) if directory.exists(ADMIN_KUBECONFIG) else None
     return kubeconfig.server if kubeconfig else ""
 
 
-def answering(folder: StateFolder, default_port: int, addresses: Sequence[str]) -> str:
+def answering(directory: StateDirectory, default_port: int, addresses: Sequence[str]) -> str:
     """Return the first of these addresses whose API port shows a certificate from the directory's CA, if any."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     # Only this CA counts, not the other clusters of a parent CA.
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
-    context.load_verify_locations(cadata=folder.bundle("cluster", trusted=False))
-    port = urlsplit(_server(folder)).port or default_port
+    context.load_verify_locations(cadata=directory.bundle("cluster", trusted=False))
+    port = urlsplit(_server(directory)).port or default_port
 
     def answers(address: str) -> bool:
         with contextlib.suppress(OSError), socket.create_connection((address, port), PROBE_SECONDS) as connection:

@@ -20,7 +20,7 @@ SECONDS = 300
 
 
 def place_of(name: str) -> Path:
-    """Return a file in the folder that belongs to this run, and is removed at its end."""
+    """Return a file in the directory that belongs to this run, and is removed at its end."""
     return Path(C.DEFAULT_LOCAL_TMP, "facts-" + hashlib.sha256(name.encode()).hexdigest()[:16])
 
 

@@ -17,7 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import COLLECTION
 
 PACKAGE = f"{COLLECTION}.plugins.module_utils"
-FOLDER = Path(__file__).parents[2] / "module_utils"
+DIRECTORY = Path(__file__).parents[2] / "module_utils"
 # Parsing the files would take longer than the call. A test compares the result with that of Python's parser.
 IMPORT = re.compile(rf"from ({re.escape(PACKAGE)}\.[\w.]+) import (\([^)]*\)|.*)")
 
@@ -74,7 +74,7 @@ def _imported(source: str) -> Iterator[str]:
 
 
 def _file(name: str) -> Path:
-    return FOLDER.parents[1].joinpath(*name.removeprefix(f"{COLLECTION}.").split(".")).with_suffix(".py")
+    return DIRECTORY.parents[1].joinpath(*name.removeprefix(f"{COLLECTION}.").split(".")).with_suffix(".py")
 
 
 def _is_module(name: str) -> bool:

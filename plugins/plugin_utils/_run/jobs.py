@@ -12,7 +12,7 @@ from typing import Any
 # The revisions of plans, by the prefix of their templates' names, since a workflow may serve several clusters.
 PLANNED = "_awx_planned_revisions"
 # AWX mounts a directory here, and deletes it after the job.
-JOB_FOLDER = "/runner"
+JOB_DIRECTORY = "/runner"
 
 Variables = Mapping[str, Any]
 
@@ -32,8 +32,8 @@ def is_lost(path: str | Path, variables: Variables) -> bool:
     if not is_job(variables):
         return False
     place = Path(path).expanduser().resolve()
-    mount = next(folder for folder in (place, *place.parents) if os.path.ismount(folder))
-    return mount in (Path(JOB_FOLDER), Path("/tmp"), Path.home(), *Path.home().parents)
+    mount = next(directory for directory in (place, *place.parents) if os.path.ismount(directory))
+    return mount in (Path(JOB_DIRECTORY), Path("/tmp"), Path.home(), *Path.home().parents)
 
 
 def loss_warnings(paths: Mapping[str, str | Path], variables: Variables) -> list[str]:

@@ -13,7 +13,7 @@ from ansible.utils.display import Display
 
 
 @contextmanager
-def silenced(connection: Any) -> Iterator[None]:
+def without_logging(connection: Any) -> Iterator[None]:
     """Prevent the connection from showing results of modules with -vvv inside this context."""
     # The connection has its own copy of the action's play context.
     context = connection._play_context

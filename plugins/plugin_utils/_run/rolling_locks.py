@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Running hosts one after the other, across the workers of a run, with a lock on the controller."""
+"""Rolling locks: running hosts one after the other, across the workers of a run."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 PAUSE = 0.25
 
 
-class TurnError(PlainkubeError):
+class RollingLockError(PlainkubeError):
     """A host must not take its turn because another host has failed."""
 
 
@@ -31,14 +31,14 @@ def refusal(host: str, fault: str) -> str:
 
 
 @contextmanager
-def turn(folder: str, lock: str, roll: str, host: str) -> Iterator[None]:
-    """Hold the lock inside this context. If it fails or its process dies, later turns of the same roll raise TurnError.
+def rolling_lock(directory: str, lock: str, roll: str, host: str) -> Iterator[None]:
+    """Hold the lock inside this context. If it fails or dies, later hosts of the same roll get RollingLockError.
 
-    folder: a folder that only this run uses, the same for all its workers. lock: turns with the same lock never run at
-    the same time. roll: identifies a task of the run. Failures do not affect later tasks with the same lock: these may
-    repair the host.
+    directory: a directory that only this run uses, the same for all its workers. lock: turns with the same lock never
+    run at the same time. roll: identifies a task of the run. Failures do not affect later tasks with the same lock:
+    these may repair the host.
     """
-    place = Path(folder, "turns-" + _digest(lock))
+    place = Path(directory, "turns-" + _digest(lock))
     note = Path(f"{place}-{_digest(roll)}")
     with place.open("a") as stream:
         # The kernel releases the lock when this process ends, for whatever reason.
@@ -48,7 +48,7 @@ def turn(folder: str, lock: str, roll: str, host: str) -> Iterator[None]:
             # The same host may try again (until, retries).
             if taken["host"] != host:
                 fault = taken["fault"] or "it was interrupted"
-                raise TurnError(refusal(taken["host"], fault))
+                raise RollingLockError(refusal(taken["host"], fault))
         # Written before the turn, so that it also exists if this process is killed during the turn.
         note.write_text(json.dumps({"host": host, "fault": ""}))
         try:
@@ -61,12 +61,13 @@ def turn(folder: str, lock: str, roll: str, host: str) -> Iterator[None]:
 
 
 @contextmanager
-def growing_turn(folder: str, lock: str, roll: str, host: str, most: int) -> Iterator[None]:
+def parallel_rolling_lock(directory: str, lock: str, roll: str, host: str, most: int) -> Iterator[None]:
     """Run one host first, and then as many in parallel as have succeeded, up to most.
 
-    If a host fails or its process dies, no other host starts: TurnError. The arguments are those of turn().
+    If a host fails or its process dies, no other host starts: RollingLockError. The arguments are those of
+    rolling_lock().
     """
-    place = Path(folder, f"growing-{_digest(lock + roll)}")
+    place = Path(directory, f"growing-{_digest(lock + roll)}")
     while not _begin(place, host, most):
         time.sleep(PAUSE)
     try:
@@ -90,7 +91,7 @@ def _begin(place: Path, host: str, most: int) -> bool:
                 state["fault"] = state["fault"] or [other, "it was interrupted"]
         if state["fault"]:
             other, fault = state["fault"]
-            raise TurnError(refusal(other, fault))
+            raise RollingLockError(refusal(other, fault))
         if len(state["running"]) >= min(most, max(1, state["done"])):
             return False
         state["running"][host] = os.getpid()

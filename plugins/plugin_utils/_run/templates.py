@@ -21,14 +21,14 @@ def rendered(action: ActionBase, template: str, renderer: Renderer) -> str:
     search_path = list(renderer.variables.get("ansible_search_path", []))
     source = action._loader.path_dwim_relative_stack(search_path, "templates", template)
     text = trust_as_template(action._loader.get_text_file_contents(source))
-    folders = [*search_path, action._loader.get_basedir(), str(Path(source).parent)]
-    searched = tuple(path for folder in folders for path in (f"{folder}/templates", folder))
+    directories = [*search_path, action._loader.get_basedir(), str(Path(source).parent)]
+    searched = tuple(path for directory in directories for path in (f"{directory}/templates", directory))
     result = renderer.file(text, searched, is_own=is_own_file(source))
     return "" if result is None else str(to_text(result, nonstring="simplerepr", errors="surrogate_or_strict"))
 
 
 def reason(error: Exception) -> str:
-    """Return why a template fails, without the list of searched folders after the first line."""
+    """Return why a template fails, without the list of searched directories after the first line."""
     return str(error).partition("\n")[0]
 
 

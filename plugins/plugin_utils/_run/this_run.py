@@ -14,31 +14,31 @@ from typing import Any
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
 
 
-def _note(folder: str, kind: str, host: str) -> Path:
-    return Path(folder, f"{kind}-{hashlib.sha256(host.encode()).hexdigest()[:16]}")
+def _note(directory: str, kind: str, host: str) -> Path:
+    return Path(directory, f"{kind}-{hashlib.sha256(host.encode()).hexdigest()[:16]}")
 
 
-def has_seen(folder: str, host: str, claim: Mapping[str, Any]) -> None:
-    """Record the claim that a host has now. The run's next change there claims the host anew."""
-    _note(folder, "entered", host).unlink(missing_ok=True)
-    write_atomically(str(_note(folder, "seen", host)), str(claim.get("number", 0)).encode(), 0o600)
+def note_holder(directory: str, host: str, holder: Mapping[str, Any]) -> None:
+    """Record who has a host's run lock now. The run's next change there takes the lock again."""
+    _note(directory, "entered", host).unlink(missing_ok=True)
+    write_atomically(str(_note(directory, "seen", host)), str(holder.get("number", 0)).encode(), 0o600)
 
 
-def identity(folder: str, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the run for run_lock.enter().
+def identity(directory: str, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the run for run_lock.acquire().
 
-    folder: a folder that only this run uses, the same for all its workers.
+    directory: a directory that only this run uses, the same for all its workers.
     """
-    run = hashlib.sha256(f"{socket.gethostname()}:{folder}".encode()).hexdigest()[:16]
-    begins, number = not _note(folder, "entered", host).exists(), 0
-    if begins and _note(folder, "seen", host).exists():
-        number = 1 + max(int(path.read_text()) for path in Path(folder).glob("seen-" + "?" * 16))
+    run = hashlib.sha256(f"{socket.gethostname()}:{directory}".encode()).hexdigest()[:16]
+    begins, number = not _note(directory, "entered", host).exists(), 0
+    if begins and _note(directory, "seen", host).exists():
+        number = 1 + max(int(path.read_text()) for path in Path(directory).glob("seen-" + "?" * 16))
     return {"id": run, "who": who(task_vars), "begins": begins, "number": number}
 
 
-def has_entered(folder: str, host: str) -> None:
-    """Record that the run has claimed the host."""
-    _note(folder, "entered", host).touch()
+def note_acquired(directory: str, host: str) -> None:
+    """Record that the run has taken the host's lock."""
+    _note(directory, "entered", host).touch()
 
 
 def who(task_vars: Mapping[str, Any]) -> str:

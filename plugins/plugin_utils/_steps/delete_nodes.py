@@ -69,7 +69,7 @@ def _delete(task: Task, api: Api, names: Sequence[str], lost: bool) -> Result:
     found, warnings = [node for node in nodes if api.get(path_of(node))], []
     for node in () if task.check_mode else found:
         name = node["metadata"]["name"]
-        if waits := drain_io.give_up(api, name, DETACH_SECONDS) if lost else []:
+        if waits := drain_io.mark_out_of_service(api, name, DETACH_SECONDS) if lost else []:
             warnings.append(f"{name}: Kubernetes still waits for {', '.join(waits)}. See the log of the CSI driver.")
         api.delete(node)
     return {"changed": bool(found), "warnings": warnings}

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Drains nodes, or releases those that it has cordoned."""
+"""Drains nodes, or uncordons those that it has cordoned."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def run(
     task: Task,
     *,
     nodes: list[str],
-    state: Literal["drained", "released"],
+    state: Literal["drained", "uncordoned"],
     reason: str = "maintenance",
     discard: Sequence[str] = (),
     seconds: int = 0,
@@ -25,7 +25,7 @@ def run(
     if task.check_mode or not nodes:
         return {"changed": bool(nodes)}
     with task.api() as api:
-        if state == "released":
-            return {"changed": bool(drain_io.release(api, nodes))}
-        evicted = drain_io.empty(api, nodes, reason, discard, seconds, say)
+        if state == "uncordoned":
+            return {"changed": bool(drain_io.uncordon(api, nodes))}
+        evicted = drain_io.drain_nodes(api, nodes, reason, discard, seconds, say)
         return {"changed": api.writes > 0, "evicted": evicted}

@@ -15,14 +15,14 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Result
 
 
-def run(task: Task, *, name: str, folder: PathName) -> Result:
+def run(task: Task, *, name: str, directory: PathName) -> Result:
     """Write one experiment, or all shipped ones if the name is empty."""
-    if not folder:
+    if not directory:
         raise DrillError("No folder is named. Add -e drill_export_dir=FOLDER.")
     changed, paths = False, []
     for one in [name] if name else experiments.shipped():
         experiment = experiments.load(one)
-        path = Path(folder, f"{experiment['name']}.chaos.json").absolute()
+        path = Path(directory, f"{experiment['name']}.chaos.json").absolute()
         source = str(Path(one).expanduser().absolute()) if experiments.is_file(one) else one
         marker = str(path.with_suffix(".failed"))
         content = chaos_toolkit.exported(experiment, source, task.variables["ansible_inventory_sources"], marker)

@@ -94,8 +94,8 @@ def _unhealthy(task: Task, facts: dict[str, Any], etcd: dict[str, Any], health: 
     return found
 
 
-def _unwritable(folder: str) -> list[str]:
-    path = Path(folder).absolute()
+def _unwritable(directory: str) -> list[str]:
+    path = Path(directory).absolute()
     nearest = next(place for place in (path, *path.parents) if os.path.lexists(place))
     fine = nearest.is_dir() and os.access(nearest, os.W_OK | os.X_OK)
     return [] if fine else [f"The reports cannot be written to {path}. Choose another drill_report_dir."]

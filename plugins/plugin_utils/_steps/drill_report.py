@@ -18,13 +18,13 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 
 
 def run(
-    task: Task, *, plan: dict[str, Any], cluster_name: str, folder: PathName, steps: dict[str, Registered]
+    task: Task, *, plan: dict[str, Any], cluster_name: str, directory: PathName, steps: dict[str, Registered]
 ) -> Result:
     """Return the verdict. steps: the results of injected, watched, undone, checked and finished."""
     results = {step: task.registered(name, may_be_skipped=True) for step, name in steps.items()}
-    course = verdict.course_of(plan, results, time.time())
+    course = verdict.timeline_of(plan, results, time.time())
     report = reports.report(plan, course, cluster_name)
-    stem = Path(folder, f"{report['experiment']['name']}-{re.sub('[-:]', '', report['time'])}").absolute()
+    stem = Path(directory, f"{report['experiment']['name']}-{re.sub('[-:]', '', report['time'])}").absolute()
     passed, where = report["verdict"] == verdict.HELD, f"Report: {stem}.html"
     try:
         stem.parent.mkdir(parents=True, exist_ok=True)

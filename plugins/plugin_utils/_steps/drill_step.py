@@ -33,7 +33,7 @@ STEADY_SECONDS = 30
 SPARE_SECONDS = 300
 
 
-class Over(Exception):
+class DrillEnded(Exception):
     """The time of the fault is up, or the drill is aborted."""
 
 
@@ -103,11 +103,11 @@ class Drill:
             while True:
                 self._look()
                 time.sleep(PAUSE_SECONDS)
-        except Over:
+        except DrillEnded:
             return
 
     def _look(self) -> None:
-        """Show what has changed. Raises Over."""
+        """Show what has changed. Raises DrillEnded."""
         samples, now = self._poll()
         failing = {name: failure for name, failure in {one[0]: one[3] for one in samples}.items() if failure}
         for name in sorted(self.failing ^ failing.keys()):
@@ -117,7 +117,7 @@ class Drill:
             self.found["abort"] = "; ".join(reasons)
             self.found["events"].append([now, "abort condition is met"])
         if reasons or now >= self.end:
-            raise Over
+            raise DrillEnded
 
     def _say(self, words: str) -> None:
         Display().display(printable(f"{self.found['now'] - self.began:4.0f} s  {words}"))
@@ -133,7 +133,7 @@ class Drill:
         with self.task.api() as api:
             # No cordon after the timer that removes it.
             self._look()
-            evicted = drain_io.empty(
+            evicted = drain_io.drain_nodes(
                 api, nodes, REASON, discard, self.plan["seconds"] + SPARE_SECONDS, waiting, self._look
             )
         waiting(f"drain is done, evicted: {shortened(', '.join(evicted)) or 'no pod'}")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Collects the evidence of the API and of each host, and packs it.
 
-Sections wait in the run's private temporary folder, already filtered. In results, -v and AWX would store them.
+Sections wait in the run's private temporary directory, already filtered. In results, -v and AWX would store them.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import e
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.collection import release
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
@@ -61,7 +61,7 @@ class Evidence:
         self.task, self.settings = task, settings
         self.renderer = Renderer(self.task.templar, self.task.variables)
         self.spool = Path(C.DEFAULT_LOCAL_TMP, "evidence")
-        self.folder = Path(self.settings["folder"]).expanduser().absolute()
+        self.directory = Path(self.settings["folder"]).expanduser().absolute()
         self.hosts = list(self.task.variables["ansible_play_hosts_all"])
         self.seconds = int(self.settings["command_seconds"])
         self.share = (int(self.settings["maximum_mib"]) << 20) // (len(self.hosts) + 1)
@@ -80,10 +80,10 @@ class Evidence:
         return self.spool / f"{quote(source, safe='')}.json"
 
     def of_api(self) -> Section:
-        nearest = next(path for path in (self.folder, *self.folder.parents) if os.access(path, os.F_OK))
+        nearest = next(path for path in (self.directory, *self.directory.parents) if os.access(path, os.F_OK))
         if not (nearest.is_dir() and os.access(nearest, os.W_OK | os.X_OK)):
             raise PlainkubeError(
-                f"Cannot write to {self.folder} on the controller. Set evidence_folder to another folder."
+                f"Cannot write to {self.directory} on the controller. Set evidence_folder to another folder."
             )
         shutil.rmtree(self.spool, ignore_errors=True)
         self.spool.mkdir(0o700)
@@ -119,7 +119,7 @@ class Evidence:
             "bytes": self.share,
         }
         # The answer is not filtered yet.
-        with silenced(self.task.connection):
+        with without_logging(self.task.connection):
             [found] = self.task.call(partial(collect, wanted))
         files, facts = found["files"], found["facts"]
         bundles = facts.get("certificates", {}).items()
@@ -162,12 +162,12 @@ class Evidence:
         shutil.rmtree(self.spool)
         now, cluster = datetime.now(UTC), self.settings["cluster_name"]
         title, root = f"Evidence of cluster {cluster}, {now:%Y-%m-%d %H:%M:%S} UTC", f"{cluster}-{now:%Y%m%dT%H%M%SZ}"
-        lines, path = archive.summary(title, sections, archive.SHOWN), self.folder / f"{root}.tar.gz"
+        lines, path = archive.summary(title, sections, archive.SHOWN), self.directory / f"{root}.tar.gz"
         if self.task.check_mode:
             return {"changed": False, "path": "", "summary": [*lines, "", "Check mode: no archive was written."]}
         content = archive.packed(root, archive.files_of(title, _versions(self.task), sections), now.timestamp())
         try:
-            self.folder.mkdir(0o700, parents=True, exist_ok=True)
+            self.directory.mkdir(0o700, parents=True, exist_ok=True)
             write_atomically(str(path), content, 0o600)
         except OSError as error:
             problem = f"Cannot write {path} on the controller: {error.strerror}. Set evidence_folder to another folder."

@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardenin
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import growing_turn
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import parallel_rolling_lock
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
@@ -52,7 +52,7 @@ def run(
     has_work = bool(found["changes"] or found["needs_switch"])
     if has_work and not (look or task.check_mode):
         units = _change(task, order, found, confirm_within)
-        [found["findings"]] = task.claimed_call(partial(hardening.finish, order))
+        [found["findings"]] = task.locked_call(partial(hardening.finish, order))
     return {
         "changed": bool(found["changes"]) and not look,
         "has_work": has_work,
@@ -82,15 +82,15 @@ def _change(task: Task, order: dict[str, Any], found: dict[str, Any], seconds: i
     """Install packages and change the files in this host's turn. Return what the units needed."""
     if not (found["packages"] or found["needs_switch"]):
         return []
-    host, run = task.host, task.claim
+    host, run = task.host, task.run_id
     facts_cache.forget(host)
     most = max(1, len(task.variables["ansible_play_hosts"]) // 4)
     # Packages can change how logins work too, so they belong into the turn.
-    with growing_turn(C.DEFAULT_LOCAL_TMP, COMPONENT, task.id, host, most):
+    with parallel_rolling_lock(C.DEFAULT_LOCAL_TMP, COMPONENT, task.id, host, most):
         steps: list[partial[Any]] = [
             partial(install, [dict.fromkeys(FAMILIES.values(), found["packages"])], False),
             partial(hardening.switch, order, run, seconds),
         ]
-        units: list[Any] = task.claimed_call(*steps)[-1]
+        units: list[Any] = task.locked_call(*steps)[-1]
         confirm(task.connection, task.call, COMPONENT, run, seconds)
     return units

@@ -53,7 +53,7 @@ def before(
 ) -> Result:
     """Fail unless the cluster can do without these hosts now, and note what must come back afterwards.
 
-    only: the kinds of duty that the procedure interrupts, if not all. for_good: the hosts are being removed.
+    only: the kinds of service that the procedure interrupts, if not all. for_good: the hosts are being removed.
     discard: the namespaces whose workloads need not come back after that.
     """
     if task.check_mode or not hosts:

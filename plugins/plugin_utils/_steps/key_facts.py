@@ -17,34 +17,34 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import lost_keys, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.rotation_api import going_key_ids
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 PAUSE_SECONDS = 3
 
 
-def faults_of(folder: StateFolder, found: Mapping[str, Any], authorities: Mapping[str, str]) -> Iterator[str]:
+def faults_of(directory: StateDirectory, found: Mapping[str, Any], authorities: Mapping[str, str]) -> Iterator[str]:
     """Yield what a host presents that the next stage would not trust. authorities: the CA of each port."""
     for name, text in found["served"].items():
         served, kind = x509.load_certificates(text.encode()), authorities[name]
         # The old certificates of a lost CA stay, and those that could not wait are from the new one.
-        issuers = folder.certificates(kind) if folder.is_lost(kind) else [folder.authority(kind).certificate]
+        issuers = directory.certificates(kind) if directory.is_lost(kind) else [directory.authority(kind).certificate]
         if not served:
             yield f"{name} shows no certificate: {text}"
         elif not any(x509.is_issued_by(served[0], issuer) for issuer in issuers):
             yield f"{name} still serves a certificate of the other generation of the CA {kind}"
-    if any(has_wrong_signer(folder, own) for own in x509.load_certificates(found["kubelet"].encode())):
+    if any(has_wrong_signer(directory, own) for own in x509.load_certificates(found["kubelet"].encode())):
         yield "the kubelet still has a certificate of the other signer"
 
 
 def secrets(task: Task) -> Result:
     """Return the key files of a control-plane host. The task needs no_log."""
-    with silenced(task.connection):
+    with without_logging(task.connection):
         return {"changed": False, "files": task.call(partial(presented_keys.texts, lost_keys.PATHS))[0]}
 
 
@@ -57,14 +57,14 @@ def census(task: Task, *, connection: dict[str, Any]) -> Result:
 
 def proof(task: Task, *, state_dir: str, deadline: int = 180) -> Result:
     """Wait until the host is in the stage. Return the UIDs of pods that have not been given its files."""
-    folder = StateFolder(state_dir)
-    rotation = present(folder.generations.rotation)
+    directory = StateDirectory(state_dir)
+    rotation = present(directory.generations.rotation)
     listening = _ports(task)
     places = {name: place for name, (_kind, *place) in listening.items()}
     # A pod loses nothing when a generation goes.
     both = rotation.stage in BOTH
     wanted = [
-        x509.certificate_pem([one]) for one in folder.certificates("cluster") if both and "cluster" in rotation.new
+        x509.certificate_pem([one]) for one in directory.certificates("cluster") if both and "cluster" in rotation.new
     ]
     # Tokens of the key that a rotation begins with are not in its way yet.
     going = sorted(going_key_ids(rotation)) if rotation.since in BOTH or rotation.issues_new else []
@@ -73,7 +73,7 @@ def proof(task: Task, *, state_dir: str, deadline: int = 180) -> Result:
         found, stale = task.call(
             partial(presented_keys.presented, places), partial(presented_keys.stale_pods, wanted, going)
         )
-        faults = list(faults_of(folder, found, {name: kind for name, (kind, *_place) in listening.items()}))
+        faults = list(faults_of(directory, found, {name: kind for name, (kind, *_place) in listening.items()}))
         if not faults and not stale:
             break
     if faults:

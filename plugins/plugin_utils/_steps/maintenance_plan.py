@@ -41,7 +41,7 @@ def run(
         nodes = drain_io.read_nodes(api)
         marked = {name for name, node in nodes.items() if drain.is_marked(node)}
         hosts = {
-            name: maintenance.Host(
+            name: maintenance.HostNeeds(
                 bool(said["packages"]),
                 reasons.get(reboot, said["reboot"]),
                 name in marked or said["handed_over"],
@@ -56,7 +56,7 @@ def run(
         refusals += drain_io.webhook_refusals(api, accept_risks) if drained else []
         refusals += [KURED] if any(map(maintenance.is_kured, api.list(RESOURCES["DaemonSet"].path()))) else []
     # These come first in the order, and work again when the others have their turn.
-    expected = redundancy.with_help(shared, [name for name in order if hosts[name].unsettled])
+    expected = redundancy.with_recovered(shared, [name for name in order if hosts[name].unsettled])
     refusals += [line for name in order for line in redundancy.refusals([name], expected, accept_risks)]
     refusals += obstacles.unhealthy_etcd(etcd, len(facts["etcd_endpoints"]))
     refusals += obstacles.unready_nodes(nodes, found.keys() & nodes.keys() - marked)

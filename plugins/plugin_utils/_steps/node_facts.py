@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import flaws
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import failures_and_warnings
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_io import facts
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
@@ -20,6 +20,7 @@ def run(task: Task, *, name: str, api_url: str, health_port: int, api_servers: l
     """Return the facts, with the flaws of these health checks. The key `unreadable` says which facts are missing."""
     definitions = named_definitions(None, checks, task.templar, task.variables)
     found, flawed = task.call(
-        partial(facts, name, api_url, health_port, api_servers), partial(flaws, definitions, CHECK_SECONDS)
+        partial(facts, name, api_url, health_port, api_servers),
+        partial(failures_and_warnings, definitions, CHECK_SECONDS),
     )
     return {"changed": False, "node": {**found, "flaws": {**flawed["warnings"], **flawed["failed"]}}}

@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import founding, record_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import DamagedRecord, Record, parse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    StateFolder,
+    StateDirectory,
     authority_certificate,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
@@ -61,10 +61,10 @@ def keep_settings(task: Task) -> Result:
 def check_founding(task: Task, *, facts: Registered, left_out: list[dict[str, Any]], api_port: int) -> Result:
     """Refuse to found an empty cluster with keys that another one still uses."""
     run = _run(task, facts, left_out)
-    if not run.folder.exists(authority_certificate("cluster")):
+    if not run.directory.exists(authority_certificate("cluster")):
         return {"changed": False}
-    keys = state_copy.keys_in(run.folder, run.wanted.default_keys, run.inventory)
-    answers = partial(state_copy.answering, run.folder, api_port)
+    keys = state_copy.keys_in(run.directory, run.wanted.default_keys, run.inventory)
+    answers = partial(state_copy.answering, run.directory, api_port)
     faults, warnings = founding.judge(run.wanted, run.seen, keys, answers)
     if faults:
         raise Faults("This run must not found a new cluster; nothing was changed.", faults)
@@ -73,7 +73,7 @@ def check_founding(task: Task, *, facts: Registered, left_out: list[dict[str, An
 
 def _write_copy(task: Task, record: Record, state_dir: str) -> None:
     if not task.check_mode:
-        state_copy.write(StateFolder(state_dir), record, task.variable("ansible_inventory_sources"))
+        state_copy.write(StateDirectory(state_dir), record, task.variable("ansible_inventory_sources"))
 
 
 def note_founding(task: Task, *, state_dir: str, text: str) -> Result:
@@ -112,13 +112,13 @@ def forget_on_host(task: Task, *, hosts: dict[str, str]) -> Result:
 
 def forget_in_state(task: Task, *, hosts: dict[str, str], state_dir: str, everything: bool) -> Result:
     """Take hosts that were reset out of the state directory's record. everything: these are all in the inventory."""
-    folder = StateFolder(state_dir)
-    if not (copy := state_copy.read(folder)):
+    directory = StateDirectory(state_dir)
+    if not (copy := state_copy.read(directory)):
         return {"changed": False}
     left = _without(copy, hosts)
     is_gone = everything and not any(host.keeps_record for host in left.hosts.values())
     if not task.check_mode:
-        state_copy.write(folder, Record(left.cluster, protected=left.protected) if is_gone else left, left.inventory)
+        state_copy.write(directory, Record(left.cluster, protected=left.protected) if is_gone else left, left.inventory)
     names = ", ".join(f"{name} ({host.address})" for name, host in left.hosts.items())
-    warning = f"{names}: in the cluster that has the keys in {folder.path}, but not in this inventory, so not reset."
+    warning = f"{names}: in the cluster that has the keys in {directory.path}, but not in this inventory, so not reset."
     return {"changed": False, "warnings": [warning] if everything and names else []}

@@ -15,11 +15,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle impor
     redundancy,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
-    doomed,
+    host_to_reset,
     how_to_confirm,
     identity_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
@@ -55,8 +55,10 @@ def run(
         refusals += redundancy.refusals(
             living, redundant_services.observe(task, api, preflight, edges), accept_risks, for_good=True
         )
-    folder = StateFolder(state_dir)
-    refusals += identity_faults(folder, cluster, [doomed(name, found[name]["facts"]) for name in living], advise=False)
+    directory = StateDirectory(state_dir)
+    refusals += identity_faults(
+        directory, cluster, [host_to_reset(name, found[name]["facts"]) for name in living], advise=False
+    )
     refuse("The removal", refusals)
     stages = [stage for stage in host_removal.STAGES if any(stage in host_removal.stages(host) for host in hosts)]
     title, checking = ", ".join(names), task.check_mode
@@ -79,12 +81,12 @@ def run(
 
 def _leaving(
     name: str, known: dict[str, Any], answers: bool, lost: bool, nodes: dict[str, Any], members: list[dict[str, Any]]
-) -> host_removal.Leaving:
+) -> host_removal.HostToRemove:
     """Return what is known about a host. known: what the validation has found out about the hosts that leave."""
     url = f"//{known['addresses'][name]}:"
     member = next((one for one in members if one["name"] == name or url in " ".join(one["peer_urls"])), {})
     is_ready, is_edge = obstacles.is_ready(nodes.get(name, {})), "edge" in known["facts"]["topology"]["kinds"][name]
-    return host_removal.Leaving(name, answers, lost, name in nodes, is_ready, member, is_edge)
+    return host_removal.HostToRemove(name, answers, lost, name in nodes, is_ready, member, is_edge)
 
 
 def _pod_refusals(

@@ -9,7 +9,7 @@ from datetime import datetime, timezone
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import BACKDATE, moment
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import rotation_api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
@@ -26,8 +26,8 @@ def in_check_mode(task: Task) -> Result:
 
 def run(task: Task, *, state_dir: str) -> Result:
     """Begin a rolling restart of each workload that is older than the renewal, once. Name the pods of others."""
-    folder = StateFolder(state_dir)
-    renewed = expired.renewed_at(folder, "cluster")
+    directory = StateDirectory(state_dir)
+    renewed = expired.renewed_at(directory, "cluster")
     if renewed is None:
         return {"changed": False}
     since = moment(renewed + BACKDATE)
@@ -43,7 +43,7 @@ def run(task: Task, *, state_dir: str) -> Result:
         ]
         if not due:
             return {"changed": False}
-        rotation_api.prove(api, folder, DEADLINE)
+        rotation_api.prove(api, directory, DEADLINE)
         pods = rotation_api.early_readers(api, moment(datetime.now(timezone.utc)))
         for workload in due:
             rotation_api.restart(api, workload, since, annotation=RESTARTED)

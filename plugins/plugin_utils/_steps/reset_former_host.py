@@ -20,16 +20,16 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comp
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    Host,
+    HostIdentity,
     format_faults,
     read_host,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 
 
-def doubt(folder: StateFolder, host: Host, components: Collection[str]) -> str:
+def doubt(directory: StateDirectory, host: HostIdentity, components: Collection[str]) -> str:
     """Return why a host with these components may be more than a monitoring host of this cluster, if so."""
     if unreadable := format_faults([host]):
         return unreadable[0]
@@ -38,8 +38,8 @@ def doubt(folder: StateFolder, host: Host, components: Collection[str]) -> str:
     if "cluster" not in host.authorities:
         return "It has no CA that shows its cluster."
     # An earlier release may have left it out of a rotation.
-    known = {*(x509.public_digest(one.public_key()) for one in folder.certificates("cluster", trusted=False))}
-    if x509.public_digest(host.authorities["cluster"].public_key()) not in {*known, *folder.generations.former}:
+    known = {*(x509.public_digest(one.public_key()) for one in directory.certificates("cluster", trusted=False))}
+    if x509.public_digest(host.authorities["cluster"].public_key()) not in {*known, *directory.generations.former}:
         return "It belongs to another cluster."
     return ""
 
@@ -53,9 +53,9 @@ def run(task: Task, *, state_dir: str, keep_settings: bool = False) -> Result:
     found, identity = task.call(partial(find, searched), partial(of_this_host, authority_files()))
     if not found:
         return {"changed": False, "removed": []}
-    if reason := doubt(StateFolder(state_dir), read_host(name, identity), found):
+    if reason := doubt(StateDirectory(state_dir), read_host(name, identity), found):
         warning = f"Monitoring is turned off, but nothing was removed from {name}. {reason} See docs/options.md."
         return {"changed": False, "removed": [], "warnings": [warning]}
-    task.claimed_call(*([partial(record_io.keep_settings)] if keep_settings and not task.check_mode else []))
-    arguments = {"leavings": cleanups(with_data=False), "claim": task.claim}
+    task.locked_call(*([partial(record_io.keep_settings)] if keep_settings and not task.check_mode else []))
+    arguments = {"leavings": cleanups(with_data=False), "claim": task.run_id}
     return task.action.on_host("reset", arguments, task.variables)

@@ -23,16 +23,16 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, lost_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
 
 
 def request_refusals(
-    folder: StateFolder, only: list[str], stop_after: str, roll_back: bool, lost: bool
+    directory: StateDirectory, only: list[str], stop_after: str, roll_back: bool, lost: bool
 ) -> Iterator[str]:
     """Yield why a request does not fit the rotation that has begun, or contradicts itself."""
-    rotation = folder.generations.rotation
+    rotation = directory.generations.rotation
     if rotation and only and set(only) != set(rotation.new):
         yield f"A rotation of {', '.join(rotation.new)} has begun. Finish it or take it back, without rotate_keys_only."
     if rotation and roll_back and not rotation.has_way_back:
@@ -58,17 +58,17 @@ def run(
     state_dir: str,
 ) -> Result:
     """Return the plan. In check mode, it has no stage to run. secrets: the results of key_facts.secrets()."""
-    folder = StateFolder(state_dir)
-    rotation, recovers = folder.generations.rotation, lost and lost_keys.is_lost(folder)
+    directory = StateDirectory(state_dir)
+    rotation, recovers = directory.generations.rotation, lost and lost_keys.is_lost(directory)
     kinds = [*rotation.new] if rotation else [kind for kind in KEYS if kind in (only or KEYS)]
-    idle = "" if rotation or recovers else _nothing_to_do(folder, kinds, roll_back, lost, minimum_age_hours)
+    idle = "" if rotation or recovers else _nothing_to_do(directory, kinds, roll_back, lost, minimum_age_hours)
     stages = [] if idle else stages_left(rotation, stop_after, roll_back)
     refusals = [
-        *request_refusals(folder, only, stop_after, roll_back, lost),
-        *(_refusals(task, cluster_name, confirm, folder, recovers, preflight, secrets) if stages else ()),
+        *request_refusals(directory, only, stop_after, roll_back, lost),
+        *(_refusals(task, cluster_name, confirm, directory, recovers, preflight, secrets) if stages else ()),
     ]
     refuse("The rotation", refusals)
-    refuse_to_lose(folder, passphrases_of(task.variables, task.templar)[0], task.variables)
+    refuse_to_lose(directory, passphrases_of(task.variables, task.templar)[0], task.variables)
     ends = bool(stages) and (roll_back or stop_after == END)
     done = stages_done(rotation) if rotation and not roll_back else []
     lines = [f"Keys: {', '.join(kinds)}", *([f"Done by an earlier run: {', '.join(done)}"] if done else [])]
@@ -91,9 +91,11 @@ def run(
     }
 
 
-def _nothing_to_do(folder: StateFolder, kinds: list[str], roll_back: bool, lost: bool, minimum_age_hours: float) -> str:
+def _nothing_to_do(
+    directory: StateDirectory, kinds: list[str], roll_back: bool, lost: bool, minimum_age_hours: float
+) -> str:
     """Return why no rotation begins, if so. A run that was killed at its very end must not start another."""
-    now, replaced = datetime.now(timezone.utc), folder.generations.replaced
+    now, replaced = datetime.now(timezone.utc), directory.generations.replaced
     oldest = min(replaced.get(kind, "") for kind in kinds)
     if not roll_back and oldest > moment(now - timedelta(hours=minimum_age_hours)):
         age = duration((now - datetime.fromisoformat(oldest)).total_seconds())
@@ -106,14 +108,14 @@ def _refusals(
     task: Task,
     cluster: str,
     confirm: str,
-    folder: StateFolder,
+    directory: StateDirectory,
     recovers: bool,
     preflight: Registered,
     secrets: Registered,
 ) -> Iterator[str]:
     if confirm != cluster and not task.check_mode:
         yield f"It replaces keys of the cluster {cluster}. To confirm that, add -e confirm={cluster}."
-    if over := [name for name in AUTHORITIES if expired.invalid_keys(folder, name, datetime.now(timezone.utc))]:
+    if over := [name for name in AUTHORITIES if expired.invalid_keys(directory, name, datetime.now(timezone.utc))]:
         yield (
             f"CA {', '.join(over)}: not valid yet, or expired. Run site.yml, which renews it with the same key. "
             "Then run this again."
@@ -127,6 +129,6 @@ def _refusals(
         yield f"{', '.join(unknown)}: not in this run. A host that misses a stage is cut off: start or remove it."
     elif recovers:
         servers = [said["files"] for said in task.registered(secrets).values()]
-        yield from lost_keys.refusals(folder, cluster, hosts, servers)
+        yield from lost_keys.refusals(directory, cluster, hosts, servers)
     elif new := [host.name for host in hosts if not host.authorities]:
         yield f"{', '.join(new)}: not a part of the cluster yet. Run site.yml first."

@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import specs_from
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import rotation_api
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
@@ -52,29 +52,29 @@ def now() -> datetime:
 
 def in_check_mode(task: Task, *, state_dir: str) -> Result:
     """Take no step. The plan has the dry run."""
-    return _result(StateFolder(state_dir), False)
+    return _result(StateDirectory(state_dir), False)
 
 
-def _result(folder: StateFolder, changed: bool, warnings: Sequence[str] = ()) -> Result:
+def _result(directory: StateDirectory, changed: bool, warnings: Sequence[str] = ()) -> Result:
     """Return the result of a step. With its number, proven() and end() notice that another run has moved on."""
-    return {"changed": changed, "warnings": list(warnings), "number": folder.generations.number}
+    return {"changed": changed, "warnings": list(warnings), "number": directory.generations.number}
 
 
-def _rotation(task: Task, folder: StateFolder) -> Rotation:
+def _rotation(task: Task, directory: StateDirectory) -> Rotation:
     """Return the rotation, if every host still takes part."""
     names = task.variable("cluster_facts")["topology"]["kinds"]
     if missing := sorted(set(names) - set(task.variables["ansible_play_hosts"])):
         raise RotationError(f"{', '.join(missing)}: no answer. The rotation stays in its stage: run this again later.")
-    if folder.generations.rotation is None:
+    if directory.generations.rotation is None:
         raise RotationError("Another run has ended the rotation.")
-    return folder.generations.rotation
+    return directory.generations.rotation
 
 
-def _save(folder: StateFolder, generations: Generations) -> bool:
-    if generations == folder.generations:
+def _save(directory: StateDirectory, generations: Generations) -> bool:
+    if generations == directory.generations:
         return False
-    with folder.lock():
-        folder.save(generations)
+    with directory.lock():
+        directory.save(generations)
     return True
 
 
@@ -88,21 +88,21 @@ def begin(
     secrets: Registered,
 ) -> Result:
     """Create the new keys. After a loss, the old ones come from what the hosts have registered."""
-    folder = StateFolder(state_dir)
-    before = folder.generations
+    directory = StateDirectory(state_dir)
+    before = directory.generations
     if before.rotation:
         raise RotationError("Another run has begun a rotation. Wait until it has ended.")
-    if lost_keys.is_lost(folder):
+    if lost_keys.is_lost(directory):
         hosts, _unknown = hosts_from(task.variables["ansible_play_hosts"], task.variables["hostvars"], preflight)
         servers = [said["files"] for said in task.registered(secrets).values()]
         before, old = lost_keys.recovered(before, hosts, servers)
     else:
-        old = key_store.present_keys(folder, kinds)
+        old = key_store.present_keys(directory, kinds)
     specs = specs_from([{**item, "days": int(item["days"])} for item in authorities])
-    folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with folder.lock():
-        key_store.begin(folder, before, old, {spec.name: spec for spec in specs}, now())
-    return _result(folder, True)
+    directory.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with directory.lock():
+        key_store.begin(directory, before, old, {spec.name: spec for spec in specs}, now())
+    return _result(directory, True)
 
 
 def gate(
@@ -116,14 +116,14 @@ def gate(
     deadline: int = DEADLINE,
 ) -> Result:
     """Name what may depend on the generation that the next stage leaves, and give the others time to follow."""
-    folder = StateFolder(state_dir)
-    rotation = _rotation(task, folder)
+    directory = StateDirectory(state_dir)
+    rotation = _rotation(task, directory)
     if stage in (rotation.stage, rotation.since):
-        return _result(folder, False)
+        return _result(directory, False)
     new_ca = "cluster" in rotation.new and rotation.stage in BOTH and rotation.leaves_origin(stage)
     no_tokens = SERVICE_ACCOUNT in rotation.new and stage not in BOTH
     if not (new_ca or no_tokens):
-        return _result(folder, False)
+        return _result(directory, False)
     with task.api() as api:
         found, waits = _readers(api, rotation.trusted_at, deadline) if new_ca else ([], False)
         results = task.registered(proofs) if proofs else {}
@@ -139,7 +139,7 @@ def gate(
         )
     _wait(rotation.trusted_at, settle if waits else 0, "the CA")
     _wait(rotation.proven_at, min(settle, TOKEN_SECONDS) if no_tokens else 0, "their tokens")
-    return _result(folder, changed, [*found, *([KUBECONFIGS] if new_ca else [])])
+    return _result(directory, changed, [*found, *([KUBECONFIGS] if new_ca else [])])
 
 
 def _readers(api: Api, since: str, deadline: int) -> tuple[list[str], bool]:
@@ -167,75 +167,75 @@ def _wait(since: str, seconds: int, what: str) -> None:
         time.sleep(1)
 
 
-def _others(folder: StateFolder, counts: dict[str, int]) -> dict[str, int]:
+def _others(directory: StateDirectory, counts: dict[str, int]) -> dict[str, int]:
     """Return the counts of the Secrets that have another key than the one that encrypts."""
-    return {name: count for name, count in counts.items() if name != folder.key(ENCRYPTION).name}
+    return {name: count for name, count in counts.items() if name != directory.key(ENCRYPTION).name}
 
 
 def rewrite(task: Task, *, state_dir: str, counts: dict[str, int]) -> Result:
     """Encrypt all Secrets again. counts: their number in etcd, by the name of their key."""
-    folder = StateFolder(state_dir)
+    directory = StateDirectory(state_dir)
     # etcd may have them under another prefix than the usual one, so a count of none proves nothing.
-    if counts and not _others(folder, counts):
-        return _result(folder, False)
+    if counts and not _others(directory, counts):
+        return _result(directory, False)
     with task.api() as api:
         rotation_api.rewrite_secrets(api)
-    return _result(folder, bool(_others(folder, counts)))
+    return _result(directory, bool(_others(directory, counts)))
 
 
 def enter(task: Task, *, state_dir: str, stage: str, counts: dict[str, int]) -> Result:
     """Move to a stage, unless it drops a key that Secrets still have."""
-    folder = StateFolder(state_dir)
-    rotation = _rotation(task, folder)
-    if ENCRYPTION in rotation.new and stage not in (*BOTH, rotation.stage) and (others := _others(folder, counts)):
+    directory = StateDirectory(state_dir)
+    rotation = _rotation(task, directory)
+    if ENCRYPTION in rotation.new and stage not in (*BOTH, rotation.stage) and (others := _others(directory, counts)):
         listed = ", ".join(f"{count} under {name}" for name, count in others.items())
         raise RotationError(f"etcd still has Secrets with another key: {listed}. No key was dropped: run this again.")
-    return _result(folder, _save(folder, folder.generations.entered(stage)))
+    return _result(directory, _save(directory, directory.generations.entered(stage)))
 
 
 def published(task: Task, *, state_dir: str, deadline: int = DEADLINE) -> Result:
     """Wait until the API hands the keys of the stage to pods."""
-    folder = StateFolder(state_dir)
+    directory = StateDirectory(state_dir)
     with task.api() as api:
-        rotation_api.prove(api, folder, deadline)
-        return _result(folder, api.writes > 0)
+        rotation_api.prove(api, directory, deadline)
+        return _result(directory, api.writes > 0)
 
 
 def proven(task: Task, *, state_dir: str, number: int) -> Result:
     """Note that all hosts are in the stage."""
-    folder = StateFolder(state_dir)
-    _rotation(task, folder)
-    return _result(folder, _save(folder, folder.generations.proven(number, moment(now()))))
+    directory = StateDirectory(state_dir)
+    _rotation(task, directory)
+    return _result(directory, _save(directory, directory.generations.proven(number, moment(now()))))
 
 
 def end(task: Task, *, state_dir: str, number: int) -> Result:
     """Delete the keys that are no longer trusted."""
-    folder = StateFolder(state_dir)
-    _rotation(task, folder)
-    _save(folder, folder.generations.proven(number, moment(now())))
-    with folder.lock():
-        key_store.end(folder, now())
-    return _result(folder, True)
+    directory = StateDirectory(state_dir)
+    _rotation(task, directory)
+    _save(directory, directory.generations.proven(number, moment(now())))
+    with directory.lock():
+        key_store.end(directory, now())
+    return _result(directory, True)
 
 
 def needed(task: Task, *, state_dir: str, counts: dict[str, int]) -> Result:
     """Let API servers have exactly those former encryption keys that Secrets in etcd have."""
-    folder = StateFolder(state_dir)
-    in_use, known = {key.name for key in folder.keys(ENCRYPTION)}, folder.encryption_keys(trusted=False)
+    directory = StateDirectory(state_dir)
+    in_use, known = {key.name for key in directory.keys(ENCRYPTION)}, directory.encryption_keys(trusted=False)
     names = sorted(name for name in counts if name in known and name not in in_use)
-    return _result(folder, _save(folder, replace(folder.generations, needed=names)))
+    return _result(directory, _save(directory, replace(directory.generations, needed=names)))
 
 
 def tidy(task: Task, *, state_dir: str, deadline: int = DEADLINE) -> Result:
     """Kubelets start restored pods before the controllers have replaced the restored CA in the ConfigMaps."""
-    folder = StateFolder(state_dir)
+    directory = StateDirectory(state_dir)
     warnings = []
     with task.api() as api:
-        if rotation_api.knows_former_ca(api, folder):
-            rotation_api.prove(api, folder, deadline, extensions=False)
+        if rotation_api.knows_former_ca(api, directory):
+            rotation_api.prove(api, directory, deadline, extensions=False)
             own = rotation_api.own_workloads(api)
             for workload in own:
                 rotation_api.restart(api, workload, moment(now()))
             warnings.append(RESTORED.format(", ".join(map(dependents.title, own)) or "none"))
-        rotation_api.tidy_extensions(api, folder)
-        return _result(folder, api.writes > 0, warnings)
+        rotation_api.tidy_extensions(api, directory)
+        return _result(directory, api.writes > 0, warnings)

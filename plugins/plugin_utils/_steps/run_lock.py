@@ -1,13 +1,13 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Claims a host for this run, in playbooks that change a cluster without the module component."""
+"""Takes a host's run lock, in playbooks that change a cluster without the module component."""
 
 from __future__ import annotations
 
 from functools import partial
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import enter, latest
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import acquire, read_lock
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
@@ -15,16 +15,16 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 
 def read(task: Task) -> Result:
     """Note which run has the host. All hosts do this before the first is taken."""
-    this_run.has_seen(C.DEFAULT_LOCAL_TMP, task.host, *task.call(partial(latest)))
+    this_run.note_holder(C.DEFAULT_LOCAL_TMP, task.host, *task.call(partial(read_lock)))
     return {"changed": False}
 
 
 def take(task: Task) -> Result:
-    """Claim the host, and return the value for the option `claim` of modules that interrupt something."""
-    folder, host = C.DEFAULT_LOCAL_TMP, task.host
+    """Take the lock, and return the value for the option `claim` of modules that interrupt something."""
+    directory, host = C.DEFAULT_LOCAL_TMP, task.host
     if task.check_mode:
         return {"changed": False, "claim": ""}
-    run = this_run.identity(folder, host, task.variables)
-    task.call(partial(enter, run))
-    this_run.has_entered(folder, host)
+    run = this_run.identity(directory, host, task.variables)
+    task.call(partial(acquire, run))
+    this_run.note_acquired(directory, host)
     return {"changed": False, "claim": run["id"]}

@@ -18,11 +18,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._twin import sou
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
-    StateFolder,
+    StateDirectory,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import silenced
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import outlook, plan, portable, procedures, record
@@ -91,7 +91,7 @@ def run(
 
 def _silent_call(task: Task, call: partial[Any]) -> Any:
     try:
-        with silenced(task.connection):
+        with without_logging(task.connection):
             return task.call(call)[0]
     except PlainkubeError as error:
         reason = str(error).replace("plainkube_backup_", "plainkube_twin_")
@@ -99,12 +99,12 @@ def _silent_call(task: Task, call: partial[Any]) -> Any:
 
 
 def _keys_of(cluster: str, path: str) -> dict[str, str]:
-    folder = StateFolder(path)
-    if not folder.exists(ENCRYPTION_KEY) or folder.read(CLUSTER_NAME).decode().strip() != cluster:
+    directory = StateDirectory(path)
+    if not directory.exists(ENCRYPTION_KEY) or directory.read(CLUSTER_NAME).decode().strip() != cluster:
         refuse(
-            "The refresh", [f"{folder.path} has no keys for the Secrets of {cluster}. {source_backups.KEYS_ADVICE}."]
+            "The refresh", [f"{directory.path} has no keys for the Secrets of {cluster}. {source_backups.KEYS_ADVICE}."]
         )
-    return folder.encryption_keys(trusted=False)
+    return directory.encryption_keys(trusted=False)
 
 
 def _copy(
@@ -132,7 +132,7 @@ def _copy(
         f"The twin is a copy of {new.words}. Its workloads are held.",
         f"Objects: {counts['new']} new, {counts['changed']} changed, {counts['removed']} removed.",
         *kept,
-        *outlook.obstacles(portable.selected(listed.things, exclude), outlook.means_of(api)),
+        *outlook.obstacles(portable.selected(listed.things, exclude), outlook.capacity_of(api)),
     ]
     changes = [{"what": name, "reasons": [word]} for name, word in writer.changes]
     return {"changed": bool(changes), "changes": changes, "report": list(map(printable, report))}

@@ -158,7 +158,7 @@ class Candidate:
         return [f"{complaint.rstrip('.')}. Correct the variable that sets this." for complaint in complaints]
 
     def _unit(self, name: str, release: Release) -> str:
-        template = records.role_of(name).folder / f"templates/etc/systemd/system/{name}.service.j2"
+        template = records.role_of(name).directory / f"templates/etc/systemd/system/{name}.service.j2"
         return rendered(self.task.action, str(template), self._renderer(name, release))
 
 

@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps impor
 
 # Besides three times the database: the snapshot, its restored copy, and the one before.
 SPARE_MIB = 1024
-# The duties that a new kubelet interrupts.
+# The services that a new kubelet interrupts.
 INTERRUPTED = ("workers", "ingress")
 
 
@@ -98,7 +98,7 @@ class Planner:
         except PlainkubeError as error:
             refuse("The upgrade", [*refusals, str(error)])
         # These come first in the order, and work again when the others have their turn.
-        shared = redundancy.with_help(
+        shared = redundancy.with_recovered(
             shared, [name for name in moving if name in nodes and drain.is_marked(nodes[name])]
         )
         refusals += [
@@ -113,7 +113,7 @@ class Planner:
 
     def _plan(self, nodes: dict[str, Any], stop_after: str = "") -> upgrade.Plan:
         hosts = {
-            name: upgrade.Host(release_of(facts), self._is_unsettled(name, nodes))
+            name: upgrade.NodeRelease(release_of(facts), self._is_unsettled(name, nodes))
             for name, facts in self._facts.items()
         }
         replaced = newest(found.get("replaced", "") for found in self._found.values())

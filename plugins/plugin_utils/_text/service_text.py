@@ -14,7 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text
     number_of,
     paragraph,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import SOURCES, Fate
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import SOURCES, Verdict
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.service_paths import (
     Entry,
     View,
@@ -41,7 +41,7 @@ def text(service: str, view: View, node: str, result: Result, whole: bool = True
 def _entry(way: Mapping[str, Any]) -> Entry:
     """Return an entry point from its form in JSON, where tuples have become lists."""
     fates = {
-        source: Fate(**{**fate, "endpoints": [tuple(end) for end in fate["endpoints"]]})
+        source: Verdict(**{**fate, "endpoints": [tuple(end) for end in fate["endpoints"]]})
         for source, fate in way["fates"].items()
     }
     return Entry(**{**way, "fates": fates})
@@ -76,7 +76,7 @@ def route_words(route: Mapping[str, str] | None) -> str:
     return f"{via}on {route.get('dev', '?')} (route {route.get('dst', '?')})"
 
 
-def fate_words(fate: Fate, endpoints: int) -> str:
+def fate_words(fate: Verdict, endpoints: int) -> str:
     """Return what the rules do with a sender's packets, as text. endpoints: the number of endpoints in the API."""
     if not fate.endpoints and fate.verdict:
         # kube-proxy rejects packets if no endpoint is ready, and drops them if policy Local finds none on this host.

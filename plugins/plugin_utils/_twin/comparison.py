@@ -80,7 +80,7 @@ def _kubelets(api: Api, nodes: Sequence[Object], unknown: list[str]) -> Iterator
         path = RESOURCES["Node"].path(name=node["metadata"]["name"])
         return api.get(f"{path}/proxy/configz") if is_ready(node) else None
 
-    for node, answer in zip(nodes, api.at_the_same_time(configuration, nodes), strict=True):
+    for node, answer in zip(nodes, api.in_parallel(configuration, nodes), strict=True):
         if answer is None or isinstance(answer, ApiError):
             unknown.append(f"the kubelet of {node['metadata']['name']}: {answer.reason if answer else 'not ready'}")
         else:

@@ -23,7 +23,7 @@ NO_PROVISIONER = "kubernetes.io/no-provisioner"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 
 
-class Means(NamedTuple):
+class Capacity(NamedTuple):
     """What the twin has."""
 
     classes: list[Object]
@@ -31,12 +31,12 @@ class Means(NamedTuple):
     nodes: list[Object]
 
 
-def means_of(api: Api) -> Means:
+def capacity_of(api: Api) -> Capacity:
     """Read them. Raises ApiError."""
-    return Means(*(list(api.list(RESOURCES[kind].path())) for kind in ("StorageClass", "PersistentVolume", "Node")))
+    return Capacity(*(list(api.list(RESOURCES[kind].path())) for kind in ("StorageClass", "PersistentVolume", "Node")))
 
 
-def obstacles(copied: Mapping[Key, Object], means: Means) -> Iterator[str]:
+def obstacles(copied: Mapping[Key, Object], means: Capacity) -> Iterator[str]:
     """Yield a sentence for each object that would not work."""
     unconverted = holding.unconverted(copied)
     for name, thing in copied.items():
@@ -52,7 +52,7 @@ def obstacles(copied: Mapping[Key, Object], means: Means) -> Iterator[str]:
         yield from (f"{title(thing)} would not come up: {reason}." for reason in reasons)
 
 
-def _of_claim(spec: Object, means: Means) -> Iterator[str]:
+def _of_claim(spec: Object, means: Capacity) -> Iterator[str]:
     if name := spec.get("volumeName"):
         if name not in [volume["metadata"]["name"] for volume in means.volumes]:
             yield f"volumes are not copied. Create the PersistentVolume {name} in the twin"
@@ -81,7 +81,7 @@ def _of_placement(pod: Object, nodes: list[Object]) -> Iterator[str]:
         yield f"each node of the twin that it could use has a taint, such as {obstructing[0][0]}"
 
 
-def _of_workload(spec: Object, means: Means) -> Iterator[str]:
+def _of_workload(spec: Object, means: Capacity) -> Iterator[str]:
     yield from _of_placement(spec["template"]["spec"], means.nodes)
     for claim in spec.get("volumeClaimTemplates", ()):
         yield from _of_claim(claim["spec"], means)

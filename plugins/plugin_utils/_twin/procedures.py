@@ -62,7 +62,7 @@ def refresh(
 
 def _still(api: Api, known: Record) -> None:
     if record.read(api).version != known.version:
-        raise record.Overtaken
+        raise record.RecordConflict
 
 
 def waiting(api: Api) -> list[Object]:

@@ -57,13 +57,13 @@ def write(api: Api, record: Record) -> Record:
     verb, path = ("update", path_of(RECORD)) if version else ("create", RESOURCES["ConfigMap"].path("kube-system"))
     status, answer = api.ask(verb, path, thing, fieldManager=MANAGER)
     if status == 409:
-        raise Overtaken
+        raise RecordConflict
     if status not in (200, 201):
         raise PlainkubeError(f"The twin cannot record its state: {answer.get('message')}")
     return among([answer])
 
 
-class Overtaken(PlainkubeError):
+class RecordConflict(PlainkubeError):
     """Another run has written the record."""
 
     def __init__(self) -> None:

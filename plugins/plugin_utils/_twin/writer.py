@@ -51,7 +51,7 @@ class Writer:
 
     def each(self, work: Callable[[Object], str], things: Sequence[Object]) -> None:
         """Do the work for all objects, even if some fail. Raises Unreachable."""
-        for thing, answer in zip(things, self._api.at_the_same_time(work, things), strict=True):
+        for thing, answer in zip(things, self._api.in_parallel(work, things), strict=True):
             name = title(holding.released(thing))
             if isinstance(answer, Unreachable):
                 raise answer

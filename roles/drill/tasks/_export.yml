@@ -3,7 +3,7 @@
   plainkube.cluster._step:
     do: drill_export
     name: "{{ drill_name }}"
-    folder: "{{ drill_export_dir }}"
+    directory: "{{ drill_export_dir }}"
   register: __drill_exported
 
 - name: Show the files

@@ -50,7 +50,7 @@
     do: drill_report
     plan: "{{ __drill_planned.plan }}"
     cluster_name: "{{ plainkube_cluster_name }}"
-    folder: "{{ drill_report_dir }}"
+    directory: "{{ drill_report_dir }}"
     steps:
       injected: __drill_injected
       watched: __drill_watched

@@ -95,7 +95,7 @@
       plainkube.cluster._step:
         do: drain
         nodes: "{{ [inventory_hostname] if 'nodes' in cluster_kinds else [] }}"
-        state: released
+        state: uncordoned
 
     - name: End the silence
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}

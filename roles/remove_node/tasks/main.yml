@@ -144,6 +144,6 @@
       plainkube.cluster._step:
         do: drain
         nodes: "{{ __remove_node_hosts }}"
-        state: released
+        state: uncordoned
       run_once: true
       when: "'drain' in __remove_node_plan.stages"

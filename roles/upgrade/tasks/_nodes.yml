@@ -76,7 +76,7 @@
       plainkube.cluster._step:
         do: drain
         nodes: "{{ __upgrade_batch }}"
-        state: released
+        state: uncordoned
       run_once: true
 
     - name: Return the host's components to service

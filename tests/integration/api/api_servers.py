@@ -377,11 +377,11 @@ class ApiServer:
             path = RESOURCES[kind].path()
             found = [{**thing, "apiVersion": RESOURCES[kind].api_version, "kind": kind} for thing in api.list(path)]
             ours = [thing for thing in found if thing["metadata"].get("namespace") != "default" or kind != "Service"]
-            api.at_the_same_time(lambda thing: api.ask("delete", path_of(thing), {"gracePeriodSeconds": 0}), ours)
+            api.in_parallel(lambda thing: api.ask("delete", path_of(thing), {"gracePeriodSeconds": 0}), ours)
         for node in api.list(RESOURCES["Node"].path()):
             api.delete({**node, "apiVersion": "v1", "kind": "Node"})
         names = [thing["metadata"]["name"] for thing in api.list(RESOURCES["Namespace"].path())]
-        api.at_the_same_time(lambda name: self._remove_namespace(api, name), set(names) - OWN_NAMESPACES)
+        api.in_parallel(lambda name: self._remove_namespace(api, name), set(names) - OWN_NAMESPACES)
 
     @staticmethod
     def _remove_namespace(api: Api, name: str) -> None:

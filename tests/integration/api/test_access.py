@@ -26,7 +26,10 @@ import urllib3
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import SignerMaker
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    TRUSTED_CLIENTS,
+    StateDirectory,
+)
 from api_servers import CHECKOUT, ApiServer, programs, read_log
 from cryptography import x509 as requests
 from cryptography.hazmat.primitives import hashes, serialization
@@ -51,9 +54,9 @@ class Cluster:
     """The API server of a cluster upgraded from version 0.3.0, and the keys that an attacker could steal."""
 
     def __init__(self, folder: Path) -> None:
-        self.state = StateFolder(str(folder / "state"))
+        self.state = StateDirectory(str(folder / "state"))
         maker = authorities.StateMaker(self.state, NOW, False)
-        maker.make_folder()
+        maker.make_directory()
         maker.make_parts()
         root = x509.make_authority("cluster", "lab cluster", YEARS, 1, None, NOW)
         # The 0.3.0 signer: it could sign for any identity, and its key was on all control-plane hosts.

@@ -13,7 +13,7 @@ import sys
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as etcd_restore_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.transfer import Workshop
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.transfer import Workspace
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_migrate
 
 
@@ -21,14 +21,14 @@ def main() -> None:
     journal, state = sys.argv[1:]
     # Without command-line arguments, a module reads its parameters from stdin.
     del sys.argv[1:]
-    note_migration, note_restore = Workshop.note, etcd_restore_io.note
+    note_migration, note_restore = Workspace.note, etcd_restore_io.note
 
     def end_at(found: str) -> None:
         if found == state:
             os.kill(os.getpid(), signal.SIGKILL)
 
-    def migration(shop: Workshop, entry: Any) -> Any:
-        noted = note_migration(shop, entry)
+    def migration(workspace: Workspace, entry: Any) -> Any:
+        noted = note_migration(workspace, entry)
         end_at(entry.state)
         return noted
 
@@ -37,7 +37,7 @@ def main() -> None:
         end_at(entry.phase)
 
     if journal == "migration":
-        Workshop.note = migration  # type: ignore[method-assign]
+        Workspace.note = migration  # type: ignore[method-assign]
     else:
         etcd_restore_io.note = restore
     etcd_migrate.main()

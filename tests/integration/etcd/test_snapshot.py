@@ -23,8 +23,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import snapshots_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
+    InvalidSnapshot,
     SnapshotOptions,
-    UnsoundSnapshot,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
     LOCK_NAME,
@@ -292,7 +292,7 @@ def test_of_200_files_that_change_while_they_are_proven_none_is_kept(
     monkeypatch.setattr(snapshots_io.plan, "manifest_of", describe)
     for number in range(200):
         change = threading.Timer(number / 5000, flip)
-        with pytest.raises((DamagedDatabase, UnsoundSnapshot)):
+        with pytest.raises((DamagedDatabase, InvalidSnapshot)):
             take_snapshot(connection, SnapshotOptions(str(dest)))
         assert visible(dest) == []
 

@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comp
     Subject,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import packed
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
 from replayed_hosts import Host, answers
@@ -44,8 +44,8 @@ HOSTS = {"one": "198.51.100.1", "two": "198.51.100.2"}
 
 @pytest.fixture
 def state(tmp_path: Path) -> Path:
-    maker = authorities.StateMaker(StateFolder(str(tmp_path / "state")), datetime.now(timezone.utc), False)
-    maker.make_folder()
+    maker = authorities.StateMaker(StateDirectory(str(tmp_path / "state")), datetime.now(timezone.utc), False)
+    maker.make_directory()
     maker.make_parts()
     maker.make_authorities([authorities.AuthoritySpec("cluster", "bench cluster", timedelta(days=3650))])
     return tmp_path / "state"

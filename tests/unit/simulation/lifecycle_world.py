@@ -159,7 +159,8 @@ class Upgrade(Cluster):
             return End(True, "held")
         request = upgrade.Request(roll_back=True) if command == "back" else upgrade.Request(NEW, command)
         hosts = {
-            name: upgrade.Host(release, self.machines[name].cordon == "ours") for name, release in answering.items()
+            name: upgrade.NodeRelease(release, self.machines[name].cordon == "ours")
+            for name, release in answering.items()
         }
         plan = upgrade.plan(request, hosts, KNOWN)
         if plan.refusals:
@@ -255,7 +256,9 @@ class Removal(Cluster):
         member = next((one for one in members if one["name"] == name), {})
         is_ready = machine.node and machine.kubelet and name not in self.dead
         # The operator says that a host is lost whenever it does not answer.
-        host = host_removal.Leaving(name, name not in self.silent | self.dead, True, machine.node, is_ready, member)
+        host = host_removal.HostToRemove(
+            name, name not in self.silent | self.dead, True, machine.node, is_ready, member
+        )
         if refusals := host_removal.refusals([host], members):
             raise Failure(refusals[0])
         claim = self.take_claim()

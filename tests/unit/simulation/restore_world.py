@@ -48,7 +48,7 @@ def simulate_cluster(patch: pytest.MonkeyPatch) -> None:
     simulate_hosts(patch)
     patch.setattr(etcd_restore_step, "datetime", SimpleNamespace(now=lambda _zone: datetime(2026, 1, 1)))
     patch.setattr(etcd_restore_step, "secrets", SimpleNamespace(token_hex=lambda _size: Machine.here.world.number()))
-    patch.setattr(etcd_restore_step, "stranger_faults", lambda *_arguments: [])
+    patch.setattr(etcd_restore_step, "foreign_host_faults", lambda *_arguments: [])
 
 
 class Cluster(World):

@@ -89,7 +89,7 @@ def test_a_procedure_keeps_the_versions_that_site_would_change():
 
 
 def plan(stage, request, snapshot=""):
-    hosts = {name: upgrade.Host(release) for name, release in after(stage).items()}
+    hosts = {name: upgrade.NodeRelease(release) for name, release in after(stage).items()}
     return upgrade.plan(request, hosts, KNOWN, snapshot)
 
 

@@ -207,7 +207,7 @@ class _Undo:
     """The module undo, with the folder of the present host."""
 
     def __getattr__(self, name):
-        return partial(getattr(undo, name), folder=now.host.undo)
+        return partial(getattr(undo, name), directory=now.host.undo)
 
 
 def simulate_hosts(monkeypatch):

@@ -120,7 +120,7 @@ class Members(World):
         try:
             for host in self.answering():
                 with host.at_work():
-                    this_run.has_seen(str(folder), host.name, run_lock.latest())
+                    this_run.note_holder(str(folder), host.name, run_lock.read_lock())
             yield Step("preflight")
             # Ansible's workers reach the hosts in any order.
             for host in self.answering(backwards=number % 2):
@@ -149,8 +149,8 @@ class Members(World):
         # Of two runs with one number, the id decides. A real one depends on the name of the folder.
         run = {**this_run.identity(str(folder), host.name, {"awx_job_id": number}), "id": f"{number % 3}-{number}"}
         with host.at_work():
-            run_lock.enter(run)
-        this_run.has_entered(str(folder), host.name)
+            run_lock.acquire(run)
+        this_run.note_acquired(str(folder), host.name)
         return run
 
     def change(self, host, command, run):

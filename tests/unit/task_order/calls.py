@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 PLAIN_NAMES = {
     "drain:drained": "drain",
-    "drain:released": "uncordon",
+    "drain:uncordoned": "uncordon",
     "addresses:hand_over": "addresses:move_away",
     "addresses:take_back": "addresses:come_back",
     "run_lock:take": "claim",

@@ -24,7 +24,7 @@ STAGES = {
 
 
 def remove(play, faults=None, lost=False):
-    host = host_removal.Leaving("a", not lost, lost, True, not lost, {"name": "a"})
+    host = host_removal.HostToRemove("a", not lost, lost, True, not lost, {"name": "a"})
     plan = {
         "lines": [],
         "stages": host_removal.stages(host),
@@ -81,7 +81,7 @@ def test_two_lost_hosts_are_removed_together(play):
 
 
 def test_an_edge_host_hands_over_its_addresses_before_its_reset(play):
-    host = host_removal.Leaving("e", True, False, False, False, {}, is_edge=True)
+    host = host_removal.HostToRemove("e", True, False, False, False, {}, is_edge=True)
     plan = {"lines": [], "stages": host_removal.stages(host), "members": [], "outcome": ""}
     answers = {"removal_plan": plan, "validate_contract": validation("awef", leaving="e")}
     calls = play("remove_node", "awef", answers, host="e", confirm="lab").calls

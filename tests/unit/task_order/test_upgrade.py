@@ -19,7 +19,7 @@ def run_upgrade(play, releases, faults=None, roll_back=False, batch_size=1, **va
     def as_variable(stage):
         return {**stage._asdict(), "release": stage.release._asdict()}
 
-    hosts = {name: upgrade.Host(release) for name, release in releases.items()}
+    hosts = {name: upgrade.NodeRelease(release) for name, release in releases.items()}
     plan = upgrade.plan(upgrade.Request(NEW, roll_back=roll_back), hosts, KNOWN)
     answer = {
         "lines": [],

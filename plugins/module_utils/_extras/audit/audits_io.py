@@ -44,7 +44,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.depr
 METRICS = "/metrics"
 # Reports list a cluster's weaknesses, so only their owner may read them.
 FILE_MODE = 0o600
-FOLDER_MODE = 0o700
+DIRECTORY_MODE = 0o700
 # Pages are named after namespaces, and their names come from the cluster.
 NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 # The number of rules that a message names; further ones are counted.
@@ -194,16 +194,16 @@ def write_reports(paths: Mapping[str, str], report: Mapping[str, Any], template:
             write(paths[name], text())
 
 
-def write_pages(folder: str, reports: Iterable[tuple[str, Mapping[str, Any]]], template: str | None) -> None:
-    """Write an HTML page for each namespace to a folder, which is created if needed. Raises PlainkubeError."""
+def write_pages(directory: str, reports: Iterable[tuple[str, Mapping[str, Any]]], template: str | None) -> None:
+    """Write an HTML page for each namespace to a directory, which is created if needed. Raises PlainkubeError."""
     try:
-        Path(folder).mkdir(mode=FOLDER_MODE, parents=True, exist_ok=True)
+        Path(directory).mkdir(mode=DIRECTORY_MODE, parents=True, exist_ok=True)
     except OSError as error:
-        raise PlainkubeError(f"cannot create {folder}: {error}") from error
+        raise PlainkubeError(f"cannot create {directory}: {error}") from error
     for namespace, report in reports:
         if not NAMESPACE.fullmatch(namespace):
             raise PlainkubeError(f"the API returned the invalid namespace name {namespace!r}")
-        write(str(Path(folder, f"{namespace}.html")), audit_reports.as_html(report, template or ""))
+        write(str(Path(directory, f"{namespace}.html")), audit_reports.as_html(report, template or ""))
 
 
 def write(path: str, text: str) -> None:

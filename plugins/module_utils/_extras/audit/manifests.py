@@ -68,7 +68,7 @@ class Manifests:
     def read(self, content: bytes, file: str, *, may_be_other: bool = False) -> int:
         """Add the objects of a file, and return their number. Faults are collected.
 
-        may_be_other: it was found in a folder, so it need not be a manifest.
+        may_be_other: it was found in a directory, so it need not be a manifest.
         """
         try:
             text = decoded(content, file)

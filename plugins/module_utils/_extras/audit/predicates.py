@@ -284,7 +284,7 @@ def capabilities_beyond_default(subject: Object, settings: Settings, now: dateti
 
 @predicate(sockets=PATHS)
 def runtime_socket(subject: Object, settings: Settings, now: datetime) -> list[str]:
-    """Volumes with one of settings.sockets, or with a folder of the host that contains it."""
+    """Volumes with one of settings.sockets, or with a directory of the host that contains it."""
     parts = []
     for volume in subject["pod"]["spec"].get("volumes") or ():
         path = (volume.get("hostPath") or {}).get("path", "")

@@ -18,8 +18,8 @@ SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sar
 LEVELS = {"critical": "error", "high": "error", "medium": "warning", "low": "note"}
 
 
-def sarif_of(report: Mapping[str, Any], folder: Path) -> Object:
-    """Return a report as a SARIF log. Files below folder are named relative to it."""
+def sarif_of(report: Mapping[str, Any], directory: Path) -> Object:
+    """Return a report as a SARIF log. Files below directory are named relative to it."""
     numbers = {name: number for number, name in enumerate(report["rules"])}
     notes = [("note", f"{entry['rule']} was {skipped_words(entry)}.") for entry in report["skipped"]]
     notes += [("warning", text) for text in report["warnings"]]
@@ -38,7 +38,7 @@ def sarif_of(report: Mapping[str, Any], folder: Path) -> Object:
             }
         ],
         "results": [
-            {**_result(found, report["rules"][found["rule"]], folder), "ruleIndex": numbers[found["rule"]]}
+            {**_result(found, report["rules"][found["rule"]], directory), "ruleIndex": numbers[found["rule"]]}
             for found in report["findings"]
         ],
         "properties": {"cluster": report["cluster"]},
@@ -57,14 +57,14 @@ def _rule(name: str, rule: Mapping[str, str]) -> Object:
     }
 
 
-def _result(found: Mapping[str, Any], rule: Mapping[str, str], folder: Path) -> Object:
+def _result(found: Mapping[str, Any], rule: Mapping[str, str], directory: Path) -> Object:
     name = object_name(found["kind"], found["namespace"], found["name"])
     details = f": {'; '.join(found['parts'])}" if found["parts"] else ""
     origin = f" (from {found['source']})" if found["source"] else ""
     location: Object = {"logicalLocations": [{"name": found["name"], "fullyQualifiedName": name, "kind": "resource"}]}
     if found["file"]:
         location["physicalLocation"] = {
-            "artifactLocation": {"uri": _uri(found["file"], folder)},
+            "artifactLocation": {"uri": _uri(found["file"], directory)},
             "region": {"startLine": found["line"]},
         }
     suppressions = []
@@ -87,8 +87,8 @@ def _message(text: str) -> Object:
     return {"text": text.replace("{", "{{").replace("}", "}}").replace("](", "] (")}
 
 
-def _uri(file: str, folder: Path) -> str:
-    path = folder / file
-    if path.is_relative_to(folder):
-        return quote(path.relative_to(folder).as_posix(), errors="surrogateescape")
+def _uri(file: str, directory: Path) -> str:
+    path = directory / file
+    if path.is_relative_to(directory):
+        return quote(path.relative_to(directory).as_posix(), errors="surrogateescape")
     return path.as_uri()

@@ -169,9 +169,9 @@ def source_faults(
     return faults
 
 
-def room_faults(folder: str, free: int, database_bytes: int, copies: int) -> list[str]:
-    """Return a fault if a folder's file system is too small for the copies that a migration makes there."""
+def room_faults(directory: str, free: int, database_bytes: int, copies: int) -> list[str]:
+    """Return a fault if a directory's file system is too small for the copies that a migration makes there."""
     wanted = copies * (database_bytes + LOG_BYTES)
     if free >= wanted:
         return []
-    return [f"{folder}: needs {megabytes(wanted)}, but only {megabytes(free)} are free"]
+    return [f"{directory}: needs {megabytes(wanted)}, but only {megabytes(free)} are free"]

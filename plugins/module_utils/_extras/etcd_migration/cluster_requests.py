@@ -50,7 +50,7 @@ def v3_keys(connection: Connection, endpoints: Iterable[str]) -> dict[str, int]:
     return found
 
 
-def wait_served(connection: Connection, seconds: float) -> None:
+def wait_until_served(connection: Connection, seconds: float) -> None:
     """Return once the old cluster serves its v2 store again. Raises MigrationError."""
     asked = [KeysV2(connection, endpoint) for endpoint in connection.endpoints]
     for _last in attempts(seconds, PAUSE_SECONDS):
@@ -65,7 +65,7 @@ def wait_served(connection: Connection, seconds: float) -> None:
     raise MigrationError(f"the old data is back, but the old cluster does not answer: {reason}")
 
 
-def wait_well(connection: Connection, seconds: float, compare: bool) -> None:
+def wait_until_healthy(connection: Connection, seconds: float, compare: bool) -> None:
     """Return once all members of the new cluster are healthy and hold the same data. Raises MigrationError."""
     for _last in attempts(seconds, PAUSE_SECONDS):
         try:

@@ -5,8 +5,8 @@
 Everything before the freeze happens while clients write: read all keys and follow the events into a scratch server of
 the new version on loopback; take its snapshot and compare it with what was copied; read everything again and compare;
 restore the snapshot next to each member's data. Then the writers are frozen, and little is left to do: the last changes
-are saved to a file, the members switch their data folders, and the last changes are written to the new cluster, read
-back and compared. Any failure before the end restores the old data.
+are saved to a file, the members switch their data directories, and the last changes are written to the new cluster,
+read back and compared. Any failure before the end restores the old data.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_directory
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import search_path
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
@@ -59,8 +59,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_mig
     PAUSE_SECONDS,
     v2_indexes,
     v3_keys,
-    wait_served,
-    wait_well,
+    wait_until_healthy,
+    wait_until_served,
     write_last,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.states import (
@@ -123,7 +123,7 @@ class Migration:
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.connection = settings.connection
-        self.shop = io.Workshop(settings.work_dir)
+        self.workspace = io.Workspace(settings.work_dir)
         self.entry = Entry("", "")
         self.census = Census()
         self._source: io.Source | None = None
@@ -137,22 +137,23 @@ class Migration:
         self.seconds: dict[str, float] = {}
         self.frozen = 0.0
         self._clock = time.monotonic()
-        # Clients may have written to the new cluster of a run that was killed. Its data is then kept in these folders.
+        # Clients may have written to the new cluster of a run that was killed. Its data is then kept in these
+        # directories.
         self.was_killed = False
         self.set_aside: list[str] = []
 
     # Helpers
 
     @contextlib.contextmanager
-    def alone(self) -> Iterator[None]:
+    def locked(self) -> Iterator[None]:
         """Lock out other migrations, and restores of this host's members. Raises EtcdError if one is active."""
-        # Members with a common parent folder share its lock.
+        # Members with a common parent directory share its lock.
         layouts = [restore_io.find_layout(member.data_dir, "") for member in self.settings.members]
-        by_folder = {str(Path(places.journal).parent): places for places in layouts}
+        by_directory = {str(Path(places.journal).parent): places for places in layouts}
         with contextlib.ExitStack() as stack:
-            stack.enter_context(self.shop.alone())
-            for places in by_folder.values():
-                stack.enter_context(restore_io.alone(places))
+            stack.enter_context(self.workspace.locked())
+            for places in by_directory.values():
+                stack.enter_context(restore_io.restore_lock(places))
             yield
 
     def lap(self, name: str) -> None:
@@ -170,7 +171,7 @@ class Migration:
 
     def note(self, state: str, **facts: Any) -> None:
         """Write the next journal entry."""
-        self.entry = self.shop.note(self.entry.at(state, **facts))
+        self.entry = self.workspace.note(self.entry.at(state, **facts))
 
     def each_member(self, action: Callable[[LocalMember], Any], but: str = "") -> None:
         """Run an action for all members of this host in parallel. Raises the first error after all have ended."""
@@ -274,7 +275,7 @@ class Migration:
             )
         return faults
 
-    def host_of(self, places: Layout) -> restore.Host:
+    def host_of(self, places: Layout) -> restore.HostResources:
         """Return what this host offers for a restore."""
         connection = self.connection
         return restore_io.inspect_host(places, self.settings.etcd, connection.etcdutl, connection.etcdctl)
@@ -285,11 +286,11 @@ class Migration:
         for member in self.settings.members:
             places[str(Path(member.data_dir).parent)] = restore.COPIES
         faults = []
-        for folder, copies in places.items():
-            # Check mode must not create the folder, so its parent is used.
-            there = next(path for path in (Path(folder), *Path(folder).parents) if path.exists())
+        for directory, copies in places.items():
+            # Check mode must not create the directory, so its parent is used.
+            there = next(path for path in (Path(directory), *Path(directory).parents) if path.exists())
             free = restore_io.free_bytes(str(there))
-            faults += room_faults(folder, free, self.census.database_bytes, copies)
+            faults += room_faults(directory, free, self.census.database_bytes, copies)
         return faults
 
     @property
@@ -317,10 +318,10 @@ class Migration:
     @contextlib.contextmanager
     def copied(self) -> Iterator[ScratchServer]:
         """Run a scratch server with a copy of the store until the copy is saved. Raises EtcdError."""
-        rules, shop = self.settings.rules, self.shop
-        shop.clear()
-        Path(shop.scratch).mkdir(mode=0o700)
-        with ScratchServer(shop.scratch, self.connection, self.settings.etcd, io.scratch_flags(rules)) as scratch:
+        rules, workspace = self.settings.rules, self.workspace
+        workspace.clear()
+        Path(workspace.scratch).mkdir(mode=0o700)
+        with ScratchServer(workspace.scratch, self.connection, self.settings.etcd, io.scratch_flags(rules)) as scratch:
             self.lap("scratch")
             writer = io.Writer(scratch.connection, scratch.endpoint, io.SCRATCH_OPERATIONS, rules.max_request_bytes)
 
@@ -357,14 +358,14 @@ class Migration:
 
     def save(self, scratch: ScratchServer, index: int) -> SnapshotProof:
         """Create a verified snapshot of the copy, and return its proof. index: of the store. Raises EtcdError."""
-        shop = self.shop
+        workspace = self.workspace
         with self.timed("snapshot"):
-            Etcdctl(scratch.connection).text("snapshot", "save", shop.snapshot, deadline=SAVE_SECONDS)
-            Path(shop.snapshot).chmod(0o600)
-            sync_folder(shop.folder)
+            Etcdctl(scratch.connection).text("snapshot", "save", workspace.snapshot, deadline=SAVE_SECONDS)
+            Path(workspace.snapshot).chmod(0o600)
+            sync_directory(workspace.directory)
             scratch.stop()
             # The next steps need its disk space.
-            shutil.rmtree(shop.scratch, ignore_errors=True)
+            shutil.rmtree(workspace.scratch, ignore_errors=True)
         self.note(
             states.COPIED,
             keys=self.census.keys,
@@ -372,11 +373,11 @@ class Migration:
             bump_revision=index + self.settings.revision_slack,
         )
         with self.timed("prove"):
-            return restore_io.prove(shop.snapshot, raw=False)
+            return restore_io.prove(workspace.snapshot, raw=False)
 
     def compare_copy(self) -> None:
         """Compare the snapshot with what was copied, every key and value. Raises EtcdError."""
-        found = base_of(io.snapshot_marks(self.shop.snapshot), self.settings.rules.profile)
+        found = base_of(io.snapshot_marks(self.workspace.snapshot), self.settings.rules.profile)
         difference = compare(self.mirror.base, found)
         if difference:
             raise MigrationError(f"the snapshot differs from the data that was copied: {difference}")
@@ -409,7 +410,7 @@ class Migration:
                     request.fingerprint(proof.digest),
                     restore_io.inspect(places),
                 )
-                restore_io.stage(request, places, self.shop.snapshot, proof, tool, owner, STAGE_SECONDS)
+                restore_io.stage(request, places, self.workspace.snapshot, proof, tool, owner, STAGE_SECONDS)
 
             self.each_member(one)
             for member in self.settings.members:
@@ -434,7 +435,7 @@ class Migration:
         self.source.end()
         now = time.time()
         changes = [list(change) for change in self.mirror.changes(self.mirror.pending, now)]
-        self.shop.keep_changes(
+        self.workspace.keep_changes(
             {
                 "id": self.entry.id,
                 "changes": changes,
@@ -524,21 +525,21 @@ class Migration:
 
     def finish(self) -> dict[str, Any]:
         """Write the last changes to the new cluster, read them back, and check that all members hold the same data."""
-        content = self.shop.read_changes()
+        content = self.workspace.read_changes()
         if content["id"] != self.entry.id:
             raise MigrationError(
-                f"{self.shop.changes} belongs to the migration {content['id']}, not to {self.entry.id}"
+                f"{self.workspace.changes} belongs to the migration {content['id']}, not to {self.entry.id}"
             )
-        wait_well(self.connection, self.settings.deadline, compare=False)
+        wait_until_healthy(self.connection, self.settings.deadline, compare=False)
         self.lap("start")
         # The time since the changes were read counts towards the keys' TTLs.
         gone = time.time() - content["at"]
         changes = [Change(key, value, lease and bucket(lease - gone)) for key, value, lease in content["changes"]]
         if self.settings.rules.profile == "kubernetes":
             changes = [Change(*change) for change in content["changes"]]
-        in_use = write_last(self.connection, changes, self.shop.snapshot, int(self.entry.facts["bump_revision"]))
+        in_use = write_last(self.connection, changes, self.workspace.snapshot, int(self.entry.facts["bump_revision"]))
         # If this run is interrupted, the next one must not write them over what clients write from now on.
-        self.shop.keep_changes({**content, "changes": []})
+        self.workspace.keep_changes({**content, "changes": []})
         self.lap("last_changes")
         gateway = Gateway(self.connection, self.connection.endpoints[-1])
         try:
@@ -557,7 +558,7 @@ class Migration:
                 f"the new cluster has revision {revision}, which must be higher than the old index "
                 f"{self.entry.facts['index']}"
             )
-        wait_well(self.connection, self.settings.deadline, compare=True)
+        wait_until_healthy(self.connection, self.settings.deadline, compare=True)
         self.lap("verify")
         return {"revision": revision, "key_count": count}
 
@@ -578,7 +579,7 @@ class Migration:
             self._source.end()
         self.note(states.UNDOING, touched=touched)
         self.each_member(lambda member: self.undo_member(member, touched))
-        wait_served(self.connection, self.settings.deadline)
+        wait_until_served(self.connection, self.settings.deadline)
         self.command(self.settings.thaw_command, "thaw_command")
         self.note(states.UNDONE, touched=False)
 

@@ -41,7 +41,7 @@ def recover(migration: Migration, back: bool = False) -> str:
     It is finished if most members have the new data, because clients can have written to it. With fewer members, the
     new cluster had no quorum. back: undo it in any case.
     """
-    migration.entry = migration.shop.read()
+    migration.entry = migration.workspace.read()
     found = migration.entry.state
     members = migration.settings.members
     switched = [member for member in members if has_new_data(migration.entry.id, member)]
@@ -141,7 +141,7 @@ def copy(migration: Migration) -> SnapshotProof:
 
 def freeze(migration: Migration) -> None:
     """Compare the store with the snapshot of the copy phase, and freeze the writers. Raises EtcdError."""
-    migration.entry = migration.shop.read()
+    migration.entry = migration.workspace.read()
     if migration.entry.state != states.COPIED:
         raise MigrationError(
             f"the migration's state is {migration.entry.state or 'not started'}: run the phase copy first"
@@ -150,7 +150,7 @@ def freeze(migration: Migration) -> None:
     if faults:
         raise MigrationError("; ".join(faults))
     profile = migration.settings.rules.profile
-    migration.mirror = Mirror(profile, base_of(io.snapshot_marks(migration.shop.snapshot), profile))
+    migration.mirror = Mirror(profile, base_of(io.snapshot_marks(migration.workspace.snapshot), profile))
     migration.scan_again()
     try:
         migration.freeze()
@@ -161,7 +161,7 @@ def freeze(migration: Migration) -> None:
 
 def finish(migration: Migration) -> dict[str, Any]:
     """Write the last changes to the new cluster of members on several hosts, and compare. Raises EtcdError."""
-    migration.entry = migration.shop.read()
+    migration.entry = migration.workspace.read()
     if migration.entry.state == states.DONE:
         return {"changed": False}
     if migration.entry.state != states.FROZEN:
@@ -177,7 +177,7 @@ def abandon(migration: Migration) -> None:
     """Remove everything that was created before the cluster was touched."""
     if migration.source:
         migration.source.end()
-    migration.shop.clear()
+    migration.workspace.clear()
     for member in migration.settings.members:
         places = restore_io.find_layout(member.data_dir, migration.entry.id)
         with contextlib.suppress(OSError):

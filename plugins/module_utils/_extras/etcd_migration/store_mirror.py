@@ -35,7 +35,7 @@ NAMED_AT_MOST = 5
 
 
 class Leaf(NamedTuple):
-    """A key of the v2 store. expires: seconds since 1970, for the key or a folder above it."""
+    """A key of the v2 store. expires: seconds since 1970, for the key or a directory above it."""
 
     key: str
     value: str
@@ -62,9 +62,9 @@ def earlier(one: float | None, other: float | None) -> float | None:
 def leaves(
     node: Mapping[str, Any], expires: float | None = None, expiring: dict[str, float] | None = None
 ) -> Iterator[Leaf]:
-    """Yield the keys in an answer of the v2 API. It has subfolders only if the request was recursive.
+    """Yield the keys in an answer of the v2 API. It has subdirectories only if the request was recursive.
 
-    expires: when the parent folder expires. expiring: collects the folders that expire with their content.
+    expires: when the parent directory expires. expiring: collects the directories that expire with their content.
     """
     waiting: list[tuple[Mapping[str, Any], float | None]] = [(node, expires)]
     while waiting:
@@ -79,8 +79,8 @@ def leaves(
             yield Leaf(one["key"], one.get("value", ""), one["modifiedIndex"], until)
 
 
-def folders(node: Mapping[str, Any], expires: float | None = None) -> Iterator[tuple[str, float | None]]:
-    """Yield path and expiry of the subfolders in a listing."""
+def directories(node: Mapping[str, Any], expires: float | None = None) -> Iterator[tuple[str, float | None]]:
+    """Yield path and expiry of the subdirectories in a listing."""
     if "expiration" in node:
         expires = earlier(expires, parse_expiration(node["expiration"]))
     for child in node.get("nodes") or ():
@@ -146,7 +146,7 @@ class Mirror:
         self.hidden: set[str] = set()
         self.late = 0
         self._seen: set[str] = set()
-        # Folders that expire with their content.
+        # Directories that expire with their content.
         self.expiring: dict[str, float] = {}
         self._began = 0
 

@@ -41,7 +41,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_mig
     Mirror,
     compare,
     digest,
-    folders,
+    directories,
     leaves,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import (
@@ -51,12 +51,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_mig
     transaction,
 )
 
-# For reading one folder of the old store, and for writing one batch to the copy.
+# For reading one directory of the old store, and for writing one batch to the copy.
 READ_SECONDS = 120.0
 WRITE_SECONDS = 60.0
 # A watch that is silent for this long has no more events.
 QUIET_SECONDS = 0.25
-# Folders above this depth are listed, deeper ones are read as a whole, so that only one of them is in memory at a time.
+# Directories above this depth are listed, deeper ones are read as a whole, so that only one of them is in memory at a
+# time.
 LISTED_DEPTH = 2
 # Keeps a scratch server on two cores busy; more threads do not help.
 WRITERS = 2
@@ -71,27 +72,27 @@ HIDDEN_MARK = b"/_"
 # --- Files of the migration -------------------------------------------------------------------------------------------
 
 
-class Workshop:
-    """The private folder of a migration: its journal, scratch server, snapshot and last changes."""
+class Workspace:
+    """The private directory of a migration: its journal, scratch server, snapshot and last changes."""
 
-    def __init__(self, folder: str) -> None:
-        self.folder = folder
-        self.journal = f"{folder}/journal.json"
-        self.snapshot = f"{folder}/snapshot.db"
-        self.changes = f"{folder}/last-changes.json"
-        self.scratch = f"{folder}/scratch"
+    def __init__(self, directory: str) -> None:
+        self.directory = directory
+        self.journal = f"{directory}/journal.json"
+        self.snapshot = f"{directory}/snapshot.db"
+        self.changes = f"{directory}/last-changes.json"
+        self.scratch = f"{directory}/scratch"
 
     @contextlib.contextmanager
-    def alone(self) -> Iterator[None]:
-        """Create the folder and lock it against other runs. Raises MigrationError if one is active already."""
-        Path(self.folder).mkdir(mode=0o700, parents=True, exist_ok=True)
-        descriptor = os.open(self.folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
+    def locked(self) -> Iterator[None]:
+        """Create the directory and lock it against other runs. Raises MigrationError if one is active already."""
+        Path(self.directory).mkdir(mode=0o700, parents=True, exist_ok=True)
+        descriptor = os.open(self.directory, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
         try:
             os.fchmod(descriptor, 0o700)
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
             yield
         except BlockingIOError:
-            raise MigrationError(f"{self.folder}: another migration is running here: wait until it ends") from None
+            raise MigrationError(f"{self.directory}: another migration is running here: wait until it ends") from None
         finally:
             os.close(descriptor)
 
@@ -146,7 +147,7 @@ class Log:
 
     def __init__(self, data_dir: str) -> None:
         self.data_dir = data_dir
-        self.folder = Path(data_dir, "member", "wal")
+        self.directory = Path(data_dir, "member", "wal")
         self._name = ""
         self._position = 0
 
@@ -156,27 +157,27 @@ class Log:
         Raises MigrationError.
         """
         try:
-            names = [path.name for path in self.folder.glob("*.wal")]
+            names = [path.name for path in self.directory.glob("*.wal")]
             ordered = sorted(names, key=files.first_index) if self._name else files.files_after(names, after)
             for name in ordered:
                 if name >= self._name:
                     yield from self._read(name, self._position if name == self._name else 0, after, having)
         except OSError as error:
-            raise MigrationError(f"{self.folder}, the log of a member, is not readable: {error}") from error
+            raise MigrationError(f"{self.directory}, the log of a member, is not readable: {error}") from error
 
     def skip(self) -> None:
         """Skip what is there now, except for the last record, which may be incomplete. Raises MigrationError."""
         try:
-            self._name = max((path.name for path in self.folder.glob("*.wal")), key=files.first_index)
-            with (self.folder / self._name).open("rb") as stream:
+            self._name = max((path.name for path in self.directory.glob("*.wal")), key=files.first_index)
+            with (self.directory / self._name).open("rb") as stream:
                 content = mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ)
             with content:
                 self._position = files.last_record(content)
         except (OSError, ValueError) as error:
-            raise MigrationError(f"{self.folder}, the log of a member, is not readable: {error}") from error
+            raise MigrationError(f"{self.directory}, the log of a member, is not readable: {error}") from error
 
     def _read(self, name: str, start: int, after: int, having: bytes) -> Iterator[tuple[int, bytes]]:
-        with open(self.folder / name, "rb") as stream:
+        with open(self.directory / name, "rb") as stream:
             if not os.fstat(stream.fileno()).st_size:
                 return
             with mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:
@@ -188,7 +189,7 @@ class Log:
 
 
 def hidden_in_snapshot(data_dir: str) -> set[str]:
-    """Return the hidden folders and keys in the newest snapshot of a member's v2 store. Raises MigrationError."""
+    """Return the hidden directories and keys in the newest snapshot of a member's v2 store. Raises MigrationError."""
     snapshots = sorted(Path(data_dir, "member", "snap").glob("*.snap"))
     if not snapshots:
         return set()
@@ -204,7 +205,7 @@ def hidden_in_snapshot(data_dir: str) -> set[str]:
 
 
 def hidden_in_log(log: Log) -> set[str]:
-    """Return the hidden folders and keys written since the log was last read. Raises MigrationError."""
+    """Return the hidden directories and keys written since the log was last read. Raises MigrationError."""
     found: set[str] = set()
     for raft_index, data in log.advance(having=HIDDEN_MARK):
         write = files.write_of(raft_index, data)
@@ -299,7 +300,7 @@ class Source:
     def scan(
         self, mirror: Mirror, each: Callable[[Leaf], None] | None = None, copy: Callable[[], None] | None = None
     ) -> None:
-        """Read everything into the mirror. each: called with each key; copy: called after each folder."""
+        """Read everything into the mirror. each: called with each key; copy: called after each directory."""
         mirror.begin(self.follow())
         waiting: list[tuple[str, float | None, int]] = [("/", None, 0)]
         hidden = self._find_hidden()
@@ -318,7 +319,7 @@ class Source:
                 if each:
                     each(leaf)
             if not whole:
-                waiting += [(below, until, depth + 1) for below, until in folders(node, expires)]
+                waiting += [(below, until, depth + 1) for below, until in directories(node, expires)]
             if copy:
                 copy()
         mirror.end()

@@ -44,7 +44,7 @@ def hidden(path: str) -> bool:
 
 
 def hidden_roots(path: str) -> list[str]:
-    """Return the hidden folders or keys on the way to a path. Each has to be read by name."""
+    """Return the hidden directories or keys on the way to a path. Each has to be read by name."""
     parts = path.split("/")
     return ["/".join(parts[: number + 1]) for number, part in enumerate(parts) if part.startswith("_")]
 

@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
     TO_F5,
     TO_TRAEFIK,
     TRAEFIK,
-    Circumstances,
+    CheckContext,
     Ingress,
     Instance,
     check,
@@ -33,7 +33,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
     not_in_go,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.snippets import (
-    Fault,
+    SnippetFault,
     faults_in,
     unknown_variables,
 )
@@ -126,7 +126,7 @@ def _matches(value: str, wanted: Any, annotations: Mapping[str, Any]) -> bool:
     return bool(unknown_variables(value, [*annotations["variables"], *wanted["variable_besides"]]))
 
 
-def meanings(ingress: Ingress, given: Circumstances) -> dict[str, Meaning]:
+def meanings(ingress: Ingress, given: CheckContext) -> dict[str, Meaning]:
     """Return what Traefik does with each annotation of ingress-nginx on an Ingress that would migrate."""
     if not ingress.moves:
         return {}
@@ -134,7 +134,7 @@ def meanings(ingress: Ingress, given: Circumstances) -> dict[str, Meaning]:
     return {name: judge(name, ingress, given.annotations) for name in sorted(ingress.nginx)}
 
 
-def _parts(ingress: Ingress, given: Circumstances, support: Container[str], protects: bool) -> list[str]:
+def _parts(ingress: Ingress, given: CheckContext, support: Container[str], protects: bool) -> list[str]:
     return [
         f"{name} ({meaning.words})"
         for name, meaning in meanings(ingress, given).items()
@@ -143,7 +143,7 @@ def _parts(ingress: Ingress, given: Circumstances, support: Container[str], prot
 
 
 @check
-def protection_lost(ingress: Ingress, given: Circumstances) -> list[str]:
+def protection_lost(ingress: Ingress, given: CheckContext) -> list[str]:
     # Unless snippets are allowed, Traefik does not serve the Ingress at all.
     snippets = _snippet_faults(ingress, given) if given.allow_snippets else {}
     lost = once(f"{name} ({fault.words})" for name, faults in snippets.items() for fault in faults if fault.protects)
@@ -151,12 +151,12 @@ def protection_lost(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check_for(TO_TRAEFIK)
-def annotation_changed(ingress: Ingress, given: Circumstances) -> list[str]:
+def annotation_changed(ingress: Ingress, given: CheckContext) -> list[str]:
     switches = [f'{name} (Traefik reads its value as false; write "true")' for name in switches_misread(ingress, given)]
     return _parts(ingress, given, ("changed",), False) + switches + _rewrites(ingress) + _redirects(ingress, given)
 
 
-def switches_misread(ingress: Ingress, given: Circumstances) -> list[str]:
+def switches_misread(ingress: Ingress, given: CheckContext) -> list[str]:
     """Return the switches that are on for ingress-nginx and off for Traefik, which only knows the word true."""
     return [
         name
@@ -168,12 +168,12 @@ def switches_misread(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check
-def annotation_ignored(ingress: Ingress, given: Circumstances) -> list[str]:
+def annotation_ignored(ingress: Ingress, given: CheckContext) -> list[str]:
     return _parts(ingress, given, ("ignored",), False)
 
 
 @check
-def annotation_differs(ingress: Ingress, given: Circumstances) -> list[str]:
+def annotation_differs(ingress: Ingress, given: CheckContext) -> list[str]:
     parts = _parts(ingress, given, ("partly",), False)
     if given.destination == TO_TRAEFIK and redirected_first(ingress):
         parts.append("ssl-redirect (clients are redirected to HTTPS before they are redirected to the new address)")
@@ -181,16 +181,16 @@ def annotation_differs(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check_for(TO_TRAEFIK)
-def client_address_hidden(ingress: Ingress, given: Circumstances) -> list[str]:
+def client_address_hidden(ingress: Ingress, given: CheckContext) -> list[str]:
     return _by_address(ingress, given) if given.in_front == "proxy" else []
 
 
 @check_for(TO_TRAEFIK)
-def client_address_unsure(ingress: Ingress, given: Circumstances) -> list[str]:
+def client_address_unsure(ingress: Ingress, given: CheckContext) -> list[str]:
     return _by_address(ingress, given) if given.in_front == "unknown" else []
 
 
-def _by_address(ingress: Ingress, given: Circumstances) -> list[str]:
+def _by_address(ingress: Ingress, given: CheckContext) -> list[str]:
     """Return the annotations that depend on the address from which a connection comes."""
     return [
         name
@@ -218,7 +218,7 @@ def _rewrites(ingress: Ingress) -> list[str]:
     )
 
 
-def _redirects(ingress: Ingress, given: Circumstances) -> list[str]:
+def _redirects(ingress: Ingress, given: CheckContext) -> list[str]:
     """Return the paths where Traefik appends the rest of the path to a redirect: on hosts with expressions."""
     return once(
         f"redirect to {ingress.redirect} (the text after {expression} is appended; write the path as {expression}.* "
@@ -242,7 +242,7 @@ def _with_rest(ingress: Ingress) -> Iterator[tuple[str, str]]:
 
 
 @check_for(TO_TRAEFIK)
-def annotation_prefix(ingress: Ingress, _given: Circumstances) -> list[str]:
+def annotation_prefix(ingress: Ingress, _given: CheckContext) -> list[str]:
     """Annotations that this ingress-nginx reads and Traefik does not, and the other way round."""
     if ingress.prefix == NGINX:
         return []
@@ -255,12 +255,12 @@ def annotation_prefix(ingress: Ingress, _given: Circumstances) -> list[str]:
 
 
 @check_for(TO_F5)
-def class_to_change(ingress: Ingress, _given: Circumstances) -> list[str]:
+def class_to_change(ingress: Ingress, _given: CheckContext) -> list[str]:
     return [ingress.class_name or "no class"]
 
 
 @check
-def annotation_unknown(ingress: Ingress, given: Circumstances) -> list[str]:
+def annotation_unknown(ingress: Ingress, given: CheckContext) -> list[str]:
     unknown = [
         ingress.prefix + name for name, meaning in meanings(ingress, given).items() if meaning.support == "unknown"
     ]
@@ -281,7 +281,7 @@ def is_of_traefik(name: str, annotations: Mapping[str, Any]) -> bool:
 
 
 @check
-def annotation_of_another_controller(ingress: Ingress, _given: Circumstances) -> list[str]:
+def annotation_of_another_controller(ingress: Ingress, _given: CheckContext) -> list[str]:
     foreign: tuple[str, ...] = ()
     if ingress.controller == "traefik":
         foreign = (NGINX, *F5)
@@ -293,12 +293,12 @@ def annotation_of_another_controller(ingress: Ingress, _given: Circumstances) ->
 
 
 @check
-def annotation_of_f5(ingress: Ingress, _given: Circumstances) -> list[str]:
+def annotation_of_f5(ingress: Ingress, _given: CheckContext) -> list[str]:
     return sorted(key for key in ingress.annotations if ingress.controller == "f5-nginx" and key.startswith(F5))
 
 
 @check
-def snippet(ingress: Ingress, given: Circumstances) -> list[str]:
+def snippet(ingress: Ingress, given: CheckContext) -> list[str]:
     parts = [
         f"{name} ({'; '.join(once(fault.words for fault in faults)) or 'no known difference in Traefik'})"
         for name, faults in _snippet_faults(ingress, given).items()
@@ -309,7 +309,7 @@ def snippet(ingress: Ingress, given: Circumstances) -> list[str]:
     return parts
 
 
-def _snippet_faults(ingress: Ingress, given: Circumstances) -> dict[str, list[Fault]]:
+def _snippet_faults(ingress: Ingress, given: CheckContext) -> dict[str, list[SnippetFault]]:
     """Return what Traefik would do differently with each snippet of an Ingress, if snippets are allowed."""
     known = given.annotations["snippet_directives"], given.annotations["variables"]
     return {
@@ -320,7 +320,7 @@ def _snippet_faults(ingress: Ingress, given: Circumstances) -> dict[str, list[Fa
 
 
 @check_for(TO_TRAEFIK)
-def left_out(ingress: Ingress, given: Circumstances) -> list[str]:
+def left_out(ingress: Ingress, given: CheckContext) -> list[str]:
     """Return why Traefik's provider skips an Ingress, or one of its paths."""
     if not ingress.moves:
         return []
@@ -334,7 +334,7 @@ def left_out(ingress: Ingress, given: Circumstances) -> list[str]:
     return once(parts)
 
 
-def skipped(ingress: Ingress, given: Circumstances) -> list[str]:
+def skipped(ingress: Ingress, given: CheckContext) -> list[str]:
     """Return why Traefik's provider skips a whole Ingress, in the order in which it checks."""
     parts = []
     snippets = [name for name, meaning in meanings(ingress, given).items() if meaning.support == "snippet"]
@@ -355,7 +355,7 @@ def skipped(ingress: Ingress, given: Circumstances) -> list[str]:
     return parts
 
 
-def _canary_faults(ingress: Ingress, given: Circumstances) -> list[str]:
+def _canary_faults(ingress: Ingress, given: CheckContext) -> list[str]:
     if not ingress.is_canary:
         return []
     return [
@@ -377,7 +377,7 @@ def _secret_annotations(ingress: Ingress) -> Iterator[tuple[str, bool]]:
         yield "proxy-ssl-secret", True
 
 
-def _secret_faults(annotation: str, with_namespace: bool, ingress: Ingress, given: Circumstances) -> list[str]:
+def _secret_faults(annotation: str, with_namespace: bool, ingress: Ingress, given: CheckContext) -> list[str]:
     value = ingress.nginx.get(annotation, "")
     first, slash, second = value.partition("/")
     if not value or (with_namespace and not (first and second)) or "/" in second:
@@ -390,7 +390,7 @@ def _secret_faults(annotation: str, with_namespace: bool, ingress: Ingress, give
     return []
 
 
-def options_of(instance: Instance, given: Circumstances, protects: bool) -> list[str]:
+def options_of(instance: Instance, given: CheckContext, protects: bool) -> list[str]:
     """Return the options of an ingress-nginx that are set differently in Traefik."""
     return [
         f"{name} ({row['instead']})"

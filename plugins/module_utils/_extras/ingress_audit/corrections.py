@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
     NGINX,
     TO_F5,
-    Circumstances,
+    CheckContext,
     Ingress,
     Object,
     controller_of,
@@ -69,7 +69,7 @@ class Change:
     after: Object
 
 
-def changes_for(ingress: Ingress, given: Circumstances) -> list[Change]:
+def changes_for(ingress: Ingress, given: CheckContext) -> list[Change]:
     """Return the changes that preserve an Ingress's behaviour, empty if nothing can be corrected in this way."""
     if not ingress.moves or not all(NAME.fullmatch(name) for name in ingress.key):
         return []
@@ -136,7 +136,7 @@ def _pasted(thing: Object, indent: int | None = None) -> str:
 # --- F5's NGINX Ingress Controller ------------------------------------------------------------------------------------
 
 
-def for_f5(ingress: Ingress, given: Circumstances) -> list[Object]:
+def for_f5(ingress: Ingress, given: CheckContext) -> list[Object]:
     """Return a second Ingress for F5's controller, with the Policy that it needs.
 
     Empty if the cluster has no IngressClass for it, or if something in the Ingress cannot be expressed.
@@ -194,7 +194,7 @@ def _own_annotations(row: str, ingress: Ingress, value: str) -> dict[str, str]:
 # --- Traefik ----------------------------------------------------------------------------------------------------------
 
 
-def annotations_for(ingress: Ingress, given: Circumstances) -> dict[str, str]:
+def annotations_for(ingress: Ingress, given: CheckContext) -> dict[str, str]:
     """Return the annotations that preserve an Ingress's behaviour."""
     found = dict.fromkeys(switches_misread(ingress, given), "true")
     for meaning in meanings(ingress, given).values():
@@ -253,7 +253,7 @@ def manifest(cure: Site, like: Ingress, annotations: dict[str, str]) -> Object:
     return thing
 
 
-def root_paths(ingress: Ingress, given: Circumstances) -> list[Site]:
+def root_paths(ingress: Ingress, given: CheckContext) -> list[Site]:
     """Return additional Ingresses for what an Ingress redirects today without a path for it.
 
     None on hosts with expressions, where / matches everything, or with client certificates.

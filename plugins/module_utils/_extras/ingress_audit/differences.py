@@ -70,7 +70,7 @@ def differences(sites: Iterable[Site], same: Callable[[Key, Key], bool]) -> list
                 key = (host, today, then)
                 if key not in found or len(path) < len(found[key].path):
                     found[key] = Difference(host, path, today, then)
-    cures = _Cures(given, asked)
+    cures = _Remedies(given, asked)
     return [replace(item, cure=cures.of(item)) for item in found.values()]
 
 
@@ -89,7 +89,7 @@ def _unchanged(today: Path | None, then: tuple[Path, ...], same: Callable[[Key, 
 
 
 def _left_out(path: Path, site: Site) -> bool:
-    """Return whether Traefik skips a path, which is a finding of its own (ingress_moves.left_out)."""
+    """Return whether Traefik skips a path, which is a finding of its own (annotation_checks.left_out)."""
     return site.skipped or bool((site.use_regex or site.rewrite) and not_in_go(path.path))
 
 
@@ -117,7 +117,7 @@ class _Host:
             at += 1
 
 
-class _Cures:
+class _Remedies:
     """Finds Ingresses that keep requests where they are, and tests each with the rules of both controllers."""
 
     def __init__(self, sites: Iterable[Site], asked: Mapping[str, list[str]]) -> None:

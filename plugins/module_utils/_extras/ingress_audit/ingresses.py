@@ -3,7 +3,7 @@
 """Finds what is wrong with a cluster's Ingresses, and what Traefik would do differently from their controller.
 
 Pure: no I/O. plugins/data/ingress-rules.yml describes the checks under the names of the functions here and in
-annotation_checks, ingress_hosts and ingress_path_types. plugins/data/ingress-annotations.yml lists what Traefik does
+annotation_checks, shared_hosts and path_types. plugins/data/ingress-annotations.yml lists what Traefik does
 with annotations.
 """
 
@@ -37,7 +37,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
     INGRESS_NGINX,
     TO_TRAEFIK,
     Certificate,
-    Circumstances,
+    CheckContext,
     Found,
     Ingress,
     Instance,
@@ -72,7 +72,7 @@ CERTIFICATE_RULES = (
 
 
 @check
-def class_unknown(ingress: Ingress, given: Circumstances) -> list[str]:
+def class_unknown(ingress: Ingress, given: CheckContext) -> list[str]:
     if not ingress.class_name or ingress.class_name in given.found.classes or ingress.controller:
         return []
     there = ", ".join(sorted(given.found.classes)) or "none"
@@ -80,7 +80,7 @@ def class_unknown(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check
-def class_missing(ingress: Ingress, given: Circumstances) -> list[str]:
+def class_missing(ingress: Ingress, given: CheckContext) -> list[str]:
     if ingress.class_name:
         return []
     defaults = default_classes(given.found.classes)
@@ -88,7 +88,7 @@ def class_missing(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check
-def class_annotation(ingress: Ingress, _given: Circumstances) -> list[str]:
+def class_annotation(ingress: Ingress, _given: CheckContext) -> list[str]:
     old = ingress.annotations.get(CLASS_ANNOTATION)
     if old is None:
         return []
@@ -100,7 +100,7 @@ def class_annotation(ingress: Ingress, _given: Circumstances) -> list[str]:
 
 
 @check
-def service_missing(ingress: Ingress, given: Circumstances) -> list[str]:
+def service_missing(ingress: Ingress, given: CheckContext) -> list[str]:
     parts = []
     for backend in ingress.backends():
         service = given.found.services.get((ingress.namespace, backend["name"]))
@@ -122,13 +122,13 @@ def secrets_named(ingress: Ingress) -> Iterator[tuple[str, Key]]:
 
 
 @check
-def secret_missing(ingress: Ingress, given: Circumstances) -> list[str]:
+def secret_missing(ingress: Ingress, given: CheckContext) -> list[str]:
     if given.found.secrets is None:
         return []
     return once(words for words, key in secrets_named(ingress) if key not in given.found.secrets)
 
 
-def certificates_named(ingress: Ingress, given: Circumstances) -> Iterator[tuple[str, list[str], Certificate]]:
+def certificates_named(ingress: Ingress, given: CheckContext) -> Iterator[tuple[str, list[str], Certificate]]:
     """Yield secret, hosts and certificate for each tls entry whose secret was read."""
     for entry in ingress.spec.get("tls") or ():
         held = (given.found.certificates or {}).get((ingress.namespace, entry.get("secretName", "")))
@@ -137,7 +137,7 @@ def certificates_named(ingress: Ingress, given: Circumstances) -> Iterator[tuple
 
 
 @check
-def certificate_not_valid(ingress: Ingress, given: Circumstances) -> list[str]:
+def certificate_not_valid(ingress: Ingress, given: CheckContext) -> list[str]:
     return once(
         f"{name}: {held.fault or 'not valid yet'}"
         for name, _hosts, held in certificates_named(ingress, given)
@@ -146,7 +146,7 @@ def certificate_not_valid(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check
-def certificate_expired(ingress: Ingress, given: Circumstances) -> list[str]:
+def certificate_expired(ingress: Ingress, given: CheckContext) -> list[str]:
     return once(
         f"{name} (since {held.not_after:%Y-%m-%d})"
         for name, _hosts, held in certificates_named(ingress, given)
@@ -155,7 +155,7 @@ def certificate_expired(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check
-def certificate_expires(ingress: Ingress, given: Circumstances) -> list[str]:
+def certificate_expires(ingress: Ingress, given: CheckContext) -> list[str]:
     return once(
         f"{name} (on {held.not_after:%Y-%m-%d})"
         for name, _hosts, held in certificates_named(ingress, given)
@@ -164,7 +164,7 @@ def certificate_expires(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check
-def certificate_for_other_hosts(ingress: Ingress, given: Circumstances) -> list[str]:
+def certificate_for_other_hosts(ingress: Ingress, given: CheckContext) -> list[str]:
     return once(
         f"{host}: {name} is for {', '.join(held.names) or 'no host'}"
         for name, hosts, held in certificates_named(ingress, given)
@@ -180,7 +180,7 @@ def covers(pattern: str, host: str) -> bool:
 
 
 @check
-def host_and_path_twice(ingress: Ingress, given: Circumstances) -> list[str]:
+def host_and_path_twice(ingress: Ingress, given: CheckContext) -> list[str]:
     if ingress.is_canary:
         return []
 
@@ -207,7 +207,7 @@ def rules_of(entries: Iterable[Mapping[str, Any]]) -> dict[str, Rule]:
     return {entry["id"]: Rule(**{**entry, "kinds": tuple(entry["kinds"])}) for entry in entries}
 
 
-def circumstances(
+def check_context(
     found: Found,
     annotations: Mapping[str, Any],
     now: datetime,
@@ -219,7 +219,7 @@ def circumstances(
     destination: str = TO_TRAEFIK,
     configured_options: Collection[str] = (),
     controllers: Collection[str] = (INGRESS_NGINX,),
-) -> Circumstances:
+) -> CheckContext:
     """Return the context for all checks. Raises AuditError for options that the audit does not know."""
     unknown = [
         name
@@ -233,7 +233,7 @@ def circumstances(
         )
     listed = [ingress_of(thing, found.classes, found.instances) for thing in found.ingresses]
     expiry = timedelta(days=expiry_days)
-    given = Circumstances(
+    given = CheckContext(
         found,
         listed,
         annotations,
@@ -248,7 +248,7 @@ def circumstances(
     return moved_to(destination, replace(given, path_findings=path_findings(given)))
 
 
-def moved_to(destination: str, given: Circumstances) -> Circumstances:
+def moved_to(destination: str, given: CheckContext) -> CheckContext:
     """Return the same context for a migration to another controller."""
     found = replace(given, destination=destination, answers={})
     return replace(found, answers=answered_otherwise(found)) if destination == TO_TRAEFIK else found
@@ -262,7 +262,7 @@ class IngressAudit(Audit):
 
 
 def evaluate(
-    given: Circumstances, rules: Mapping[str, Rule], namespaces: Iterable[str] = ()
+    given: CheckContext, rules: Mapping[str, Rule], namespaces: Iterable[str] = ()
 ) -> tuple[IngressAudit, list[Object]]:
     """Return the findings, and a row for each Ingress.
 
@@ -316,7 +316,7 @@ def evaluate(
     return audit, rows
 
 
-def findings_for_all(findings: Iterable[Finding], given: Circumstances) -> dict[str, list[Finding]]:
+def findings_for_all(findings: Iterable[Finding], given: CheckContext) -> dict[str, list[Finding]]:
     """Return the findings that concern all Ingresses of a controller, by the name of the controller."""
     objects: dict[str, set[tuple[str, str, str]]] = {ingress.served_by: set() for ingress in given.ingresses}
     for name, thing in given.found.classes.items():
@@ -331,7 +331,7 @@ def findings_for_all(findings: Iterable[Finding], given: Circumstances) -> dict[
     return {name: [finding for finding in listed if finding.object[1:] in own] for name, own in objects.items()}
 
 
-def row_of(ingress: Ingress, given: Circumstances, own: Iterable[Finding], shared: Iterable[Finding]) -> Object:
+def row_of(ingress: Ingress, given: CheckContext, own: Iterable[Finding], shared: Iterable[Finding]) -> Object:
     """Return an Ingress as a row for the list of all Ingresses.
 
     own: its findings. shared: those for all Ingresses of its controller. The severe ones count for its verdict, the
@@ -415,7 +415,7 @@ def report_of(
 
 
 def by_namespace(
-    audit: IngressAudit, rows: Iterable[Object], given: Circumstances
+    audit: IngressAudit, rows: Iterable[Object], given: CheckContext
 ) -> Iterator[tuple[str, Audit, list[Object]]]:
     """Yield each namespace with the rows of its Ingresses, their findings, and those about their controllers."""
     listed: dict[str, list[Object]] = {}

@@ -212,7 +212,7 @@ class Ingress:
 
 
 @dataclass(frozen=True)
-class Host:
+class VirtualHost:
     """The Ingresses of a controller with rules for a host. What each of them asks about the others is computed once."""
 
     name: str
@@ -263,7 +263,7 @@ class Host:
 
 
 @dataclass(frozen=True)
-class Circumstances:
+class CheckContext:
     """The context in which an Ingress is checked."""
 
     found: Found
@@ -304,16 +304,16 @@ class Circumstances:
         return places
 
     @cached_property
-    def hosts(self) -> Mapping[tuple[str, str], Host]:
+    def hosts(self) -> Mapping[tuple[str, str], VirtualHost]:
         """The hosts, by controller and name."""
         found: dict[tuple[str, str], list[Ingress]] = {}
         for ingress in self.ingresses:
             for host in ingress.hosts:
                 found.setdefault((ingress.served_by, host), []).append(ingress)
-        return {key: Host(key[1], ingresses) for key, ingresses in found.items()}
+        return {key: VirtualHost(key[1], ingresses) for key, ingresses in found.items()}
 
 
-Check = Callable[[Ingress, Circumstances], "list[str]"]
+Check = Callable[[Ingress, CheckContext], "list[str]"]
 CHECKS: dict[str, Check] = {}
 
 
@@ -328,7 +328,7 @@ def check_for(destination: str) -> Callable[[Check], Check]:
 
     def register(function: Check) -> Check:
         @wraps(function)
-        def checked(ingress: Ingress, given: Circumstances) -> list[str]:
+        def checked(ingress: Ingress, given: CheckContext) -> list[str]:
             return function(ingress, given) if given.destination == destination and ingress.moves else []
 
         return check(checked)

@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
     TRAEFIK,
-    Circumstances,
+    CheckContext,
     Ingress,
     check,
 )
@@ -167,7 +167,7 @@ def _compared(table: Table, strict: bool) -> Iterator[tuple[str, Key, object, st
             yield "strict-paths-change", (today or then)[0].path.owner, (host, today, then), words
 
 
-def path_findings(given: Circumstances) -> dict[tuple[str, Key], list[str]]:
+def path_findings(given: CheckContext) -> dict[tuple[str, Key], list[str]]:
     """Return the findings by rule and Ingress. How a Traefik that others installed matches paths is not known."""
     found: dict[tuple[str, Key], dict[object, str]] = {}
     for name, thing in given.found.classes.items():
@@ -180,10 +180,10 @@ def path_findings(given: Circumstances) -> dict[tuple[str, Key], list[str]]:
 
 
 @check
-def strict_paths_change(ingress: Ingress, given: Circumstances) -> list[str]:
+def strict_paths_change(ingress: Ingress, given: CheckContext) -> list[str]:
     return given.path_findings.get(("strict-paths-change", ingress.key), [])
 
 
 @check
-def exact_path_loses(ingress: Ingress, given: Circumstances) -> list[str]:
+def exact_path_loses(ingress: Ingress, given: CheckContext) -> list[str]:
     return given.path_findings.get(("exact-path-loses", ingress.key), [])

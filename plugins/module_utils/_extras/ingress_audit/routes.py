@@ -172,11 +172,11 @@ class _Server:
         # NGINX redirects to the path with a slash.
         if f"{path}/" in prefixes:
             return prefixes[f"{path}/"]
-        return next((prefixes[prefix] for prefix in _folders(path) if prefix in prefixes), None)
+        return next((prefixes[prefix] for prefix in _directories(path) if prefix in prefixes), None)
 
 
-def _folders(path: str) -> Iterator[str]:
-    """Yield the parent folders of a path, longest first, each with a trailing /."""
+def _directories(path: str) -> Iterator[str]:
+    """Yield the parent directories of a path, longest first, each with a trailing /."""
     end = len(path)
     while end > 0 and (end := path.rfind("/", 0, end)) >= 0:
         yield path[: end + 1]
@@ -238,7 +238,7 @@ class _Routes:
     def matching(self, path: str) -> Iterator[_Route]:
         """Yield the matching routes; of those with expressions, only the ones that can win."""
         yield from self.exact.get(path, ())
-        for place in (path, *(folder.rstrip("/") for folder in _folders(path))):
+        for place in (path, *(directory.rstrip("/") for directory in _directories(path))):
             yield from self.prefixes.get(place, ())
         best = None
         for pattern, route in self._by_start.candidates(path):

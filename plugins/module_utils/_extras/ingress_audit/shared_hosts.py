@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
     TO_F5,
     TO_TRAEFIK,
-    Circumstances,
+    CheckContext,
     Ingress,
     Key,
     check_for,
@@ -30,14 +30,14 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.routes import Path, Site
 
 
-def neighbours(ingress: Ingress, host: str, given: Circumstances) -> list[Ingress]:
+def neighbours(ingress: Ingress, host: str, given: CheckContext) -> list[Ingress]:
     """Return the other Ingresses that have rules for a host and would migrate together with this one."""
     there = given.hosts.get((ingress.served_by, host))
     return [other for other in (there.ingresses if there else ()) if other.key != ingress.key]
 
 
 @check_for(TO_TRAEFIK)
-def client_certificate_not_asked(ingress: Ingress, given: Circumstances) -> list[str]:
+def client_certificate_not_asked(ingress: Ingress, given: CheckContext) -> list[str]:
     """Traefik has TLS options for each Ingress. If two on a host differ, its default applies to all of them."""
     if not ingress.moves or not ingress.nginx.get("auth-tls-secret"):
         return []
@@ -50,7 +50,7 @@ def client_certificate_not_asked(ingress: Ingress, given: Circumstances) -> list
 
 
 @check_for(TO_TRAEFIK)
-def plain_http_served(ingress: Ingress, given: Circumstances) -> list[str]:
+def plain_http_served(ingress: Ingress, given: CheckContext) -> list[str]:
     """ingress-nginx redirects a whole host that has a certificate, Traefik only Ingresses that name one themselves."""
     if not ingress.moves or ingress.is_canary or ingress.spec.get("tls") or ingress.says("force-ssl-redirect"):
         return []
@@ -68,7 +68,7 @@ def plain_http_served(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check_for(TO_TRAEFIK)
-def redirects_fewer_requests(ingress: Ingress, given: Circumstances) -> list[str]:
+def redirects_fewer_requests(ingress: Ingress, given: CheckContext) -> list[str]:
     """ingress-nginx redirects also requests for paths that no Ingress has, Traefik only those of the Ingress."""
     return [
         f"{path.host}{path.path if path.exact else ', all other paths'}: today redirected to {target}, then not"
@@ -76,7 +76,7 @@ def redirects_fewer_requests(ingress: Ingress, given: Circumstances) -> list[str
     ]
 
 
-def redirects_lost(ingress: Ingress, given: Circumstances) -> list[tuple[Path, str]]:
+def redirects_lost(ingress: Ingress, given: CheckContext) -> list[tuple[Path, str]]:
     """Return what an Ingress redirects today without a path for it, each with the target.
 
     app-root counts for the server of the host, and the first Ingress of a host configures what no other path matches.
@@ -95,7 +95,7 @@ def redirects_lost(ingress: Ingress, given: Circumstances) -> list[tuple[Path, s
 
 
 @check_for(TO_TRAEFIK)
-def slash_not_appended(ingress: Ingress, given: Circumstances) -> list[str]:
+def slash_not_appended(ingress: Ingress, given: CheckContext) -> list[str]:
     """NGINX redirects /docs to the path /docs/, unless another path takes it. Traefik sends it to the application."""
     parts = []
     for host, path in () if ingress.is_canary else ingress.paths():
@@ -113,7 +113,7 @@ def slash_not_appended(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check_for(TO_TRAEFIK)
-def session_cookie_shared(ingress: Ingress, given: Circumstances) -> list[str]:
+def session_cookie_shared(ingress: Ingress, given: CheckContext) -> list[str]:
     """ingress-nginx limits a session cookie to the path of its Ingress, Traefik sets it for the whole host."""
     if not ingress.moves or ingress.nginx.get("affinity") != "cookie":
         return []
@@ -126,7 +126,7 @@ def session_cookie_shared(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check_for(TO_TRAEFIK)
-def name_taken(ingress: Ingress, given: Circumstances) -> list[str]:
+def name_taken(ingress: Ingress, given: CheckContext) -> list[str]:
     """Two Ingresses whose namespace and name are the same when joined with a hyphen: Traefik serves only one of
     them."""
     if not ingress.moves:
@@ -139,7 +139,7 @@ def name_taken(ingress: Ingress, given: Circumstances) -> list[str]:
 
 
 @check_for(TO_F5)
-def host_taken(ingress: Ingress, given: Circumstances) -> list[str]:
+def host_taken(ingress: Ingress, given: CheckContext) -> list[str]:
     """F5's controller assigns a host to the oldest Ingress, and only records an event on the others."""
     return once(
         f"{host or '*'}: also {other.namespace}/{other.name}"
@@ -152,7 +152,7 @@ def host_taken(ingress: Ingress, given: Circumstances) -> list[str]:
 # --- Who answers ------------------------------------------------------------------------------------------------------
 
 
-def site_of(ingress: Ingress, given: Circumstances) -> Site:
+def site_of(ingress: Ingress, given: CheckContext) -> Site:
     """Return what matters about an Ingress for the question who answers a request."""
     service = ingress.service_of
     paths = tuple(
@@ -175,7 +175,7 @@ def site_of(ingress: Ingress, given: Circumstances) -> Site:
     )
 
 
-def answered_otherwise(given: Circumstances) -> dict[Key, list[Difference]]:
+def answered_otherwise(given: CheckContext) -> dict[Key, list[Difference]]:
     """Return the requests that another Ingress answers after the migration, by the Ingress that answers today.
 
     Requests that nobody answers today are listed under the future Ingress.
@@ -200,7 +200,7 @@ def answered_otherwise(given: Circumstances) -> dict[Key, list[Difference]]:
 
 
 @check_for(TO_TRAEFIK)
-def answered_by_another(ingress: Ingress, given: Circumstances) -> list[str]:
+def answered_by_another(ingress: Ingress, given: CheckContext) -> list[str]:
     return [words_of(item) for item in given.answers.get(ingress.key, ())]
 
 

@@ -41,7 +41,7 @@ class Directive:
 
 
 @dataclass(frozen=True)
-class Fault:
+class SnippetFault:
     """What Traefik does differently. protects: whether clients get something that NGINX keeps from them."""
 
     words: str
@@ -83,19 +83,21 @@ def unknown_variables(text: str, known: Collection[str]) -> list[str]:
     ]
 
 
-def faults_in(text: str, is_server: bool, directives: Collection[str], variables: Collection[str]) -> list[Fault]:
+def faults_in(
+    text: str, is_server: bool, directives: Collection[str], variables: Collection[str]
+) -> list[SnippetFault]:
     """Return what Traefik does differently with a snippet, given the directives and the variables that it knows."""
     block = parsed(text)
     everything = list(every(block))
     if strange := dict.fromkeys(item.name for item in everything if item.name not in directives):
-        return [Fault(f"Traefik does not know {', '.join(strange)}")]
+        return [SnippetFault(f"Traefik does not know {', '.join(strange)}")]
     if any(token.startswith("#") and text.endswith(token) for token in TOKEN.findall(text)[-1:]):
         # Traefik appends a closing brace, which becomes a part of the comment.
-        return [Fault("Traefik drops the route because the snippet ends in a comment; add a line break")]
+        return [SnippetFault("Traefik drops the route because the snippet ends in a comment; add a line break")]
     allowed = {id(item) for item in block if is_server}
     refused = [f"{item.text}: {why}" for item in everything if (why := _refusal(item, id(item) in allowed))]
     if refused:
-        return [Fault(f"Traefik drops the route because of {words}") for words in refused]
+        return [SnippetFault(f"Traefik drops the route because of {words}") for words in refused]
     known = [
         *variables,
         *(name.lstrip("$") for item in everything if "set" in item.name for name in item.arguments[:1]),
@@ -105,7 +107,7 @@ def faults_in(text: str, is_server: bool, directives: Collection[str], variables
     # A variable can decide about a denial anywhere in the snippet.
     denies = any(map(_protects, everything))
     found = [
-        Fault(
+        SnippetFault(
             f"{item.text}: {why}",
             any(_protects(inner) or (denies and inner.name == "set") for inner in every([item])),
         )
@@ -175,15 +177,15 @@ def _misreading(item: Directive, known: Collection[str]) -> str:
     return ""
 
 
-def _overruled(block: Sequence[Directive]) -> Iterator[Fault]:
+def _overruled(block: Sequence[Directive]) -> Iterator[SnippetFault]:
     """Yield the directives of a block that lose to another one, because Traefik runs all that match, in order."""
     last = max((number for number, item in enumerate(block) if item.name == "return"), default=0)
     for item in block[:last]:
         if item.name == "if" and any(inner.name == "return" for inner in item.block):
             words = f"{item.text}: Traefik also runs the return after this block; put that into an if too"
-            yield Fault(words, any(map(_protects, item.block)))
+            yield SnippetFault(words, any(map(_protects, item.block)))
     is_allowed = False
     for item in block:
         if is_allowed and any(inner.name == "deny" for inner in item.block):
-            yield Fault(f"{item.text}: in Traefik, the allow before this block wins; move the block up", True)
+            yield SnippetFault(f"{item.text}: in Traefik, the allow before this block wins; move the block up", True)
         is_allowed = is_allowed or item.name == "allow"

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, joined
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, joined
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import (
     ALIASES,
     COUNTED,
@@ -29,21 +29,21 @@ BYTES = re.compile(r"((requests|limits)\.)?(memory|(ephemeral-)?storage|hugepage
 FEW_BYTES = 10**6
 
 
-def _amount(value: Any, path: str, faults: list[Fault], whole: bool = False) -> Fraction:
+def _amount(value: Any, path: str, faults: list[FileFault], whole: bool = False) -> Fraction:
     """Return a quantity of the document. An invalid one adds a fault and counts as 0."""
     try:
         amount = parse_quantity(value)
     except QuantityError as error:
-        faults.append(Fault(path, str(error)))
+        faults.append(FileFault(path, str(error)))
         return Fraction(0)
     if amount < 0:
-        faults.append(Fault(path, f"must be at least 0, not {value}"))
+        faults.append(FileFault(path, f"must be at least 0, not {value}"))
     elif whole and amount.denominator != 1:
-        faults.append(Fault(path, f"must be a whole number, not {value}"))
+        faults.append(FileFault(path, f"must be a whole number, not {value}"))
     return amount
 
 
-def amounts_of(raw: Any, path: str, faults: list[Fault]) -> dict[str, Fraction]:
+def amounts_of(raw: Any, path: str, faults: list[FileFault]) -> dict[str, Fraction]:
     """Return the quantities of a mapping in the document."""
     return {
         name: _amount(value, joined(path, name), faults, name in COUNTED or name.startswith("count/"))
@@ -51,7 +51,7 @@ def amounts_of(raw: Any, path: str, faults: list[Fault]) -> dict[str, Fraction]:
     }
 
 
-def unit_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator[Fault]:
+def unit_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator[FileFault]:
     """Yield the quantities whose unit is valid, but cannot be meant for their resource."""
     for name, amount in amounts.items():
         text = str(raw[name]).strip()
@@ -59,21 +59,21 @@ def unit_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator
         unit = text[len(number) :]
         if BYTES.fullmatch(name) and 0 < amount < FEW_BYTES and unit in ("", "m", "u", "n"):
             meant = f"{number}Mi" if unit else f"{number}Mi or {number}Gi"
-            yield Fault(joined(path, name), f"{text} means {float(amount):g} bytes", f"Did you mean {meant}?")
+            yield FileFault(joined(path, name), f"{text} means {float(amount):g} bytes", f"Did you mean {meant}?")
         # 1M and 1G are ways to say "no limit".
         elif name.rpartition(".")[2] == "cpu" and amount and (unit in BINARY or (unit.isupper() and number != "1")):
-            yield Fault(joined(path, name), f"{text} means {int(amount):,} CPUs", f"Did you mean {number}m?")
+            yield FileFault(joined(path, name), f"{text} means {int(amount):,} CPUs", f"Did you mean {number}m?")
 
 
-def alias_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator[Fault]:
+def alias_faults(raw: Mapping[str, Any], amounts: Amounts, path: str) -> Iterator[FileFault]:
     """Yield the resources that have different amounts under their two names."""
     for short, long in ALIASES.items():
         if short in raw and long in raw and amounts[short] != amounts[long]:
             problem = f"{short} {raw[short]} and {long} {raw[long]} differ, but mean the same"
-            yield Fault(path, problem, "Remove one of them.")
+            yield FileFault(path, problem, "Remove one of them.")
 
 
-def quota_amounts(raw: Mapping[str, Any], path: str, faults: list[Fault]) -> dict[str, Fraction]:
+def quota_amounts(raw: Mapping[str, Any], path: str, faults: list[FileFault]) -> dict[str, Fraction]:
     """Return the quantities of a quota or budget, and add the faults of their names and units."""
     amounts = amounts_of(raw, path, faults)
     for name, amount in amounts.items():

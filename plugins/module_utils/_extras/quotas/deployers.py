@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import RBAC
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
 
 ROLE_NAME = "plainkube:deployers"
 KINDS = ("Role", "RoleBinding")
@@ -36,7 +36,7 @@ RULES = (
 Subject = Mapping[str, str]
 
 
-def subjects_of(raw: Mapping[str, Any], path: str, faults: list[Fault]) -> tuple[Subject, ...]:
+def subjects_of(raw: Mapping[str, Any], path: str, faults: list[FileFault]) -> tuple[Subject, ...]:
     """Return the subjects for the key deployers of a tenant, sorted and as the API stores them."""
     subjects = []
     for key, kind in (("groups", "Group"), ("users", "User")):
@@ -44,7 +44,7 @@ def subjects_of(raw: Mapping[str, Any], path: str, faults: list[Fault]) -> tuple
         for number, name in enumerate(names):
             if name and name.startswith("system:"):
                 remedy = "Remove it. List service accounts under service_accounts, as namespace/name."
-                faults.append(Fault(f"{path}.{key}[{number}]", f"{name} belongs to Kubernetes itself", remedy))
+                faults.append(FileFault(f"{path}.{key}[{number}]", f"{name} belongs to Kubernetes itself", remedy))
         subjects += [{"apiGroup": RBAC, "kind": kind, "name": name} for name in sorted(set(filter(None, names)))]
     for account in sorted(set(filter(None, raw.get("service_accounts") or ()))):
         namespace, _slash, name = account.partition("/")

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, joined
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, joined
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.amounts import (
     Amounts,
     amounts_of,
@@ -30,7 +30,7 @@ GUARANTEED = ("cpu", "memory")
 
 
 def limits_of(
-    raw: Mapping[str, Any], path: str, guaranteed: bool, faults: list[Fault]
+    raw: Mapping[str, Any], path: str, guaranteed: bool, faults: list[FileFault]
 ) -> tuple[Mapping[str, Any], ...]:
     """Return the items of a LimitRange as the API stores them, including the API's defaults."""
     items = []
@@ -52,7 +52,7 @@ def limits_of(
                 known = name == "storage" if kind == "volume_claim" else OF_CONTAINERS.fullmatch(name)
                 if not known:
                     wanted = "storage" if kind == "volume_claim" else "cpu, memory, ephemeral-storage or a device"
-                    faults.append(Fault(joined(f"{inner}.{field}", name), f"must be {wanted}, not {name!r}"))
+                    faults.append(FileFault(joined(f"{inner}.{field}", name), f"must be {wanted}, not {name!r}"))
         if kind == "container":
             _default(written, amounts)
         faults += _limit_faults(inner, written, amounts)
@@ -65,14 +65,14 @@ def limits_of(
     return tuple(items)
 
 
-def _demand_guaranteed(written: dict[str, dict[str, Any]], path: str, faults: list[Fault]) -> None:
+def _demand_guaranteed(written: dict[str, dict[str, Any]], path: str, faults: list[FileFault]) -> None:
     """Set limits equal to requests for cpu and memory."""
     ratios = written.setdefault("max_limit_request_ratio", {})
     for name in GUARANTEED:
         given = ratios.setdefault(name, "1")
         if str(given) != "1":
             problem = f"must be 1 in a guaranteed profile, not {given}"
-            faults.append(Fault(f"{path}.max_limit_request_ratio.{name}", problem, "Correct or remove it."))
+            faults.append(FileFault(f"{path}.max_limit_request_ratio.{name}", problem, "Correct or remove it."))
         default, request = written.get("default", {}).get(name), written.get("default_request", {}).get(name)
         if default is None and request is not None:
             written.setdefault("default", {})[name] = request
@@ -88,7 +88,7 @@ def _default(written: dict[str, dict[str, Any]], amounts: dict[str, dict[str, Fr
                     amounts.setdefault(target, {})[name] = amounts[source][name]
 
 
-def _limit_faults(path: str, written: Mapping[str, Any], amounts: Mapping[str, Amounts]) -> Iterator[Fault]:
+def _limit_faults(path: str, written: Mapping[str, Any], amounts: Mapping[str, Amounts]) -> Iterator[FileFault]:
     """Yield violations of min <= default_request <= default <= max, and impossible ratios."""
     order = [field for field in ("min", "default_request", "default", "max") if field in amounts]
     for name in dict.fromkeys(name for field in order for name in amounts[field]):
@@ -97,20 +97,20 @@ def _limit_faults(path: str, written: Mapping[str, Any], amounts: Mapping[str, A
             if amounts[lower][name] > amounts[upper][name]:
                 problem = f"{lower} {written[lower][name]} is greater than {upper} {written[upper][name]}"
                 remedy = "The order must be min <= default_request <= default <= max."
-                yield Fault(joined(f"{path}.{lower}", name), problem, remedy)
+                yield FileFault(joined(f"{path}.{lower}", name), problem, remedy)
     for name, ratio in amounts.get("max_limit_request_ratio", {}).items():
         inner = joined(f"{path}.max_limit_request_ratio", name)
         if ratio < 1:
             given = written["max_limit_request_ratio"][name]
-            yield Fault(inner, f"must be at least 1, not {given}, because a limit is never below its request")
+            yield FileFault(inner, f"must be at least 1, not {given}, because a limit is never below its request")
         least, most = amounts.get("min", {}).get(name), amounts.get("max", {}).get(name)
         if least and most and most / least < ratio:
             given = written["max_limit_request_ratio"][name]
-            yield Fault(inner, f"must be at most {format_quantity(most / least)} (max / min), not {given}")
+            yield FileFault(inner, f"must be at most {format_quantity(most / least)} (max / min), not {given}")
         limit, request = amounts.get("default", {}).get(name), amounts.get("default_request", {}).get(name)
         if limit and request and limit / request > ratio >= 1:
             times = f"{written['max_limit_request_ratio'][name]} times"
             given = written["default"][name]
-            yield Fault(
+            yield FileFault(
                 inner, f"default {given} is more than {times} default_request {written['default_request'][name]}"
             )

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import (
     Item,
     Plan,
@@ -245,7 +245,7 @@ def _ratio(promised: Fraction, available: Fraction) -> float | None:
     return round(float(promised / available), 3) if available > 0 else None
 
 
-def capacity_faults(document: Document, rows: Iterable[Mapping[str, Any]], nodes: Sequence[Node]) -> list[Fault]:
+def capacity_faults(document: Document, rows: Iterable[Mapping[str, Any]], nodes: Sequence[Node]) -> list[FileFault]:
     """Return where more is promised than the document allows, and containers that fit on no node."""
     faults = []
     for row in rows:
@@ -255,7 +255,7 @@ def capacity_faults(document: Document, rows: Iterable[Mapping[str, Any]], nodes
             ratio = f" ({row['ratio']} times)" if row["ratio"] else ""
             problem = f"{promised}{ratio}, but at most {float(allowed):g} times is allowed"
             remedy = "Lower the budgets, add nodes, or increase this number."
-            faults.append(Fault(f"overcommit[{row['resource']}]", problem, remedy))
+            faults.append(FileFault(f"overcommit[{row['resource']}]", problem, remedy))
     if not nodes:
         return faults
     largest: dict[str, Fraction] = {}
@@ -270,7 +270,7 @@ def capacity_faults(document: Document, rows: Iterable[Mapping[str, Any]], nodes
                         most = format_quantity(largest[name], text)
                         problem = f"{item['type']} {part} {name} {text} is more than any node has ({most})"
                         remedy = "Reduce it, because such a pod could never run."
-                        faults.append(Fault(f"profiles.{profile.name}.limit_range", problem, remedy))
+                        faults.append(FileFault(f"profiles.{profile.name}.limit_range", problem, remedy))
     return faults
 
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import deployers
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.disruption_budgets import (
     Application,
@@ -292,7 +292,7 @@ class Plan:
 
     items: list[Item] = field(default_factory=list)
     kept: list[tuple[Live, str]] = field(default_factory=list)  # unchanged, with the tenant
-    faults: list[Fault] = field(default_factory=list)
+    faults: list[FileFault] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
 
     @property
@@ -361,11 +361,11 @@ def build(
         live_namespace = state.get(("Namespace", "", member.namespace))
         if live_namespace is None and not document.tenants[member.tenant].create_namespaces:
             remedy = f"Correct the name, create the namespace, or set tenants.{member.tenant}.create_namespaces: true."
-            plan.faults.append(Fault(member.path, f"namespace {member.namespace} does not exist", remedy))
+            plan.faults.append(FileFault(member.path, f"namespace {member.namespace} does not exist", remedy))
             continue
         if live_namespace and live_namespace.going:
             remedy = "Wait until it is deleted, or remove it from the document."
-            plan.faults.append(Fault(member.path, f"namespace {member.namespace} is being deleted", remedy))
+            plan.faults.append(FileFault(member.path, f"namespace {member.namespace} is being deleted", remedy))
             continue
         made = live_namespace is None or MADE_ANNOTATION in live_namespace.annotations
         kinds = [*extra_kinds(member.profile), *(deployers.KINDS if member.deployers else ())]

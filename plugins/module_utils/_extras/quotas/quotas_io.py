@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import (
     deployers,
@@ -80,14 +80,14 @@ def read_cluster(api: Api, document: Document) -> State:
     def read_all(kinds: Sequence[str]) -> None:
         # One after the other, to limit memory.
         problems = []
-        for answer in api.at_the_same_time(read, kinds, at_once=1):
+        for answer in api.in_parallel(read, kinds, at_once=1):
             if isinstance(answer, ApiError):
                 problems.append(answer)
             else:
                 state.update({(live.kind, live.namespace, live.name): live for live in answer})
         if problems:
             # Without one permission, others are usually missing too: report all of them at once.
-            look = Look(api)
+            look = Inspector(api)
             if all(isinstance(problem, Forbidden) for problem in problems):
                 look.try_all(document)
             raise PlainkubeError(unreadable([*problems, *look.missing]))
@@ -106,7 +106,7 @@ def unreadable(problems: Sequence[ApiError]) -> str:
     return "\n".join(["Cannot read the cluster:", *(f"- {line}" for line in problem_lines(problems))])
 
 
-class Look:
+class Inspector:
     """Reads what is needed to decide on a plan. Missing permissions are collected until all are known."""
 
     def __init__(self, api: Api) -> None:
@@ -214,10 +214,10 @@ class Look:
                     yield thing
 
 
-def class_faults(document: Document, known: Collection[str]) -> list[Fault]:
+def class_faults(document: Document, known: Collection[str]) -> list[FileFault]:
     """Return faults for PriorityClasses of quotas that the cluster does not have."""
     return [
-        Fault(
+        FileFault(
             f"profiles.{profile.name}.quotas.{quota.name}.priority_classes",
             f"PriorityClass {name} does not exist, so the quota would never count any pods",
             f"The PriorityClasses are {', '.join(sorted(known))}.",
@@ -263,7 +263,7 @@ class Writer:
             if item.reason:
                 self.outcomes[id(item)] = Outcome("refused", item.reason)
         for chains in quota_order.write_order(plan):
-            answers = self._api.at_the_same_time(self._write_chain, chains)
+            answers = self._api.in_parallel(self._write_chain, chains)
             for chain, answer in zip(chains, answers):
                 if isinstance(answer, ApiError):
                     self._give_up(chain, str(answer), answer)

@@ -8,7 +8,7 @@ import difflib
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
 
 # For a quota, cpu and requests.cpu are the same.
 ALIASES = {
@@ -84,7 +84,7 @@ def _near(name: str, known: Iterable[str], otherwise: str) -> str:
     return f"Did you mean {near[0]}?" if near else otherwise
 
 
-def resource_faults(name: str, path: str) -> Iterator[Fault]:
+def resource_faults(name: str, path: str) -> Iterator[FileFault]:
     """Yield what is wrong with the name of a resource in a quota or budget."""
     if is_of_quotas(name):
         return
@@ -97,20 +97,20 @@ def resource_faults(name: str, path: str) -> Iterator[Fault]:
         remedy = _near(name.lower(), [f"count/{known}" for known in COMMON_COUNTS], counting)
     else:
         remedy = _near(name.lower(), sorted(COUNTED | MEASURED), counting)
-    yield Fault(path, f"quotas do not support the resource {name!r}", remedy)
+    yield FileFault(path, f"quotas do not support the resource {name!r}", remedy)
 
 
-def reserve_faults(name: str, path: str) -> Iterator[Fault]:
+def reserve_faults(name: str, path: str) -> Iterator[FileFault]:
     """Yield what is wrong with the name of a resource in reserve."""
     if name != "pods" and not OF_CONTAINERS.fullmatch(name):
         meant = node_resource(name)
         known = [meant] if OF_CONTAINERS.fullmatch(meant) else [*ALIASES, "pods"]
         remedy = _near(meant or name.lower(), known, "Use cpu, memory, ephemeral-storage, pods or a device.")
-        yield Fault(path, f"unknown resource: nodes do not have {name!r}", remedy)
+        yield FileFault(path, f"unknown resource: nodes do not have {name!r}", remedy)
 
 
-def overcommit_faults(name: str, path: str) -> Iterator[Fault]:
+def overcommit_faults(name: str, path: str) -> Iterator[FileFault]:
     """Yield what is wrong with the name of a resource in overcommit."""
     yield from resource_faults(name, path)
     if is_of_quotas(name) and not node_resource(name):
-        yield Fault(path, f"cannot be compared with the nodes, which do not have {name!r}", "Remove it.")
+        yield FileFault(path, f"cannot be compared with the nodes, which do not have {name!r}", "Remove it.")

@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import NAMESPACE as OF_GRANTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Fault, joined, path_of
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, joined, path_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import TENANTS
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import checked
@@ -132,15 +132,15 @@ class Member:
     deployers: tuple[Subject, ...] = ()
 
 
-def faults_of(document: Any, schema: Mapping[str, Any]) -> list[Fault]:
+def faults_of(document: Any, schema: Mapping[str, Any]) -> list[FileFault]:
     """Return all faults in a document: in its structure, and in the content of the valid parts."""
     # The rest of a newer document may mean something else.
     if isinstance(document, dict) and (fault := TENANTS.fault(document.get("version"), "the document")):
-        return [Fault("version", fault)]
+        return [FileFault("version", fault)]
     shape, sound = checked(document, schema)
     if not isinstance(document, dict):
         return shape
-    meaning: list[Fault] = []
+    meaning: list[FileFault] = []
     profiles = {
         name: _profile(name, raw, meaning) for name, raw in sound.get("profiles", {}).items() if isinstance(raw, dict)
     }
@@ -155,19 +155,19 @@ def faults_of(document: Any, schema: Mapping[str, Any]) -> list[Fault]:
     return [*shape, *meaning, *double, *(budget_faults(tenants, named) if not shape else ())]
 
 
-def _capacity_faults(reserve: Mapping[str, Any], overcommit: Mapping[str, Any]) -> list[Fault]:
-    faults: list[Fault] = []
+def _capacity_faults(reserve: Mapping[str, Any], overcommit: Mapping[str, Any]) -> list[FileFault]:
+    faults: list[FileFault] = []
     reserved, ratios = amounts_of(reserve, "reserve", faults), amounts_of(overcommit, "overcommit", [])
     for name in reserve:
         faults += reserve_faults(name, joined("reserve", name))
     for name, ratio in ratios.items():
         faults += overcommit_faults(name, joined("overcommit", name))
         if not 0 < ratio <= LARGEST:
-            faults.append(Fault(joined("overcommit", name), "must be a number above 0, such as 1.5"))
+            faults.append(FileFault(joined("overcommit", name), "must be a number above 0, such as 1.5"))
     return [*faults, *unit_faults(reserve, reserved, "reserve"), *alias_faults(overcommit, ratios, "overcommit")]
 
 
-def _profile(name: str, raw: Mapping[str, Any], faults: list[Fault]) -> Profile:
+def _profile(name: str, raw: Mapping[str, Any], faults: list[FileFault]) -> Profile:
     path = path_of(["profiles", name])
     quotas = tuple(
         _quota(quota, f"{path}.quotas.{title}", title, faults) for title, quota in (raw.get("quotas") or {}).items()
@@ -191,7 +191,7 @@ def _profile(name: str, raw: Mapping[str, Any], faults: list[Fault]) -> Profile:
     )
 
 
-def _peers(raw: Mapping[str, Any], key: str, side: str, path: str, faults: list[Fault]) -> tuple[str, ...]:
+def _peers(raw: Mapping[str, Any], key: str, side: str, path: str, faults: list[FileFault]) -> tuple[str, ...]:
     """Return the exceptions to one side of default_deny, with networks as the API wants them."""
     peers = set()
     for peer in filter(None, raw.get(key) or ()):
@@ -199,31 +199,33 @@ def _peers(raw: Mapping[str, Any], key: str, side: str, path: str, faults: list[
             peers.add(peer if peer in ("ingress", "tenant") else str(ipaddress.ip_network(peer)))
         except ValueError:
             problem = f"{peer} is neither ingress, tenant, an address nor a network"
-            faults.append(Fault(f"{path}.{key}", problem, "Write a network with its first address, like 192.0.2.0/24."))
+            faults.append(
+                FileFault(f"{path}.{key}", problem, "Write a network with its first address, like 192.0.2.0/24.")
+            )
     if peers and side not in (raw.get("default_deny") or ()):
-        faults.append(Fault(f"{path}.{key}", f"has exceptions, but default_deny lacks {side}", "Add it there."))
+        faults.append(FileFault(f"{path}.{key}", f"has exceptions, but default_deny lacks {side}", "Add it there."))
     return tuple(sorted(peers))
 
 
-def _quota(raw: Mapping[str, Any], path: str, name: str, faults: list[Fault]) -> Quota:
+def _quota(raw: Mapping[str, Any], path: str, name: str, faults: list[FileFault]) -> Quota:
     hard = raw.get("hard") or {}
     amounts = quota_amounts(hard, f"{path}.hard", faults)
     scopes = tuple(scope for scope in raw.get("scopes") or () if scope)
     classes = tuple(entry for entry in raw.get("priority_classes") or () if entry)
     for one, other in OPPOSITES:
         if one in scopes and other in scopes:
-            faults.append(Fault(f"{path}.scopes", f"no pod is both {one} and {other}", "Remove one of them."))
+            faults.append(FileFault(f"{path}.scopes", f"no pod is both {one} and {other}", "Remove one of them."))
     if scopes or classes:
         allowed = frozenset({"pods"}) if "BestEffort" in scopes else OF_PODS
         wrong = sorted(set(hard) - allowed)
         if wrong:
             words = "BestEffort" if "BestEffort" in scopes else ", ".join([*scopes, *classes])
             problem = f"a quota for {words} cannot limit {', '.join(wrong)}, only {', '.join(sorted(allowed))}"
-            faults.append(Fault(f"{path}.hard", problem, "Move the others to a quota without scopes."))
+            faults.append(FileFault(f"{path}.hard", problem, "Move the others to a quota without scopes."))
     return Quota(name, canonical(hard, amounts), scopes, classes)
 
 
-def _fit_faults(path: str, quotas: Sequence[Quota], limits: Sequence[Mapping[str, Any]]) -> Iterator[Fault]:
+def _fit_faults(path: str, quotas: Sequence[Quota], limits: Sequence[Mapping[str, Any]]) -> Iterator[FileFault]:
     """Yield faults if not even one container with the LimitRange's values fits into the quotas for all pods."""
     fields = {"defaultRequest": "requests", "default": "limits", "min": "requests"}
     kinds = {api: word for word, api in LIMIT_TYPES.items()}
@@ -237,12 +239,12 @@ def _fit_faults(path: str, quotas: Sequence[Quota], limits: Sequence[Mapping[str
                     if wanted is not None and parse_quantity(value) > parse_quantity(wanted):
                         problem = f"{value} is more than the quota {quota.name} allows for the whole namespace"
                         remedy = f"Set it to at most {wanted}, or no pod will fit."
-                        yield Fault(
+                        yield FileFault(
                             joined(f"{path}.limit_range.{kinds[item['type']]}.{words[field]}", name), problem, remedy
                         )
 
 
-def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None, faults: list[Fault]) -> Tenant:
+def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None, faults: list[FileFault]) -> Tenant:
     path = path_of(["tenants", name])
     entries = []
     unknown: set[str] = set()
@@ -253,21 +255,21 @@ def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None,
         entry: Mapping[str, Any] = {"name": item} if isinstance(item, str) else item
         if ("name" in entry) == ("labels" in entry):
             problem = "has both name and labels" if "name" in entry else "has neither name nor labels"
-            faults.append(Fault(inner, problem, "Set one of them."))
+            faults.append(FileFault(inner, problem, "Set one of them."))
             continue
         profile = entry.get("profile", raw.get("profile"))
         if profile is None:
             remedy = f"Set profile here or for the whole tenant ({path}.profile)."
-            faults.append(Fault(f"{inner}.profile", "missing", remedy))
+            faults.append(FileFault(f"{inner}.profile", "missing", remedy))
             continue
         where = f"{inner}.profile" if "profile" in entry else f"{path}.profile"
         if profiles is not None and profile not in profiles and where not in unknown:
             unknown.add(where)
             # The search reads all profiles, so it is left out for faults that the message only counts.
             remedy = _other_profile(profile, profiles) if len(faults) < FAULTS_SHOWN else ""
-            faults.append(Fault(where, f"profile {profile!r} does not exist", remedy))
+            faults.append(FileFault(where, f"profile {profile!r} does not exist", remedy))
         if entry.get("name") in SYSTEM_NAMESPACES:
-            faults.append(Fault(inner, f"namespace {entry['name']} belongs to the cluster itself", "Remove it."))
+            faults.append(FileFault(inner, f"namespace {entry['name']} belongs to the cluster itself", "Remove it."))
         entries.append(Entry(entry.get("name", ""), entry.get("labels", {}), profile, inner))
     budget = quota_amounts(raw.get("budget") or {}, f"{path}.budget", faults)
     return Tenant(
@@ -292,7 +294,7 @@ def _other_profile(name: str, profiles: Collection[str]) -> str:
 
 def document_of(raw: Mapping[str, Any]) -> Document:
     """Return the content of a valid document."""
-    none: list[Fault] = []
+    none: list[FileFault] = []
     profiles = {name: _profile(name, profile, none) for name, profile in raw.get("profiles", {}).items()}
     tenants = {name: _tenant(name, tenant, profiles, none) for name, tenant in raw["tenants"].items()}
     overcommit = {ALIASES.get(name, name): parse_quantity(value) for name, value in raw.get("overcommit", {}).items()}
@@ -301,7 +303,7 @@ def document_of(raw: Mapping[str, Any]) -> Document:
 
 def members(
     tenants: Iterable[Tenant], profiles: Mapping[str, Profile], live: Mapping[str, Mapping[str, str]] | None
-) -> tuple[list[Member], list[Fault]]:
+) -> tuple[list[Member], list[FileFault]]:
     """Return the namespaces of all tenants, and faults for those that are listed twice.
 
     live: the labels of the cluster's namespaces by name. Without it, entries with labels match nothing.
@@ -315,7 +317,7 @@ def members(
                     other, first = found[name]
                     where = f"{first.path} of {'the same tenant' if other is tenant else 'tenant ' + other.name}"
                     problem = f"namespace {name} is also in {where}"
-                    faults.append(Fault(entry.path, problem, "Remove it from one of them."))
+                    faults.append(FileFault(entry.path, problem, "Remove it from one of them."))
                 else:
                     found[name] = (tenant, entry)
     known = [
@@ -366,7 +368,7 @@ def wanted_share(profile: Profile) -> dict[str, Fraction]:
     return share((quota.scopes, bool(quota.priority_classes), quota.hard) for quota in profile.quotas)
 
 
-def budget_faults(tenants: Mapping[str, Tenant], found: Iterable[Member]) -> list[Fault]:
+def budget_faults(tenants: Mapping[str, Tenant], found: Iterable[Member]) -> list[FileFault]:
     """Return where namespaces exceed their tenant's budget, or have no limit on a resource in the budget."""
     faults = []
     shares: dict[str, dict[str, Fraction]] = {}
@@ -386,7 +388,7 @@ def budget_faults(tenants: Mapping[str, Tenant], found: Iterable[Member]) -> lis
                 totals[member.tenant, name] = totals.get((member.tenant, name), Fraction(0)) + value
     for tenant, profile, name in sorted(uncapped):
         problem = f"no limit for {name}, but tenant {tenant} has a budget for it"
-        faults.append(Fault(path_of(["profiles", profile, "quotas"]), problem, "Add it to a quota without scopes."))
+        faults.append(FileFault(path_of(["profiles", profile, "quotas"]), problem, "Add it to a quota without scopes."))
     for (tenant, name), total in sorted(totals.items()):
         budget = tenants[tenant].budget[name]
         if total > budget:
@@ -394,5 +396,5 @@ def budget_faults(tenants: Mapping[str, Tenant], found: Iterable[Member]) -> lis
             allowed = f"{number_of(counts[tenant], 'namespace')} allow {format_quantity(total, like)} together"
             problem = f"the quotas of {allowed}, but the budget is {format_quantity(budget, like)}"
             remedy = "Increase the budget, or give some namespaces a smaller profile."
-            faults.append(Fault(joined(path_of(["tenants", tenant, "budget"]), name), problem, remedy))
+            faults.append(FileFault(joined(path_of(["tenants", tenant, "budget"]), name), problem, remedy))
     return faults

@@ -65,7 +65,7 @@ def make(server: ApiServer, things: list[Object]) -> None:
             code, answer = api.ask("patch", f"{path_of(thing)}/status", body, fieldManager="kubelet", force="true")
             assert code == 200, answer
 
-    for answer in api.at_the_same_time(one, [thing for thing in things if thing["kind"] != "Namespace"]):
+    for answer in api.in_parallel(one, [thing for thing in things if thing["kind"] != "Namespace"]):
         if isinstance(answer, Exception):
             raise answer
 

@@ -78,7 +78,7 @@ def audit(api_server: ApiServer) -> Audit:
 
 
 def make(server: ApiServer, things: list[Object]) -> None:
-    for answer in server.api().at_the_same_time(lambda thing: server.api().apply(thing, "tests", live={}), things):
+    for answer in server.api().in_parallel(lambda thing: server.api().apply(thing, "tests", live={}), things):
         if isinstance(answer, Exception):
             raise answer
 

@@ -53,7 +53,7 @@ def addresses(clean_server: ApiServer, tmp_path: Path) -> Iterator[dict[str, str
         things += [leaving.service(name, port), slice_of(name, here if name in ports else "", port)]
     things += leaving.ingresses(f"{here}:{ports['members']}")
     api = clean_server.api()
-    made = api.at_the_same_time(lambda thing: api.apply(thing, "tests", live={}), things)
+    made = api.in_parallel(lambda thing: api.apply(thing, "tests", live={}), things)
     assert [answer for answer in made if isinstance(answer, Exception)] == []
     servers = [serve(Teller, "0.0.0.0", port, services={port: name}) for name, port in ports.items()]
     yield {f"{leaving.NAMESPACE}/{name}": f"{here}:{port}" for name, port in ports.items()}

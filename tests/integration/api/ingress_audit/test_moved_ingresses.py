@@ -19,10 +19,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit import ingresses
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.differences import requests
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
-    Circumstances,
-    Found,
-)
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import CheckContext, Found
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_patterns import (
     TooCostlyError,
 )
@@ -239,8 +236,8 @@ def moved(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Moved]:
     found.end()
 
 
-def judged(things: list[Object]) -> Circumstances:
-    return ingresses.circumstances(
+def judged(things: list[Object]) -> CheckContext:
+    return ingresses.check_context(
         Found(list(things), {"nginx": CLASS}), ingress_annotations(), NOW, in_front="proxy_protocol"
     )
 

@@ -44,13 +44,13 @@ def test_a_budget_refuses_the_dry_run_and_then_the_drain_until_it_allows(api_ser
     assert is_cordoned(api, node) == (False, False)
 
     with pytest.raises(PlainkubeError, match=f"has not ended within 0 s. It waited for {node}/web"):
-        drain_io.empty(api, [node], "a test", [], 0, said.append)
+        drain_io.drain_nodes(api, [node], "a test", [], 0, said.append)
     assert is_cordoned(api, node) == (True, True)
 
     api_server.kubectl("delete", "poddisruptionbudget", "web", "--namespace", node)
-    assert drain_io.empty(api, [node], "a test", [], 20, said.append) == [f"{node}/web"]
+    assert drain_io.drain_nodes(api, [node], "a test", [], 20, said.append) == [f"{node}/web"]
     assert drain.is_leaving(api.get(RESOURCES["Pod"].path(node, "web")))
-    assert (drain_io.release(api, [node]), is_cordoned(api, node)) == ([node], (False, False))
+    assert (drain_io.uncordon(api, [node]), is_cordoned(api, node)) == ([node], (False, False))
 
 
 ALWAYS = {"unhealthyPodEvictionPolicy": "AlwaysAllow"}
@@ -123,5 +123,5 @@ def test_a_cordon_of_somebody_else_stays(api_server, node):
     api = api_server.api()
     api_server.kubectl("cordon", node)
     with pytest.raises(PlainkubeError):
-        drain_io.empty(api, [node], "a test", [], 0, print)
-    assert (drain_io.release(api, [node]), is_cordoned(api, node)) == ([], (True, False))
+        drain_io.drain_nodes(api, [node], "a test", [], 0, print)
+    assert (drain_io.uncordon(api, [node]), is_cordoned(api, node)) == ([], (True, False))

@@ -64,7 +64,7 @@ class Nodes(Node):
 
     def drain(self, seconds=30, say=print):
         workloads_io.note(self.api, ["one"])
-        return drain_io.empty(self.api, ["one"], "a test", [], seconds, say)
+        return drain_io.drain_nodes(self.api, ["one"], "a test", [], seconds, say)
 
 
 @pytest.fixture(scope="module")
@@ -84,7 +84,7 @@ def namespace(nodes, monkeypatch):
     yield (name := nodes.server.make_namespaces([f"test-{next(NUMBERS)}"])[0])
     nodes.slow = frozenset()
     nodes.server.kubectl("delete", "deployment,statefulset,poddisruptionbudget,pod", "--all", "--namespace", name)
-    drain_io.release(nodes.api, ["one"])
+    drain_io.uncordon(nodes.api, ["one"])
     workloads_io.forget(nodes.api)
 
 
@@ -182,11 +182,11 @@ def test_a_drain_waits_for_its_volumes(nodes, namespace):
 def test_a_lost_node_is_out_of_service_until_its_volumes_have_moved(nodes, namespace):
     detach = attach(nodes, namespace, "lost")
     nodes.server.kubectl("run", "db", "--image=db", "-n", namespace, '--overrides={"spec": {"nodeName": "lost"}}')
-    assert drain_io.give_up(nodes.api, "lost", 0) == [f"the volume {namespace} to detach"]
+    assert drain_io.mark_out_of_service(nodes.api, "lost", 0) == [f"the volume {namespace} to detach"]
     assert nodes.node("lost")["spec"]["taints"] == [drain_io.OUT_OF_SERVICE]
     assert nodes.api.get(RESOURCES["Pod"].path(namespace, "db")) is None
     threading.Timer(0.5, detach).start()
-    assert drain_io.give_up(nodes.api, "lost", 30) == []
+    assert drain_io.mark_out_of_service(nodes.api, "lost", 30) == []
 
 
 def test_a_new_pod_must_start_and_is_deleted_either_way(nodes, namespace):

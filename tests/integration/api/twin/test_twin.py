@@ -256,7 +256,7 @@ def test_a_refused_object_leaves_the_twin_incomplete_until_the_next_refresh(worl
     assert "has not copied everything" in next(plan.activation_refusals("recovery", incomplete, False))
     world.twin.kubectl("-n", "shop", "delete", "service/first")
     assert world.copy()[0].problems == []
-    with pytest.raises(record.Overtaken):
+    with pytest.raises(record.RecordConflict):
         procedures.refresh(world.twin.api(), listing(world.production.api()), incomplete, incomplete, [], [])
 
 

@@ -101,7 +101,7 @@ def test_finished_tasks_stay_finished_and_operators_create_their_own_claims(worl
 
 def test_the_refresh_names_what_would_not_come_up(world):
     def obstacles(*exclude):
-        return list(outlook.obstacles(portable.selected(world.backup.things, exclude), outlook.means_of(world.api)))
+        return list(outlook.obstacles(portable.selected(world.backup.things, exclude), outlook.capacity_of(world.api)))
 
     assert ["Create the PersistentVolume media" in line for line in obstacles()] == [True]
     assert ["serves the Service shop/webhook" in line for line in obstacles("Persist*", "Deployment */webhook")] == [

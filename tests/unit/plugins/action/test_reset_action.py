@@ -17,7 +17,7 @@ def test_only_your_own_network_is_named(
     network: str, warned: list[bool], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "05-cilium.conflist").touch()
-    monkeypatch.setattr(facts, "NETWORK_FOLDER", str(tmp_path))
+    monkeypatch.setattr(facts, "NETWORK_DIRECTORY", str(tmp_path))
     action = Mock(on_host=lambda *_call: {"changed": True}, call=lambda _variables, function: [function()])
     action._task.args, action._templar.template = {}, str
     assert ActionModule.answer(action, {"plainkube_network": network}) == {"changed": True}

@@ -9,13 +9,13 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import Facts, FolderFact, UnitFact
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import DirectoryFact, Facts, UnitFact
 from ansible_collections.plainkube.cluster.plugins.modules import reset
 
 INSTALLED = Facts(
     units=[UnitFact("etcd.service", running=True)],
     header_files=["/etc/systemd/system/etcd.service"],
-    folders={"/var/lib/etcd": FolderFact("/var/lib/etcd")},
+    folders={"/var/lib/etcd": DirectoryFact("/var/lib/etcd")},
     leavings=cleanups(),
 )
 STUCK = Facts(

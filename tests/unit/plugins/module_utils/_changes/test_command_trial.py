@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._changes.command_trial import refusal
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import complaint, last_words
+from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import (
+    last_error,
+    last_error_in_journal,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of
 
 
@@ -39,11 +42,13 @@ def test_the_new_program_reads_the_new_files(tmp_path):
     ],
 )
 def test_the_complaint_is_the_last_error(lines, expected):
-    assert complaint(lines) == expected
+    assert last_error(lines) == expected
 
 
 def test_the_errors_of_the_stopped_process_are_not_the_cause():
     exited = "web.service: Main process exited, code=exited, status=1/FAILURE"
     stopped = ["Error: shutting down", "Stopped web.service", "Starting web.service"]
-    assert last_words([*stopped, exited]) == ""
-    assert last_words([*stopped, "Error: bad", exited, "Starting web.service", "Error: slow"]) == "Error: bad"
+    assert last_error_in_journal([*stopped, exited]) == ""
+    assert (
+        last_error_in_journal([*stopped, "Error: bad", exited, "Starting web.service", "Error: slow"]) == "Error: bad"
+    )

@@ -75,7 +75,7 @@ def test_a_reset_removes_certificates_in_etc_haproxy_only_after_an_earlier_relea
     found: dict[str, Any] = {
         "units": [reset.UnitFact(unit), reset.UnitFact("edge-backends.service")],
         "header_files": [f"/etc/systemd/system/{unit}"],
-        "folders": {"/etc/haproxy/certificates": reset.FolderFact("/etc/haproxy/certificates")},
+        "folders": {"/etc/haproxy/certificates": reset.DirectoryFact("/etc/haproxy/certificates")},
     }
     targets = [step.target for step in reset.make_plan(reset.Facts(**found, leavings=cleanups()))]
     assert ("/etc/haproxy/certificates" in targets) == is_removed

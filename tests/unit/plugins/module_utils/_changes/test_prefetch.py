@@ -43,7 +43,7 @@ def test_a_slow_download_only_delays_who_needs_it_and_is_not_repeated(tmp_path):
         command = [sys.executable, "-c", START, json.dumps([root, [{**item, **source}], "amd64"])]
         subprocess.run(command, cwd=Path(__file__).parents[5] / "collections", capture_output=True, check=True)
         assert asked.wait(60)
-        with artifacts_io.host_lock(f"{root}/.lock"):
+        with artifacts_io.file_lock(f"{root}/.lock"):
             [state] = installed_artifacts.inspect(root, [item])
         assert (state["manifest"], state["leftovers"]) == (None, [])
         # Without a source, this can only use what the background has fetched.

@@ -104,7 +104,7 @@ class Host:
         """Return the message of a change, empty if it succeeded."""
         try:
             transaction.Switch(self.order(*arguments, **options)).run()
-        except (transaction.SwitchError, UnitError, run_lock.FollowedError) as error:
+        except (transaction.SwitchError, UnitError, run_lock.SupersededError) as error:
             return str(error)
         return ""
 
@@ -131,12 +131,12 @@ def host(monkeypatch, tmp_path):
         (
             transaction,
             "undo",
-            SimpleNamespace(**{name: partial(getattr(undo, name), folder=host.undo) for name in functions}),
+            SimpleNamespace(**{name: partial(getattr(undo, name), directory=host.undo) for name in functions}),
         ),
     ):
         monkeypatch.setattr(module, attribute, value)
     monkeypatch.setenv(run_lock.PLACE_VARIABLE, str(tmp_path / "claim"))
-    run_lock.enter(RUN)
+    run_lock.acquire(RUN)
     return host
 
 
@@ -333,7 +333,7 @@ def test_a_node_that_was_ready_has_to_be_ready_again(host):
 
 
 def test_a_run_that_was_followed_at_the_gate_changes_nothing(host):
-    host.passing["gate"] = lambda _host: run_lock.enter({**RUN, "id": "later", "who": "Somebody"}) is None
+    host.passing["gate"] = lambda _host: run_lock.acquire({**RUN, "id": "later", "who": "Somebody"}) is None
     assert host.change("better", before_restart=["gate"]).startswith("Somebody has started another run")
     assert (host.left, host.calls) == (("good", []), [])
 

@@ -6,18 +6,18 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks import policy_matrix, workload
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_matrix import Way
+from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_matrix import Connection
 
 SERVICE = "policy-server.x.svc.cluster.local"
 OUTSIDE = "10.96.0.1:443"
 
 
-def ways_on(nodes: list[str], *more: str) -> list[Way]:
+def ways_on(nodes: list[str], *more: str) -> list[Connection]:
     addresses = {
         name: [f"{network}{number}" for network in ("10.244.0.", *more)]
         for number, name in enumerate(policy_matrix.actors(nodes), start=2)
     }
-    return policy_matrix.ways(nodes, addresses, SERVICE, OUTSIDE)
+    return policy_matrix.expected_connections(nodes, addresses, SERVICE, OUTSIDE)
 
 
 def test_two_nodes_play_and_the_rest_of_a_large_cluster_does_not() -> None:
@@ -82,7 +82,7 @@ def test_without_policies_every_way_is_open() -> None:
 def test_a_fault_names_the_pair_and_what_should_have_been(
     allowed: bool, connected: bool, said: str, words: str
 ) -> None:
-    assert policy_matrix.fault(Way("a", "b", allowed, "from a to b: allowed by c"), connected, said) == words
+    assert policy_matrix.fault(Connection("a", "b", allowed, "from a to b: allowed by c"), connected, said) == words
 
 
 def test_policies_hold_only_the_pods_of_the_matrix() -> None:

@@ -30,7 +30,7 @@ class Host:
 
     def arm(self, **fault):
         order = {"run": "r", "seconds": 0, "table": "", "kill": [], "freeze": [], "stop": ["etcd.service"], **fault}
-        drill_host.install(injection.FOLDER, {}, order)
+        drill_host.install(injection.DIRECTORY, {}, order)
         injection.UNIT_FILE.touch()
         injection.NOTES.mkdir()
         (injection.NOTES / "r.wanted").touch()
@@ -39,13 +39,13 @@ class Host:
 @pytest.fixture
 def host(tmp_path, monkeypatch):
     found = Host()
-    for name in ("UNIT_FILE", "FOLDER", "NOTES"):
+    for name in ("UNIT_FILE", "DIRECTORY", "NOTES"):
         monkeypatch.setattr(injection, name, tmp_path / name)
     monkeypatch.setattr(drill_host, "run", found.run)
     monkeypatch.setattr(commands, "printed_by", lambda _argv: found.state)
     monkeypatch.setattr(signal, "signal", lambda *_handler: None)
     monkeypatch.setenv(run_lock.PLACE_VARIABLE, str(tmp_path / "claim"))
-    run_lock.enter({"id": "r", "who": "me", "begins": True, "number": 0})
+    run_lock.acquire({"id": "r", "who": "me", "begins": True, "number": 0})
     return found
 
 
@@ -85,7 +85,7 @@ def test_after_a_failed_rollback_or_a_shutdown_the_next_start_only_rolls_back(ho
 
 def test_no_fault_follows_the_claim_of_a_later_run(host):
     host.arm()
-    run_lock.enter({"id": "later", "who": "somebody", "begins": True, "number": 0})
+    run_lock.acquire({"id": "later", "who": "somebody", "begins": True, "number": 0})
     injection.main()
     assert STOP not in host.commands
     assert "somebody has started another run" in injection.end("r")["error"]

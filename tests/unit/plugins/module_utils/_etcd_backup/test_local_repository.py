@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import Configuration
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import Folder
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
 
 
 def test_a_removal_that_was_interrupted_leaves_nothing_for_good(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "etcd.db").write_text("data")
-    folder = Folder(Configuration("lab", "alpha", (), str(tmp_path)))
+    folder = LocalRepository(Configuration("lab", "alpha", (), str(tmp_path)))
     old = folder.store(["old"], str(tmp_path), ["etcd.db"])
     with monkeypatch.context() as killed:
         killed.setattr(shutil, "rmtree", lambda *_arguments, **_options: None)

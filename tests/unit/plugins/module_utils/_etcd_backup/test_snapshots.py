@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sna
     content_of,
     difference,
     file_name,
-    good_enough,
+    files_to_prune,
     manifest_faults,
     manifest_of,
     name_faults,
@@ -27,9 +27,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sna
     proof_faults,
     recorded_faults,
     restore_faults,
+    reusable_snapshot,
     source_faults,
     space_fault,
-    superfluous,
     taken_at,
 )
 
@@ -136,7 +136,7 @@ def test_space() -> None:
 
 
 def due(wish: SnapshotOptions, *existing: Existing, now: datetime = NOW, source: Source = SOURCE) -> bool:
-    return good_enough(wish, source, existing, now) is None
+    return reusable_snapshot(wish, source, existing, now) is None
 
 
 def test_when_another_one_is_due() -> None:
@@ -160,7 +160,7 @@ def test_when_another_one_is_due() -> None:
 def test_the_newest_of_several_is_named() -> None:
     older = Existing("/backups/older.db", 1032, manifest(taken_at="2026-01-02T02:30:00Z"))
     newer = Existing("/backups/newer.db", 1032, manifest())
-    assert good_enough(replace(WISH, min_age=7200), SOURCE, [newer, older], NOW) is newer
+    assert reusable_snapshot(replace(WISH, min_age=7200), SOURCE, [newer, older], NOW) is newer
 
 
 def test_old_snapshots_and_what_killed_runs_left_are_removed() -> None:
@@ -181,7 +181,7 @@ def test_old_snapshots_and_what_killed_runs_left_are_removed() -> None:
     foreign = ["by-hand.db", "etcd-20260101T000000Z-1.db.bak", "etcd.json", ".plainkube-etcd.lock"]
 
     def removed(keep: int) -> list[str]:
-        return superfluous(replace(WISH, keep=keep), name(4), existing, [*names, *unfinished, *foreign])
+        return files_to_prune(replace(WISH, keep=keep), name(4), existing, [*names, *unfinished, *foreign])
 
     assert removed(0) == []
     gone = [f"{name(day)}{end}" for day in (1, 2, 5) for end in ("", ".json")]
@@ -197,7 +197,7 @@ def test_of_two_snapshots_within_a_second_the_later_one_stays() -> None:
         Existing(f"/backups/{name}", 1032, manifest(revision=revision)) for revision, name in enumerate(names, start=1)
     ]
     for order in (existing, existing[::-1]):
-        assert superfluous(replace(WISH, keep=2), names[2], order, names) == [names[0]]
+        assert files_to_prune(replace(WISH, keep=2), names[2], order, names) == [names[0]]
 
 
 def test_moments_and_manifests() -> None:

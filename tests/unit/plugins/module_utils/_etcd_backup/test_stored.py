@@ -15,7 +15,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sto
     BackupError,
     Cluster,
     Stored,
-    beyond,
     candidates,
     chosen,
     files_to_forget,
@@ -24,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sto
     lineages,
     new_lineage,
     of_quorum,
+    over_size_limit,
     own_lineage,
     parse_moment,
     snapshot_tags,
@@ -305,9 +305,9 @@ def test_a_folder_holds_no_more_than_it_may() -> None:
         return replace(item, tags=(*item.tags, "size=100"))
 
     stored = [sized(item) for item in LINE] + [sized(before_lineages(9, NOW - DAY, cluster_id="def"))]
-    assert beyond(stored, 400) == []
-    assert beyond(stored, 399) == [stored[0]]
-    assert beyond(stored, 50) == stored[:2], "the newest of each cluster stays"
+    assert over_size_limit(stored, 400) == []
+    assert over_size_limit(stored, 399) == [stored[0]]
+    assert over_size_limit(stored, 50) == stored[:2], "the newest of each cluster stays"
 
 
 def test_ten_states_of_a_host_s_files_are_kept() -> None:

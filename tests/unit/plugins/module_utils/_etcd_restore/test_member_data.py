@@ -30,7 +30,7 @@ def test_a_restore_that_is_not_over_is_seen(tmp_path: Path, phase: str) -> None:
 
 
 def test_an_api_server_that_a_restore_stopped_is_seen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(member_data, "UNIT_FOLDER", tmp_path)
+    monkeypatch.setattr(member_data, "UNIT_DIRECTORY", tmp_path)
     data = str(tmp_path / "etcd")
     (tmp_path / "kube-apiserver.service").touch()
     # It was disabled by something other than a restore.

@@ -21,7 +21,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore as plan
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import (
     Expectation,
-    Host,
+    HostResources,
     Request,
     Tool,
 )
@@ -33,9 +33,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.re
     STAGED,
     SWAPPED,
     SWAPPING,
+    Existing,
     Journal,
     RestoreError,
-    There,
     layout,
     parse_journal,
 )
@@ -45,7 +45,7 @@ DIGEST = "ab" * 32
 MEMBERS = {name: (f"https://10.0.0.{number}:2380",) for number, name in enumerate(("alpha", "beta", "gamma"), 1)}
 REQUEST = Request("t1", "alpha", MEMBERS["alpha"], MEMBERS, 1_000_000_000)
 UTILITY = Tool("etcdutl", (3, 7), True)
-HOST = Host("/var/lib/etcd", 10**12, (3, 7), UTILITY)
+HOST = HostResources("/var/lib/etcd", 10**12, (3, 7), UTILITY)
 PROOF = SnapshotProof(
     size=20_512,
     digest=DIGEST,
@@ -72,7 +72,7 @@ def faults(
     expected: Expectation = NOTHING_KNOWN,
     proof: SnapshotProof = PROOF,
     manifest: dict[str, Any] | None = None,
-    host: Host = HOST,
+    host: HostResources = HOST,
 ) -> str:
     return "\n".join(plan.proof_faults(request, expected, PATH, proof, manifest or {}, host))
 
@@ -309,8 +309,8 @@ def test_a_journal_that_is_none(text: str) -> None:
         parse_journal(text, "/j")
 
 
-NOTHING = There(True, False, False, False)
-COPY = There(True, True, False, False)
+NOTHING = Existing(True, False, False, False)
+COPY = Existing(True, True, False, False)
 
 
 @pytest.mark.parametrize(
@@ -328,7 +328,7 @@ COPY = There(True, True, False, False)
         (JOURNAL.at(FINISHED), NOTHING, False),
     ],
 )
-def test_when_a_copy_is_to_be_made(journal: Journal | None, there: There, wanted: bool) -> None:
+def test_when_a_copy_is_to_be_made(journal: Journal | None, there: Existing, wanted: bool) -> None:
     assert plan.must_stage(journal, "t1", REQUEST.fingerprint(DIGEST), there) == wanted
 
 
@@ -378,8 +378,8 @@ class Model:
         self.left -= 1
 
     @property
-    def there(self) -> There:
-        return There(*(name in self.folders for name in ("live", "staged", "kept", "undone")))
+    def there(self) -> Existing:
+        return Existing(*(name in self.folders for name in ("live", "staged", "kept", "undone")))
 
     def note(self, journal: Journal) -> None:
         self.change()
@@ -448,8 +448,8 @@ def test_a_swap_that_was_cut_off_is_undone(had_data: bool, after: int, then: int
     host.roll_back()
 
 
-@pytest.mark.parametrize("there", [There(*row) for row in product([True, False], repeat=4)], ids=str)
-def test_folders_that_tell_nothing_certain_are_left_alone(there: There) -> None:
+@pytest.mark.parametrize("there", [Existing(*row) for row in product([True, False], repeat=4)], ids=str)
+def test_folders_that_tell_nothing_certain_are_left_alone(there: Existing) -> None:
     """Whichever folders exist, a rename never overwrites its target and never has a missing source."""
     for phase, had_data in product((STAGED, SWAPPING, SWAPPED, FINISHED, ROLLING_BACK), [True, False]):
         for verb in ("swap", "roll_back"):
@@ -493,12 +493,12 @@ def test_a_copy_that_went_away_is_not_swapped_in() -> None:
 @pytest.mark.parametrize(("phase", "kept"), [(SWAPPED, False), (ROLLING_BACK, True)])
 def test_folders_that_somebody_moved_do_not_count_as_rolled_back(phase: str, kept: bool) -> None:
     with pytest.raises(RestoreError, match="but only these of its folders exist: live"):
-        plan.rollback_steps(replace(JOURNAL, phase=phase, had_data=True), There(True, kept, kept, False))
+        plan.rollback_steps(replace(JOURNAL, phase=phase, had_data=True), Existing(True, kept, kept, False))
 
 
 def test_a_finished_restore_is_not_taken_back() -> None:
     with pytest.raises(RestoreError, match="clients have seen its revisions, so the old data"):
-        plan.rollback_steps(JOURNAL.at(FINISHED), There(True, False, True, False))
+        plan.rollback_steps(JOURNAL.at(FINISHED), Existing(True, False, True, False))
 
 
 @pytest.mark.parametrize("phase", PHASES)
@@ -546,7 +546,7 @@ def member(number: int, revision: int = 1_000_000_021, value: int = 7, **more: A
 
 def judged(*members: Seen) -> tuple[list[str], str]:
     view = View(members)
-    return plan.cluster_faults(view), plan.not_yet(view, 3, JOURNAL)
+    return plan.cluster_faults(view), plan.health_problem(view, 3, JOURNAL)
 
 
 def test_a_restored_cluster_that_is_well() -> None:

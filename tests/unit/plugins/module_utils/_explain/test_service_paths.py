@@ -13,12 +13,12 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import plain_text
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain import service_paths
 from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Table
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.service_paths import Facts, Host
+from ansible_collections.plainkube.cluster.plugins.module_utils._explain.service_paths import ExaminedNode, Facts
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import service_text
 
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 NODES = {"node1": "192.0.2.11", "node2": "192.0.2.12"}
-HOST = Host("node1", "192.0.2.11", NODES)
+HOST = ExaminedNode("node1", "192.0.2.11", NODES)
 ROUTES = {
     "10.244.1.4": {"dst": "10.244.1.0/24", "dev": "cni0", "protocol": "kernel"},
     "10.244.0.4": {"dst": "10.244.0.0/24", "gateway": "192.0.2.12", "dev": "eth0", "protocol": "76"},
@@ -154,14 +154,14 @@ def test_endpoints_may_be_left_out_where_near_ones_are_preferred() -> None:
     ],
 )
 def test_a_route_that_leads_elsewhere_is_named(address: str, route: dict[str, str], says: str) -> None:
-    host = Host("node1", "192.0.2.11", {**NODES, "node3": "192.0.2.13"})
+    host = ExaminedNode("node1", "192.0.2.11", {**NODES, "node3": "192.0.2.13"})
     facts = Facts(FACTS.tables, {**ROUTES, address: route})
     found = service_paths.differences(WEB, service_paths.entries(WEB, host, facts), host, facts)
     assert any(says in line for line in found), found
 
 
 def test_the_routes_of_your_own_pod_network_are_only_wrong_if_they_are_missing() -> None:
-    host, cilium = Host("node1", "192.0.2.11", NODES, True), {"gateway": "10.244.1.154", "dev": "cilium_host"}
+    host, cilium = ExaminedNode("node1", "192.0.2.11", NODES, True), {"gateway": "10.244.1.154", "dev": "cilium_host"}
     routes = {address: {**route, **cilium} for address, route in ROUTES.items()}
     assert len(service_paths.differences(WEB, [], HOST, Facts({}, routes))) == 2
     assert service_paths.differences(WEB, [], host, Facts({}, routes)) == []
@@ -173,7 +173,7 @@ def test_the_routes_of_your_own_pod_network_are_only_wrong_if_they_are_missing()
 def test_a_route_of_ipv6_is_not_held_against_addresses_of_ipv4() -> None:
     far = next(endpoint for endpoint in WEB["endpoints"] if endpoint["node"] == "node2")
     view = {**WEB, "endpoints": [{**far, "address": "fd00:10:244::4"}]}
-    host = Host("node1", "192.0.2.11", NODES)
+    host = ExaminedNode("node1", "192.0.2.11", NODES)
     route = {"dst": "fd00:10:244::/64", "gateway": "2001:db8::12", "dev": "eth0"}
     assert service_paths.differences(view, [], host, Facts({}, {"fd00:10:244::4": route})) == []
     assert service_paths.differences(view, [], host, Facts({}, {"fd00:10:244::4": {**route, "dst": "default"}})) != []

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.effec
     kernel_differences,
     set_in_kernel,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.accounts import coming_lockouts, sparing_keys
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.accounts import coming_lockouts, exempt_key_logins
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
 
 PAM = "# pam_unix.so\naccount\t[success=1 new_authtok_reqd=done default=ignore]\tpam_unix.so \n"
@@ -40,7 +40,7 @@ def test_a_filter_that_network_manager_loosens_is_named_and_left(tmp_path, live,
 
 
 def test_the_option_for_keys_is_added_once():
-    assert sparing_keys(sparing_keys(PAM)) == PAM.replace(".so \n", ".so no_pass_expiry \n")
+    assert exempt_key_logins(exempt_key_logins(PAM)) == PAM.replace(".so \n", ".so no_pass_expiry \n")
 
 
 @pytest.mark.parametrize(
@@ -55,5 +55,5 @@ def test_the_option_for_keys_is_added_once():
     ],
 )
 def test_coming_lockouts_are_named(line, before, after):
-    for pam, words in ((PAM, before), (sparing_keys(PAM), after)):
+    for pam, words in ((PAM, before), (exempt_key_logins(PAM), after)):
         assert [words in one for one in coming_lockouts(line, pam, "me", date(2024, 10, 4))] == [True] * bool(words)

@@ -7,12 +7,16 @@ import threading
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import (
     PLACE_VARIABLE,
-    FollowedError,
-    enter,
+    SupersededError,
+    acquire,
     holding,
-    latest,
+    read_lock,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.this_run import has_entered, has_seen, identity
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.this_run import (
+    identity,
+    note_acquired,
+    note_holder,
+)
 
 
 @pytest.fixture
@@ -29,21 +33,21 @@ def on(monkeypatch, tmp_path):
 
 def step(on, run, host, **variables):
     folder = on(host, run)
-    enter(identity(folder, host, variables))
-    has_entered(folder, host)
+    acquire(identity(folder, host, variables))
+    note_acquired(folder, host)
     return identity(folder, host, variables)["id"]
 
 
 def read(on, run, *hosts):
     for host in hosts:
-        has_seen(on(host, run), host, latest())
+        note_holder(on(host, run), host, read_lock())
 
 
 def test_the_latest_run_goes_on_and_the_one_before_stops(on):
     step(on, "first", "n1")
     step(on, "first", "n1")
     step(on, "second", "n1", awx_job_id="7", awx_user_name="alice")
-    with pytest.raises(FollowedError, match="alice, by job 7 of AWX, has started another run"):
+    with pytest.raises(SupersededError, match="alice, by job 7 of AWX, has started another run"):
         step(on, "first", "n1")
     step(on, "second", "n1")
 
@@ -53,7 +57,7 @@ def test_all_hosts_agree_which_run_is_later(on):
     step(on, "first", "n1")
     read(on, "second", "n1", "n2")
     step(on, "second", "n2")
-    with pytest.raises(FollowedError):
+    with pytest.raises(SupersededError):
         step(on, "first", "n2")
     step(on, "second", "n1")
 
@@ -62,18 +66,18 @@ def test_a_run_that_reads_the_claims_again_begins_anew(on):
     step(on, "first", "n1")
     step(on, "second", "n1")
     read(on, "first", "n1")
-    assert step(on, "first", "n1") == latest()["id"]
+    assert step(on, "first", "n1") == read_lock()["id"]
 
 
 def test_a_later_run_waits_for_an_interruption(on):
-    later = threading.Thread(target=enter, args=({"id": "later", "who": "you", "begins": True, "number": 0},))
+    later = threading.Thread(target=acquire, args=({"id": "later", "who": "you", "begins": True, "number": 0},))
     first = step(on, "first", "n1")
     with holding(first):
         later.start()
         later.join(0.2)
-        assert latest()["id"] == first
+        assert read_lock()["id"] == first
     later.join()
-    with pytest.raises(FollowedError, match=r"^you has started"), holding(first):
+    with pytest.raises(SupersededError, match=r"^you has started"), holding(first):
         pytest.fail("the earlier run went on")
 
 
@@ -81,4 +85,4 @@ def test_a_later_run_waits_for_an_interruption(on):
 def test_what_a_kill_or_an_earlier_release_leaves_keeps_nobody_away(on, tmp_path, left):
     (tmp_path / "claim-n1").write_text(left)
     read(on, "first", "n1")
-    assert step(on, "first", "n1") == latest()["id"]
+    assert step(on, "first", "n1") == read_lock()["id"]

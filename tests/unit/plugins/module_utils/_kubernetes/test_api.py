@@ -230,7 +230,7 @@ def test_once_the_server_is_gone_the_rest_is_not_tried(api_with: Callable[..., t
             raise Unreachable(Request("get", "pods"), "gone")
         return number
 
-    answers = api.at_the_same_time(work, range(5), at_once=1)
+    answers = api.in_parallel(work, range(5), at_once=1)
     assert [type(answer) for answer in answers] == [int, ApiError, Unreachable, NotTried, NotTried]
 
 
@@ -287,7 +287,7 @@ def test_in_a_pod_kubeconfig_counts_more_than_the_pod(monkeypatch: pytest.Monkey
 def test_a_failing_webhook_is_not_an_outage(api_with: Callable[..., tuple[Api, Pool]]) -> None:
     refusal = Answer(500, {"message": 'Internal error occurred: failed calling webhook "policy": connection refused'})
     api, _pool = api_with(*[refusal] * TRIES, Answer(200, {}))
-    first, second = api.at_the_same_time(api.delete, [QUOTA, QUOTA], at_once=1)
+    first, second = api.in_parallel(api.delete, [QUOTA, QUOTA], at_once=1)
     assert type(first) is ApiError and 'webhook "policy"' in str(first)
     assert second is True
 

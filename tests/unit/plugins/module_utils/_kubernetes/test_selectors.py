@@ -69,7 +69,7 @@ def test_tolerations(matching, other):
 def test_a_twin_names_workloads_that_no_node_takes(pod, words):
     metadata = {"name": "web", "namespace": "shop"}
     thing = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {"template": {"spec": pod}}}
-    found = outlook.obstacles({("apps", "Deployment", "shop", "web"): thing}, outlook.Means([], [], [NODE]))
+    found = outlook.obstacles({("apps", "Deployment", "shop", "web"): thing}, outlook.Capacity([], [], [NODE]))
     assert [words in line for line in found] == [True] * bool(words)
 
 

@@ -153,13 +153,13 @@ def member(name, healthy=True):
     ],
 )
 def test_refusals_of_a_removal(answers, lost, members, words):
-    found = host_removal.refusals([host_removal.Leaving("a", answers, lost, True, False, members[0])], members)
+    found = host_removal.refusals([host_removal.HostToRemove("a", answers, lost, True, False, members[0])], members)
     assert [words in refusal for refusal in found] == [True] * bool(words)
 
 
 def test_only_lost_hosts_are_removed_together():
     members = [member("a", False), member("b", False), *map(member, "cde")]
-    hosts = [host_removal.Leaving(one["name"], one["healthy"], True, True, one["healthy"], one) for one in members]
+    hosts = [host_removal.HostToRemove(one["name"], one["healthy"], True, True, one["healthy"], one) for one in members]
     assert host_removal.refusals(hosts[:2], members) == []
     assert "Remove c in a run of its own" in host_removal.refusals(hosts[:3], members)[0]
 
@@ -186,8 +186,14 @@ def test_kured_is_known_by_its_image(image, found):
 
 
 def test_maintenance_takes_the_leader_last_and_an_unsettled_host_first():
-    due, done = maintenance.Host(True, ""), maintenance.Host(False, "")
-    hosts = {"a": due, "b": maintenance.Host(False, "kernel"), "c": done._replace(unsettled=True), "v": done, "w": due}
+    due, done = maintenance.HostNeeds(True, ""), maintenance.HostNeeds(False, "")
+    hosts = {
+        "a": due,
+        "b": maintenance.HostNeeds(False, "kernel"),
+        "c": done._replace(unsettled=True),
+        "v": done,
+        "w": due,
+    }
     assert maintenance.order(hosts, "abc", leader="a") == ["c", "w", "b", "a"]
 
 

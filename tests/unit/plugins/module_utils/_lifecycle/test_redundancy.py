@@ -8,19 +8,19 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import redundancy
 
 
-def duty(kind, hosts):
+def service(kind, hosts):
     """A capital letter is a host that works."""
-    return redundancy.duty(kind, {name.lower(): name.isupper() for name in hosts})
+    return redundancy.redundant_service(kind, {name.lower(): name.isupper() for name in hosts})
 
 
 @pytest.mark.parametrize("kind", ["api", "ingress", "edge", "workers"])
 def test_the_last_host_of_two_is_refused_with_the_way_to_insist(kind):
-    (refusal,) = redundancy.refusals("a", [duty(kind, "Ab")])
+    (refusal,) = redundancy.refusals("a", [service(kind, "Ab")])
     assert refusal.startswith("Without a, no ") and "Bring b back" in refusal
     assert refusal.endswith(f"""add -e '{{"plainkube_accept_risks": ["{kind}"]}}'.""")
-    assert redundancy.refusals("a", [duty(kind, "Ab")], [kind]) == []
-    assert redundancy.refusals("a", redundancy.without([duty(kind, "AB")], silent="b")) == [refusal]
-    assert redundancy.refusals("a", redundancy.with_help([duty(kind, "Ab")], "bc")) == []
+    assert redundancy.refusals("a", [service(kind, "Ab")], [kind]) == []
+    assert redundancy.refusals("a", redundancy.without([service(kind, "AB")], silent="b")) == [refusal]
+    assert redundancy.refusals("a", redundancy.with_recovered([service(kind, "Ab")], "bc")) == []
 
 
 @pytest.mark.parametrize(
@@ -44,17 +44,17 @@ def test_the_last_host_of_two_is_refused_with_the_way_to_insist(kind):
     ],
 )
 def test_refusals(kind, hosts, going, for_good, refused):
-    assert bool(redundancy.refusals(going, [duty(kind, hosts)], for_good=for_good)) is refused
+    assert bool(redundancy.refusals(going, [service(kind, hosts)], for_good=for_good)) is refused
 
 
 def test_the_quorum_has_no_override():
-    (refusal,) = redundancy.refusals("a", [duty("etcd", "ABc")], ["etcd"])
+    (refusal,) = redundancy.refusals("a", [service("etcd", "ABc")], ["etcd"])
     assert "plainkube_accept_risks" not in refusal
 
 
 def test_a_host_without_a_spare_is_announced():
-    duties = [duty("etcd", "AB"), duty("api", "AB"), duty("ingress", "A"), duty("ingress", "A")]
-    assert redundancy.outages("a", duties) == ["etcd would lose its quorum", "no ingress controller would answer"]
+    services = [service("etcd", "AB"), service("api", "AB"), service("ingress", "A"), service("ingress", "A")]
+    assert redundancy.outages("a", services) == ["etcd would lose its quorum", "no ingress controller would answer"]
 
 
 def node(ready, *keys):
@@ -68,7 +68,7 @@ def node(ready, *keys):
 )
 def test_a_tainted_worker_is_no_spare_but_a_sick_or_deleted_one_is_missed(taint):
     nodes = {"a": node(True), "b": node(False, taint), "g": node(True, "gpu"), "h": node(False, "gpu", taint)}
-    assert redundancy.of_workers("abcgh", nodes) == duty("workers", "Abc")
+    assert redundancy.of_workers("abcgh", nodes) == service("workers", "Abc")
 
 
 def test_each_ingress_instance_has_the_hosts_of_the_inventory_and_those_of_its_pods():
@@ -78,7 +78,7 @@ def test_each_ingress_instance_has_the_hosts_of_the_inventory_and_those_of_its_p
 
     instances = [{"name": name, "host_names": hosts} for name, hosts in {"two": "ab", "one": "c", "new": "ab"}.items()]
     found = redundancy.of_ingress(instances, [pod("two", "a"), pod("one", "c"), pod("old", "d"), pod("old", "e")])
-    assert list(found.values()) == [duty("ingress", hosts) for hosts in ("Ab", "C", "ab", "DE")]
+    assert list(found.values()) == [service("ingress", hosts) for hosts in ("Ab", "C", "ab", "DE")]
     assert [name for name in "abcde" if redundancy.refusals(name, found.values())] == ["a"]
 
 
@@ -101,12 +101,12 @@ def test_a_rollout_needs_another_host_that_can_get_a_pod(hosts, working, other, 
 
 
 def test_hosts_are_only_asked_until_a_spare_answers():
-    duties, asked = [redundancy.duty("workers", dict.fromkeys(map(str, range(100)), True))], []
-    assert redundancy.silent_ones(duties, ["0"], lambda name: bool(asked.append(name))) == set()
+    services, asked = [redundancy.redundant_service("workers", dict.fromkeys(map(str, range(100)), True))], []
+    assert redundancy.unreachable_hosts(services, ["0"], lambda name: bool(asked.append(name))) == set()
     assert len(asked) == 2
-    assert len(redundancy.silent_ones(duties, ["0"], lambda name: name != "0")) == 99
+    assert len(redundancy.unreachable_hosts(services, ["0"], lambda name: name != "0")) == 99
 
 
 def test_no_batch_takes_all_hosts_of_a_kind():
-    duties = [duty("workers", "ABCDEFG"), duty("ingress", "AB")]
-    assert redundancy.batch_sizes("abcdefg", 3, lambda batch: not redundancy.refusals(batch, duties)) == [1, 3, 3]
+    services = [service("workers", "ABCDEFG"), service("ingress", "AB")]
+    assert redundancy.batch_sizes("abcdefg", 3, lambda batch: not redundancy.refusals(batch, services)) == [1, 3, 3]

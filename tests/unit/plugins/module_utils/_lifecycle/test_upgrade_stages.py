@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import upgrade
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import Release, held, is_paused
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.upgrade import Host, Request
+from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.upgrade import NodeRelease, Request
 
 KNOWN = ["1.37.3", "1.37.1", "1.36.7", "1.36.4", "1.35.11"]
 OLD, EMULATING = Release("1.36.4", "", "1.36.4"), Release("1.37.3", "1.36", "1.36.4")
@@ -16,7 +16,7 @@ ALL = list(upgrade.STAGES)
 
 
 def plan(a, b, worker="1.36.4", **request):
-    hosts = {"a": Host(a), "b": Host(b), "w": Host(Release(node=worker))}
+    hosts = {"a": NodeRelease(a), "b": NodeRelease(b), "w": NodeRelease(Release(node=worker))}
     return upgrade.plan(Request(**request), hosts, KNOWN, "/snapshot.db on a")
 
 

@@ -23,7 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import o
 def test_dial_asks_a_pod_to_connect(web: Any, answer: dict[str, Any], ok: bool) -> None:
     web.files["/dial?host=192.0.2.7&port=80&request=hostname&protocol=http&tries=1"] = json.dumps(answer).encode()
     definition = {"type": "dial", "via": web.url.removeprefix("http://"), "target": "192.0.2.7:80", "contains": "pod-b"}
-    checks.require_sound({"old": definition})
+    checks.require_valid({"old": definition})
     result = checks.attempt(definition)
     assert result.ok is ok
     assert result.warnings[0].startswith("The check type dial is an old name")
@@ -34,7 +34,7 @@ def test_dial_asks_a_pod_to_connect(web: Any, answer: dict[str, Any], ok: bool) 
 )
 def test_a_member_without_data_starts_only_if_it_never_ran(tmp_path: Path, member: dict[str, Any], ok: bool) -> None:
     definition = {"type": "etcd_first_start", "data_dir": str(tmp_path), "member": "a", "endpoints": ["http://etcd"]}
-    checks.require_sound({"old": definition})
+    checks.require_valid({"old": definition})
     assert attempt_etcd_first_start(lambda *_: (200, json.dumps({"members": [member]})), definition).ok is ok
     (tmp_path / "member/wal").mkdir(parents=True)
     assert checks.attempt(definition).ok

@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._reset import re
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import (
     STAGES,
     SYSUSERS,
-    FolderFact,
+    DirectoryFact,
     Process,
     UnitFact,
     bridge_name,
@@ -42,8 +42,8 @@ def unit(name: str, running: bool = False, enabled: bool = False) -> reset.Facts
     return Facts(units=[UnitFact(f"{name}.service", running, enabled)], header_files=[f"{UNITS}/{name}.service"])
 
 
-def folder(path: str, keep: bool = False, empty: bool = False) -> dict[str, FolderFact]:
-    return {path: FolderFact(path, keep, empty)}
+def folder(path: str, keep: bool = False, empty: bool = False) -> dict[str, DirectoryFact]:
+    return {path: DirectoryFact(path, keep, empty)}
 
 
 def planned(facts: reset.Facts) -> list[tuple[str, str]]:
@@ -139,7 +139,7 @@ def test_evidence_outlives_what_it_proves() -> None:
 
 FOREIGN = Facts(
     folders={
-        path: FolderFact(path)
+        path: DirectoryFact(path)
         for path in (
             "/etc/kubernetes",
             "/var/lib/etcd",
@@ -246,7 +246,7 @@ def test_a_link_to_our_store_is_evidence_too() -> None:
 def test_foreign_cni_configurations_stay() -> None:
     own = unit("node-routes")
     paths = ["/etc/cni/net.d/10-plainkube.conflist", "/etc/cni/net.d/99-other.conflist"]
-    facts = replace(own, folders={path: FolderFact(path) for path in paths})
+    facts = replace(own, folders={path: DirectoryFact(path) for path in paths})
     assert planned(facts)[0] == ("remove", paths[0])
     assert paths[1] not in [step.target for step in make_plan(facts)]
 
@@ -254,13 +254,13 @@ def test_foreign_cni_configurations_stay() -> None:
 @pytest.mark.parametrize(
     ("found", "step"),
     [
-        (FolderFact("/var/lib/etcd"), "/var/lib/etcd"),
-        (FolderFact("/var/lib/etcd", keep=True), "contents of /var/lib/etcd (a mount point or link, which stays)"),
-        (FolderFact("/var/lib/etcd", keep=True, empty=True), None),
-        (FolderFact("/var/lib/etcd", empty=True), "/var/lib/etcd"),
+        (DirectoryFact("/var/lib/etcd"), "/var/lib/etcd"),
+        (DirectoryFact("/var/lib/etcd", keep=True), "contents of /var/lib/etcd (a mount point or link, which stays)"),
+        (DirectoryFact("/var/lib/etcd", keep=True, empty=True), None),
+        (DirectoryFact("/var/lib/etcd", empty=True), "/var/lib/etcd"),
     ],
 )
-def test_mount_points_are_emptied_and_kept(found: FolderFact, step: str | None) -> None:
+def test_mount_points_are_emptied_and_kept(found: DirectoryFact, step: str | None) -> None:
     facts = replace(unit("etcd"), folders={"/var/lib/etcd": found})
     assert [str(step) for step in make_plan(facts) if step.stage == "data"] == ([step] if step else [])
 
@@ -269,7 +269,7 @@ def test_what_says_which_cluster_it_was_goes_after_the_data() -> None:
     paths = ["/etc/etcd", "/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet"]
     facts = Facts(
         units=[UnitFact("etcd.service"), UnitFact("kubelet.service")],
-        folders={path: FolderFact(path) for path in paths},
+        folders={path: DirectoryFact(path) for path in paths},
     )
     removed = [step.target for step in make_plan(facts) if step.stage == "data"]
     assert removed == ["/var/lib/etcd", "/var/lib/kubelet", "/etc/etcd", "/etc/kubernetes"]
@@ -294,7 +294,7 @@ def test_etcd_s_data_is_found_where_its_unit_has_it() -> None:
 def test_file_systems_that_nobody_of_ours_mounted_are_a_reason_to_stop(
     component: str, mounts: list[str], words: str
 ) -> None:
-    folders = {path: FolderFact(path) for path in ("/var/lib/etcd", "/etc/kubernetes", "/var/lib/kubelet")}
+    folders = {path: DirectoryFact(path) for path in ("/var/lib/etcd", "/etc/kubernetes", "/var/lib/kubelet")}
     found = "".join(faults(replace(unit(component), mounts=mounts, folders=folders)))
     assert words in found
     assert bool(found) == bool(words)

@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
-    Doomed,
+    HostToReset,
     announcement,
-    doomed,
+    host_to_reset,
     how_to_confirm,
     identity_faults,
     owner_fault,
@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
     removal_fault,
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from rotating_state import State, host_with
 
 NOW = datetime.now(timezone.utc)
@@ -39,7 +39,7 @@ OWN = authority("lab")
 
 def host(
     name: str, pem: str = OWN, data: str = "/var/lib/etcd", silent: str = "", runs: str = "", **healthy: bool
-) -> Doomed:
+) -> HostToReset:
     """Return a host and its facts. healthy: the health of each etcd member; a trailing _ marks a learner.
 
     runs: the name of the host's own member.
@@ -55,23 +55,23 @@ def host(
     ]
     identity: dict[str, Any] = {"authorities": {"etcd": pem}} if pem else {}
     facts = {"etcd_name": runs, "etcd_data": data, "members": members, "silent": silent}
-    return doomed(name, {"identity": identity, **facts})
+    return host_to_reset(name, {"identity": identity, **facts})
 
 
 @pytest.fixture
-def state(tmp_path: Path) -> StateFolder:
+def state(tmp_path: Path) -> StateDirectory:
     (tmp_path / "pki").mkdir()
     (tmp_path / "pki/etcd.crt").write_text(OWN)
     (tmp_path / "cluster-name").write_text("lab\n")
-    return StateFolder(str(tmp_path))
+    return StateDirectory(str(tmp_path))
 
 
-def test_hosts_of_this_cluster_and_of_none_may_go(state: StateFolder) -> None:
+def test_hosts_of_this_cluster_and_of_none_may_go(state: StateDirectory) -> None:
     assert identity_faults(state, "lab", [host("n1"), host("n2", "", data="")]) == []
     assert owner_fault(state, "lab") == ""
 
 
-def test_another_cluster_is_refused_even_if_somebody_vouches_for_it(state: StateFolder) -> None:
+def test_another_cluster_is_refused_even_if_somebody_vouches_for_it(state: StateDirectory) -> None:
     hosts = [host("n1"), host("n2", authority("production")), host("n3", authority("production"))]
     (fault,) = identity_faults(state, "lab", hosts, unverified=["n2", "n3"])
     assert fault.startswith("n2, n3: part of the cluster 'production', not of 'lab'.")
@@ -85,14 +85,16 @@ def test_another_cluster_is_refused_even_if_somebody_vouches_for_it(state: State
         (host("n1", ""), "cannot tell which cluster the data in /var/lib/etcd belongs to"),
     ],
 )
-def test_what_nobody_can_tell_is_refused_until_the_host_is_named(state: StateFolder, asked: Doomed, words: str) -> None:
+def test_what_nobody_can_tell_is_refused_until_the_host_is_named(
+    state: StateDirectory, asked: HostToReset, words: str
+) -> None:
     (fault,) = identity_faults(state, "lab", [asked, host("n2")])
     assert words in fault
     assert """-e '{"reset_unverified_hosts": ["n1"]}'""" in fault
     assert identity_faults(state, "lab", [asked, host("n2")], unverified=["n1"]) == []
 
 
-def test_a_wrong_address_does_not_remove_another_host(state: StateFolder) -> None:
+def test_a_wrong_address_does_not_remove_another_host(state: StateDirectory) -> None:
     """The quorum check would assume that n1 is removed, but the host being reset is really n2."""
     wrong = host("n1", runs="n2", n1=False, n2=True, n3=True)
     (fault,) = identity_faults(state, "lab", [wrong])
@@ -108,19 +110,19 @@ def test_a_wrong_address_does_not_remove_another_host(state: StateFolder) -> Non
     assert fault.startswith("w1: ansible_host leads to w2")
 
 
-def test_a_state_folder_is_not_removed_with_what_else_is_in_it(state: StateFolder, tmp_path: Path) -> None:
+def test_a_state_folder_is_not_removed_with_what_else_is_in_it(state: StateDirectory, tmp_path: Path) -> None:
     """The user has set plainkube_state_dir to the inventory folder."""
     for name in ("admin.conf", "sealed-state", "sealed-state.plainkube-new"):
         (state.path / name).touch()
     # A restore was killed.
     (state.path / "etcd-restore").mkdir()
-    assert removal_fault(state) == removal_fault(StateFolder(str(tmp_path / "none"))) == ""
+    assert removal_fault(state) == removal_fault(StateDirectory(str(tmp_path / "none"))) == ""
     (state.path / "hosts.yml").touch()
     assert f"would remove {state.path} with hosts.yml, which does not belong" in removal_fault(state)
 
 
 def test_without_a_state_folder_the_name_is_not_enough(tmp_path: Path) -> None:
-    (fault,) = identity_faults(StateFolder(str(tmp_path / "none")), "lab", [host("n1"), host("n2")])
+    (fault,) = identity_faults(StateDirectory(str(tmp_path / "none")), "lab", [host("n1"), host("n2")])
     assert fault.startswith("n1, n2: part of a cluster named 'lab', but")
     assert "has no CA to verify that it is the same one" in fault
 
@@ -164,7 +166,7 @@ def test_without_a_state_folder_the_name_is_not_enough(tmp_path: Path) -> None:
         ([host(name, silent="timed out") for name in ETCD], ""),
     ],
 )
-def test_the_members_that_stay_keep_their_quorum(hosts: list[Doomed], words: str) -> None:
+def test_the_members_that_stay_keep_their_quorum(hosts: list[HostToReset], words: str) -> None:
     fault = quorum_fault(ETCD, hosts)
     assert words in fault
     assert bool(fault) == bool(words)
@@ -178,7 +180,7 @@ def test_a_member_under_another_name_is_known_by_its_address() -> None:
 
 
 def test_a_job_is_told_about_its_survey_and_the_sealed_state() -> None:
-    folder = StateFolder(str(Path.home() / ".plainkube/shop"))
+    folder = StateDirectory(str(Path.home() / ".plainkube/shop"))
     in_job, in_shell = (
         announcement("shop", ["n1"], folder, False, job) + how_to_confirm("shop", "shp", job) for job in (True, False)
     )
@@ -187,7 +189,7 @@ def test_a_job_is_told_about_its_survey_and_the_sealed_state() -> None:
     for words in (f"{folder.path} with the keys of all CAs is kept", "--check", "-e confirm=shop (not shp)"):
         assert words in in_shell
         assert words not in in_job
-    assert "/srv/state with" in announcement("shop", ["n1"], StateFolder("/srv/state"), False, True)
+    assert "/srv/state with" in announcement("shop", ["n1"], StateDirectory("/srv/state"), False, True)
 
 
 def test_hosts_are_recognised_in_every_pause_of_a_rotation(tmp_path: Path) -> None:
@@ -195,5 +197,5 @@ def test_hosts_are_recognised_in_every_pause_of_a_rotation(tmp_path: Path) -> No
     state.begin()
     for stages in ([], ["issue"], ["drop"]):
         state.through(*stages)
-        assert identity_faults(state.folder, "lab", [Doomed(host_with(state.on_a_host()))]) == []
-        assert identity_faults(state.folder, "lab", [Doomed(host_with(other.on_a_host()))]) != []
+        assert identity_faults(state.folder, "lab", [HostToReset(host_with(state.on_a_host()))]) == []
+        assert identity_faults(state.folder, "lab", [HostToReset(host_with(other.on_a_host()))]) != []

@@ -74,7 +74,7 @@ class Host:
         paths += [path for item in query.certificates for path in item.values()]
         paths += [f"{ROOT}/{item['name']}/1.0/program" for item in query.artifacts]
         for template in (item["template"] for item in record["files"] if "template" in item):
-            text = (role_of(name).folder / "templates" / template).read_text()
+            text = (role_of(name).directory / "templates" / template).read_text()
             parent = "/var/lib/private" if "DynamicUser=true" in text else "/var/lib"
             paths += [f"{parent}/{folder}/stored" for folder in re.findall(r"(?m)^StateDirectory=(\S+)$", text)]
         for path in paths:

@@ -148,7 +148,7 @@ def test_the_records_know_what_a_drill_stops_and_leaves():
     units = {unit["name"] for record in records().values() for unit in record.get("units", ())}
     stoppable = document("drills.schema.json")["$defs"]["units"]["items"]["enum"]
     assert {injection.UNIT, *(f"{name}.service" for name in stoppable)} <= units
-    assert cleanups()["plainkube-drill"] == {"folders": [str(injection.FOLDER)], "tables": [packets.TABLE]}
+    assert cleanups()["plainkube-drill"] == {"folders": [str(injection.DIRECTORY)], "tables": [packets.TABLE]}
 
 
 @pytest.mark.parametrize("code", [0, 2])

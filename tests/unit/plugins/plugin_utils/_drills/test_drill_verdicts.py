@@ -38,7 +38,7 @@ def course(seen=None, **steps):
     }
     empty = {"problem": "", "samples": [], "now": 0, "events": []}
     whole = {step: {host: empty | result for host, result in hosts.items()} for step, hosts in results.items()}
-    return verdict.course_of(PLAN, whole, 100)
+    return verdict.timeline_of(PLAN, whole, 100)
 
 
 HEALTHY = "No fault is left on any host. The cluster is healthy."

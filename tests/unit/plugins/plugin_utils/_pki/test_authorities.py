@@ -33,8 +33,8 @@ def admin(
 def make(
     path: Path, now: datetime = NOW, check_mode: bool = False, spec: a.AdminSpec | None = None, cluster: str = "lab"
 ) -> a.StateMaker:
-    maker = a.StateMaker(state_directory.StateFolder(str(path)), now, check_mode)
-    maker.make_folder()
+    maker = a.StateMaker(state_directory.StateDirectory(str(path)), now, check_mode)
+    maker.make_directory()
     maker.name_cluster(cluster)
     maker.make_parts()
     maker.make_authorities(SPECS)
@@ -270,9 +270,9 @@ def test_an_authority_near_its_end_warns(state: Path) -> None:
 
 def test_a_root_that_signed_another_authority_keeps_its_key_and_leaves_and_signs_no_more(tmp_path: Path) -> None:
     """Start with a CA as version 0.3.0 created it. The intermediate CA that it signed must become unusable."""
-    folder = state_directory.StateFolder(str(tmp_path / "state"))
+    folder = state_directory.StateDirectory(str(tmp_path / "state"))
     maker = a.StateMaker(folder, NOW, False)
-    maker.make_folder()
+    maker.make_directory()
     maker.make_parts()
     old = a.x509.make_authority("cluster", "lab cluster", YEARS, 1, None, NOW)
     maker.write_authority(old)
@@ -286,7 +286,7 @@ def test_a_root_that_signed_another_authority_keeps_its_key_and_leaves_and_signs
 
 def test_a_second_run_waits_and_then_says_who_is_in_the_way(state: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(state_directory, "LOCK_SECONDS", 0)
-    folder = state_directory.StateFolder(str(state))
+    folder = state_directory.StateDirectory(str(state))
     with folder.lock(), pytest.raises(CertificateError, match="another run"), folder.lock():
         pass
     with folder.lock():
@@ -302,4 +302,4 @@ def test_a_folder_that_git_would_commit_warns(state: Path) -> None:
 
 def test_a_relative_folder_is_refused() -> None:
     with pytest.raises(CertificateError, match="is not an absolute path"):
-        state_directory.StateFolder("state")
+        state_directory.StateDirectory("state")

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, cluster_identity, signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison, Host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison, HostIdentity
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 
 NOW = datetime.now(timezone.utc)
 YEARS = timedelta(days=3650)
@@ -24,8 +24,8 @@ YEARS = timedelta(days=3650)
 
 def make(path: Path, cluster: str = "lab") -> Path:
     """Create a state folder as the authorities role does."""
-    maker = authorities.StateMaker(StateFolder(str(path)), NOW, False)
-    maker.make_folder()
+    maker = authorities.StateMaker(StateDirectory(str(path)), NOW, False)
+    maker.make_directory()
     maker.name_cluster(cluster)
     maker.make_parts()
     maker.make_authorities(
@@ -54,7 +54,7 @@ def state(tmp_path: Path, original: Path) -> Path:
 TEMPLATE = ROLES / "control_plane/templates/etc/kubernetes/encryption.yml.j2"
 
 
-def host(name: str, state: Path, *paths: str, encryption: tuple[str, str] = ("", "")) -> Host:
+def host(name: str, state: Path, *paths: str, encryption: tuple[str, str] = ("", "")) -> HostIdentity:
     """Return the facts of a host that has these files from a state folder; by default, a control-plane host.
 
     encryption: a replacement (old, new) to apply to the API server's encryption configuration.
@@ -76,18 +76,20 @@ def host(name: str, state: Path, *paths: str, encryption: tuple[str, str] = ("",
     return cluster_identity.read_host(name, said)
 
 
-def compare(state: Path, hosts: Sequence[Host], unknown: Sequence[str] = (), cluster: str = "lab") -> Comparison:
-    return cluster_identity.compare(StateFolder(str(state)), cluster, hosts, unknown)
+def compare(
+    state: Path, hosts: Sequence[HostIdentity], unknown: Sequence[str] = (), cluster: str = "lab"
+) -> Comparison:
+    return cluster_identity.compare(StateDirectory(str(state)), cluster, hosts, unknown)
 
 
 def test_a_complete_folder_fits_its_hosts_and_asks_for_no_other(state: Path, original: Path) -> None:
     worker = host("w1", original, "/etc/kubernetes/pki/ca.crt")
-    assert compare(state, [host("n1", original), worker, Host("new")], ["n2"]) == Comparison()
+    assert compare(state, [host("n1", original), worker, HostIdentity("new")], ["n2"]) == Comparison()
 
 
 def test_for_a_new_cluster_all_is_made_if_every_host_was_asked(tmp_path: Path) -> None:
-    assert compare(tmp_path / "none", [Host("n1"), Host("n2")]) == Comparison()
-    (fault,) = compare(tmp_path / "none", [Host("n1")], ["n2"]).faults
+    assert compare(tmp_path / "none", [HostIdentity("n1"), HostIdentity("n2")]) == Comparison()
+    (fault,) = compare(tmp_path / "none", [HostIdentity("n1")], ["n2"]).faults
     assert "n2 may already belong to one: run this without --limit" in fault
 
 
@@ -136,7 +138,7 @@ def test_a_lost_certificate_is_not_taken_back_without_its_key(state: Path, origi
 
 
 def test_a_lost_folder_stops_the_run_and_is_described(tmp_path: Path, original: Path) -> None:
-    (fault,) = compare(tmp_path / "lost", [host("n1", original), Host("n2")], ["n3"]).faults
+    (fault,) = compare(tmp_path / "lost", [host("n1", original), HostIdentity("n2")], ["n3"]).faults
     assert f"The cluster 'lab' runs on n1, but the state directory {tmp_path}/lost is missing or empty." in fault
     assert "n3 may have some of it" in fault
     assert "the controller and user that ran site.yml before" in fault
@@ -145,7 +147,7 @@ def test_a_lost_folder_stops_the_run_and_is_described(tmp_path: Path, original: 
 def test_a_secret_that_no_host_has_is_not_made_anew_while_its_data_may_exist(state: Path, original: Path) -> None:
     (state / "secrets/encryption-key").unlink()
     etcd = host("e1", original, "/etc/etcd/pki/ca.crt")
-    (fault,) = compare(state, [etcd, Host("n1")]).faults
+    (fault,) = compare(state, [etcd, HostIdentity("n1")]).faults
     assert "lacks secrets/encryption-key" in fault
 
 
@@ -219,13 +221,13 @@ def test_a_folder_that_was_made_anew_is_told_from_the_old_one(original: Path, tm
 def test_what_replaces_data_minds_other_clusters_and_not_what_the_folder_has_lost(
     state: Path, original: Path, tmp_path: Path
 ) -> None:
-    def faults(folder: Path, *hosts: Host) -> list[str]:
-        return cluster_identity.stranger_faults(StateFolder(str(folder)), "lab", hosts)
+    def faults(folder: Path, *hosts: HostIdentity) -> list[str]:
+        return cluster_identity.foreign_host_faults(StateDirectory(str(folder)), "lab", hosts)
 
     own = host("n1", original)
     for name in ("pki/etcd.key", "pki/cluster.crt", "secrets/encryption-key"):
         (state / name).unlink()
-    assert faults(state, own, Host("new")) == faults(tmp_path / "lost", own) == []
+    assert faults(state, own, HostIdentity("new")) == faults(tmp_path / "lost", own) == []
     (foreign,) = faults(tmp_path / "lost", own, host("n2", make(tmp_path / "production", "production")))
     assert foreign.startswith("n2 belongs to the cluster 'production', not to 'lab'.")
     namesake = faults(make(tmp_path / "namesake"), own)
@@ -240,7 +242,7 @@ def test_a_folder_without_its_name_does_not_become_another_cluster_s(state: Path
 
 def test_what_a_host_says_may_be_rubbish() -> None:
     said = {"authorities": {"cluster": "rubbish"}, "service_account": "rubbish", "kubelet": "", "encryption_keys": None}
-    assert cluster_identity.read_host("n1", said) == Host("n1")
+    assert cluster_identity.read_host("n1", said) == HostIdentity("n1")
 
 
 @pytest.mark.parametrize("group", ["control_plane", "kube_control_plane"])

@@ -20,8 +20,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 )
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, key_store, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import AuthoritySpec, StateMaker
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import HostIdentity
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import renewed_ca
 
 NOW = datetime.now(timezone.utc).replace(microsecond=0)
@@ -31,8 +31,8 @@ LEAF = Leaf("peer", "", "", "cluster", "peer", ("client",), YEAR)
 
 
 def run(path, now=NOW, hosts=(), missing=(), check_mode=False):
-    maker = StateMaker(StateFolder(str(path)), now, check_mode)
-    maker.make_folder()
+    maker = StateMaker(StateDirectory(str(path)), now, check_mode)
+    maker.make_directory()
     maker.make_parts()
     expired.renew(maker, [SPEC], hosts, missing)
     maker.make_authorities([SPEC])
@@ -40,7 +40,7 @@ def run(path, now=NOW, hosts=(), missing=(), check_mode=False):
 
 
 def present(path):
-    return StateFolder(str(path)).authority("cluster")
+    return StateDirectory(str(path)).authority("cluster")
 
 
 def contents(path):
@@ -60,7 +60,7 @@ def test_the_new_certificate_has_the_same_key_and_name_and_the_old_one_is_kept(s
     assert (list(new.certificate.extensions), new.not_after) == ([*old.certificate.extensions], NOW - BACKDATE + YEAR)
     assert x509.load_certificates((state / "pki/cluster.crt.expired").read_bytes()) == [old.certificate]
     assert "run playbooks/rotate_keys.yml afterwards" in warning
-    assert expired.renewed_at(StateFolder(str(state)), "cluster") == NOW - BACKDATE
+    assert expired.renewed_at(StateDirectory(str(state)), "cluster") == NOW - BACKDATE
     before = contents(state)
     assert (run(state, NOW + timedelta(days=1)).warnings, contents(state)) == ([], before)
 
@@ -68,7 +68,7 @@ def test_the_new_certificate_has_the_same_key_and_name_and_the_old_one_is_kept(s
 def test_a_ca_that_is_still_valid_stays(state):
     before = contents(state)
     run(state, present(state).not_after - timedelta(seconds=1))
-    assert (contents(state), expired.renewed_at(StateFolder(str(state)), "cluster")) == (before, None)
+    assert (contents(state), expired.renewed_at(StateDirectory(str(state)), "cluster")) == (before, None)
 
 
 def test_a_dry_run_and_a_run_without_all_hosts_write_nothing(state):
@@ -81,18 +81,20 @@ def test_a_dry_run_and_a_run_without_all_hosts_write_nothing(state):
 
 def test_a_second_controller_takes_the_certificate_of_the_hosts_if_it_is_for_the_same_key(state, tmp_path):
     second = shutil.copytree(state, tmp_path / "second")
-    stale = Host("stale", {"cluster": present(state).certificate})
-    forged = Host("forged", {"cluster": x509.make_authority("cluster", "lab cluster", YEAR, 0, None, NOW).certificate})
+    stale = HostIdentity("stale", {"cluster": present(state).certificate})
+    forged = HostIdentity(
+        "forged", {"cluster": x509.make_authority("cluster", "lab cluster", YEAR, 0, None, NOW).certificate}
+    )
     run(state)
-    run(second, hosts=[stale, forged, Host("renewed", {"cluster": present(state).certificate})])
+    run(second, hosts=[stale, forged, HostIdentity("renewed", {"cluster": present(state).certificate})])
     assert present(second).certificate == present(state).certificate
 
 
 def test_the_old_ca_of_a_paused_rotation_is_renewed_and_forgotten_with_its_end(state):
-    folder = StateFolder(str(state))
+    folder = StateDirectory(str(state))
     key_store.begin(folder, folder.generations, {"cluster": folder.key("cluster")}, {"cluster": SPEC}, NOW)
     run(state)
-    after = StateFolder(str(state))
+    after = StateDirectory(str(state))
     assert [one.not_valid_after_utc > NOW for one in after.certificates("cluster")] == [True, True]
     assert after.generations.rotation.new == folder.generations.rotation.new
     assert expired.renewed_at(after, "cluster") == NOW - BACKDATE
@@ -126,7 +128,7 @@ def test_a_ca_that_is_not_valid_yet_signs_nothing_and_is_renewed_once(tmp_path):
     old = present(tmp_path)
     with pytest.raises(CertificateError, match="CA cluster is not valid before"):
         x509.issue_leaf(LEAF, old.key.public_key(), old, "etcd-1", NOW)
-    assert run(tmp_path, hosts=[Host("a", {"cluster": old.certificate})]).outcomes[1].reasons == (
+    assert run(tmp_path, hosts=[HostIdentity("a", {"cluster": old.certificate})]).outcomes[1].reasons == (
         expired.RENEWED_EARLY,
     )
     assert present(tmp_path).certificate.not_valid_before_utc < NOW
@@ -140,7 +142,7 @@ def test_a_ca_that_an_earlier_release_has_renewed_counts_from_its_start(state):
     (state / "pki/cluster.crt").rename(state / "pki/cluster.crt.expired")
     new = x509.make_authority("cluster", "lab cluster", YEAR, 0, None, NOW, key=key)
     (state / "pki/cluster.crt").write_text(x509.certificate_pem([new.certificate]))
-    assert expired.renewed_at(StateFolder(str(state)), "cluster") == NOW - BACKDATE
+    assert expired.renewed_at(StateDirectory(str(state)), "cluster") == NOW - BACKDATE
 
 
 @pytest.mark.parametrize(("ca_ahead", "leaf_ahead"), [(False, False), (False, True), (True, True)])

@@ -15,9 +15,15 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, Leaf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, host_signers, signer, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import compare_soundly, read_host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
+    compare_or_refuse,
+    read_host,
+)
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.kubelet_certificate import locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    TRUSTED_CLIENTS,
+    StateDirectory,
+)
 from cryptography.hazmat.primitives.asymmetric import ec
 
 NOW = datetime.now(timezone.utc)
@@ -44,7 +50,7 @@ def files(folder: Path) -> dict[Path, bytes]:
 
 
 def signer_of(folder: Path) -> x509.Authority:
-    return StateFolder(str(folder)).authority("signer")
+    return StateDirectory(str(folder)).authority("signer")
 
 
 class Cluster:
@@ -60,17 +66,17 @@ class Cluster:
 
     def run(self, path: Path, when: int = 0, without: Collection[str] = (), check: bool = False) -> set[str]:
         """Do what site.yml does, and return the names of the changed files. without: hosts that are not checked."""
-        folder = StateFolder(str(path))
+        folder = StateDirectory(str(path))
         asked = {name: texts for name, texts in self.hosts.items() if name not in without}
         hosts = [read_host(name, identity.identity(lambda path, t=t: t.get(path, ""))) for name, t in asked.items()]
-        with patch(f"{compare_soundly.__module__}.datetime", now=lambda _zone: day(when)):
-            found = compare_soundly(folder, "lab", hosts, list(without)).signers
+        with patch(f"{compare_or_refuse.__module__}.datetime", now=lambda _zone: day(when)):
+            found = compare_or_refuse(folder, "lab", hosts, list(without)).signers
         key = self.hosts[found.holders[0]].get(identity.SIGNER_KEY) if found.holders else None
         if found.newer and key and not check:
             folder.file("pki/former").mkdir(exist_ok=True)
             folder.file(f"{host_signers.place_of(found.newer)}.key").write_text(key)
         maker = authorities.StateMaker(folder, day(when), check)
-        maker.make_folder()
+        maker.make_directory()
         maker.make_parts()
         maker.make_authorities(
             [authorities.AuthoritySpec(name, f"lab {name}", 10 * YEAR) for name in identity.AUTHORITIES]

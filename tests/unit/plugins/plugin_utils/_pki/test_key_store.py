@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import ide
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import KEYS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import of_state
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import SealedDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import GENERATIONS, files_of
 from rotating_state import State, host_with, now
 
@@ -99,7 +99,7 @@ def test_the_list_of_certificates_has_both_generations(state):
 
 
 def sealed(state):
-    return SealedFolder(state.folder, "lab", "a passphrase", "")
+    return SealedDirectory(state.folder, "lab", "a passphrase", "")
 
 
 @pytest.mark.parametrize("rotations", [0, 1, 2])

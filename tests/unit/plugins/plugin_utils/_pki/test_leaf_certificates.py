@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import AuthoritySpec, StateMaker
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from cryptography.x509 import BasicConstraints, KeyUsage
 
 NAMES = {"organizations": ("members",), "dns_names": ("a.example.org",), "ip_addresses": ("192.0.2.1",)}
@@ -23,8 +23,8 @@ EMPTY_HOST = dict.fromkeys(("certificate", "certificate_file", "key", "key_file"
 
 def state_with_a_ca(path: Path, name: str = "lab etcd") -> str:
     """Create a state folder with a new CA, and return its path."""
-    maker = StateMaker(StateFolder(str(path)), datetime.now(timezone.utc), check_mode=False)
-    maker.make_folder()
+    maker = StateMaker(StateDirectory(str(path)), datetime.now(timezone.utc), check_mode=False)
+    maker.make_directory()
     maker.make_parts()
     maker.make_authorities([AuthoritySpec("etcd", name, timedelta(days=3650))])
     return str(path)
@@ -78,6 +78,6 @@ def test_a_wrong_file_mode_is_fixed_without_a_new_key(state: str, host: dict[str
 
 
 def test_an_expired_ca_signs_nothing(state: str) -> None:
-    authority = StateFolder(state).authority("etcd")
+    authority = StateDirectory(state).authority("etcd")
     with pytest.raises(CertificateError, match="CA etcd expired"):
         x509.issue_leaf(LEAF, x509.new_key().public_key(), authority, "a", authority.not_after)

@@ -10,7 +10,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import sealed_copies as on_host
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
     ARRIVING,
-    SealedFolder,
+    SealedDirectory,
     SealedStateError,
     State,
     name_of,
@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_stat
     takes_place,
     unseal,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 
 WORD, FORMER, OTHER = "a passphrase", "the one before", "another"
 KEYS = {"cluster-name": "lab\n", "pki/etcd.key": "one\ntwo\n"}
@@ -32,7 +32,7 @@ class Controller:
     def __init__(self, base: Path, hosts: int = 2, word: str = WORD, former: str = "") -> None:
         self.hosts = [base / f"host{number}" for number in range(hosts)]
         self.path = base / f"state{len(list(base.glob('state*')))}"
-        self.folder = SealedFolder(StateFolder(str(self.path)), "lab", word, former)
+        self.folder = SealedDirectory(StateDirectory(str(self.path)), "lab", word, former)
 
     def write(self, files: dict[str, str]) -> Controller:
         for name, text in files.items():
@@ -221,7 +221,7 @@ def test_a_job_makes_no_keys_that_would_go_with_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, where: str, kept: bool
 ) -> None:
     monkeypatch.setenv("HOME", str(tmp_path / "home"))
-    folder, job = StateFolder(str(tmp_path / where)), {"awx_job_id": 7}
+    folder, job = StateDirectory(str(tmp_path / where)), {"awx_job_id": 7}
     with contextlib.nullcontext() if kept else pytest.raises(SealedStateError, match="is removed when this AWX job"):
         refuse_to_lose(folder, "", job)
     refuse_to_lose(folder, WORD, job)

@@ -12,7 +12,10 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, Leaf
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities, signer, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import TRUSTED_CLIENTS, StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+    TRUSTED_CLIENTS,
+    StateDirectory,
+)
 from cryptography.x509 import Certificate
 
 NOW = datetime.now(timezone.utc)
@@ -30,8 +33,8 @@ def make(
     in_use: Sequence[Certificate] = (),
 ) -> authorities.StateMaker:
     """Create or renew the CA and the signer as the action does."""
-    maker = authorities.StateMaker(StateFolder(str(path)), now, check)
-    maker.make_folder()
+    maker = authorities.StateMaker(StateDirectory(str(path)), now, check)
+    maker.make_directory()
     maker.make_parts()
     maker.make_authorities([ROOT])
     keeper = signer.SignerMaker(maker, SPEC, kubelets, complete, in_use)
@@ -62,7 +65,7 @@ def state(tmp_path: Path) -> Path:
 
 
 def test_it_signs_for_clients_alone_and_a_second_run_changes_nothing(state: Path) -> None:
-    made = StateFolder(str(state)).authority("signer")
+    made = StateDirectory(str(state)).authority("signer")
     assert made.is_root
     assert x509.usages_of(made.certificate) == ("client",)
     assert x509.path_length(made.certificate) == 0
@@ -71,14 +74,14 @@ def test_it_signs_for_clients_alone_and_a_second_run_changes_nothing(state: Path
 
 
 def test_a_new_one_takes_its_place_in_time_and_kubelets_of_the_former_are_let_in(state: Path) -> None:
-    first = StateFolder(str(state)).authority("signer")
+    first = StateDirectory(str(state)).authority("signer")
     assert changes(make(state, NOW + timedelta(days=240))) == {}
 
     renewal = NOW + timedelta(days=250)
     kubelet = kubelet_of(first, renewal - timedelta(days=1))
     assert kubelet.not_valid_after_utc < first.not_after
     assert set(changes(make(state, renewal, [kubelet]))) == {"signer.crt", "trusted-clients.crt"}
-    second = StateFolder(str(state)).authority("signer")
+    second = StateDirectory(str(state)).authority("signer")
     both = [x509.fingerprint(second.certificate), x509.fingerprint(first.certificate)]
     assert trusted(state) == both
     assert changes(make(state, renewal, [kubelet])) == {}
@@ -101,8 +104,8 @@ def test_a_new_one_takes_its_place_in_time_and_kubelets_of_the_former_are_let_in
 def test_nobody_with_a_stolen_key_can_keep_a_former_signer_trusted(tmp_path: Path) -> None:
     """An attacker who also controls a node could present a fresh certificate from the old signer in every run."""
     state = tmp_path / "state"
-    maker = authorities.StateMaker(StateFolder(str(state)), NOW, False)
-    maker.make_folder()
+    maker = authorities.StateMaker(StateDirectory(str(state)), NOW, False)
+    maker.make_directory()
     maker.make_parts()
     root = x509.make_authority("cluster", "lab cluster", YEARS, 1, None, NOW)
     stolen = x509.make_authority("signer", "lab signer", YEARS, 0, root, NOW)
@@ -115,7 +118,7 @@ def test_nobody_with_a_stolen_key_can_keep_a_former_signer_trusted(tmp_path: Pat
         return x509.fingerprint(stolen.certificate) in trusted(state)
 
     def new() -> x509.Authority:
-        return StateFolder(str(state)).authority("signer")
+        return StateDirectory(str(state)).authority("signer")
 
     assert run(0, stolen)
     # As long as one controller manager signs with it, kubelets need it.
@@ -129,8 +132,8 @@ def test_nobody_with_a_stolen_key_can_keep_a_former_signer_trusted(tmp_path: Pat
 
 def test_the_unlimited_one_of_former_versions_is_replaced_and_trusted_for_a_while(tmp_path: Path) -> None:
     state = tmp_path / "state"
-    maker = authorities.StateMaker(StateFolder(str(state)), NOW, False)
-    maker.make_folder()
+    maker = authorities.StateMaker(StateDirectory(str(state)), NOW, False)
+    maker.make_directory()
     maker.make_parts()
     root = x509.make_authority("cluster", "lab cluster", YEARS, 1, None, NOW)
     old = x509.make_authority("signer", "lab signer", YEARS, 0, root, NOW)
@@ -142,22 +145,22 @@ def test_the_unlimited_one_of_former_versions_is_replaced_and_trusted_for_a_whil
     assert trusted(state) == [x509.fingerprint(old.certificate)]
 
     assert changes(make(state))["signer.crt"] == (signer.SIGNS_TOO_MUCH,)
-    new = StateFolder(str(state)).authority("signer")
+    new = StateDirectory(str(state)).authority("signer")
     assert new.is_root
     assert trusted(state) == [x509.fingerprint(new.certificate), x509.fingerprint(old.certificate)]
     assert changes(make(state)) == {}
 
 
 def test_a_lost_certificate_is_made_anew_for_its_key(state: Path) -> None:
-    before = StateFolder(str(state)).authority("signer")
+    before = StateDirectory(str(state)).authority("signer")
     (state / "pki/signer.crt").unlink()
     assert changes(make(state, complete=False))["signer.crt"] == (signer.CERTIFICATE_LOST,)
-    after = StateFolder(str(state)).authority("signer")
+    after = StateDirectory(str(state)).authority("signer")
     assert x509.is_issued_by(kubelet_of(before, NOW), after.certificate)
 
 
 def test_a_lost_key_is_replaced_when_all_hosts_take_part(state: Path) -> None:
-    before = StateFolder(str(state)).authority("signer")
+    before = StateDirectory(str(state)).authority("signer")
     (state / "pki/signer.key").unlink()
     with pytest.raises(CertificateError, match="without --limit"):
         make(state, complete=False)
@@ -198,7 +201,7 @@ def test_a_pending_certificate_without_its_key_replaces_nothing(state: Path) -> 
 
 
 def test_a_former_signer_stays_while_a_host_signs_with_it_but_not_when_it_has_expired(state: Path) -> None:
-    first = StateFolder(str(state)).authority("signer").certificate
+    first = StateDirectory(str(state)).authority("signer").certificate
     make(state, NOW + timedelta(days=250))
     assert changes(make(state, NOW + timedelta(days=350), in_use=[first])) == {}
     make(state, NOW + timedelta(days=366), complete=False)
@@ -220,7 +223,7 @@ class Killed(BaseException):
 def test_a_run_killed_before_any_write_shuts_no_kubelet_out(
     state: Path, monkeypatch: pytest.MonkeyPatch, survived: int
 ) -> None:
-    first = StateFolder(str(state)).authority("signer")
+    first = StateDirectory(str(state)).authority("signer")
     steps = iter(range(100))
 
     def mortal(write: Callable[..., None]) -> Callable[..., None]:
@@ -237,7 +240,7 @@ def test_a_run_killed_before_any_write_shuts_no_kubelet_out(
         patch.setattr(authorities.StateMaker, "rename", mortal(authorities.StateMaker.rename))
         make(state, renewal)
     make(state, renewal)
-    second = StateFolder(str(state)).authority("signer")
+    second = StateDirectory(str(state)).authority("signer")
     assert x509.fingerprint(second.certificate) != x509.fingerprint(first.certificate)
     assert {x509.fingerprint(one.certificate) for one in (first, second)} <= set(trusted(state))
     assert changes(make(state, renewal)) == {}

@@ -14,9 +14,11 @@ from importlib import import_module
 from inspect import getsource
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import FOLDER, PACKAGE, sources_of
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import DIRECTORY, PACKAGE, sources_of
 
-MODULES = [".".join([PACKAGE, *path.relative_to(FOLDER).with_suffix("").parts]) for path in FOLDER.rglob("[a-z]*.py")]
+MODULES = [
+    ".".join([PACKAGE, *path.relative_to(DIRECTORY).with_suffix("").parts]) for path in DIRECTORY.rglob("[a-z]*.py")
+]
 ERRORS = f"{PACKAGE}._base.errors"
 
 
@@ -58,5 +60,5 @@ def test_the_packages_above_a_module_are_empty() -> None:
 def test_looking_at_a_worker_loads_no_etcd_client(module: str) -> None:
     """Every host would compile it in every run."""
     program = f"import sys, {PACKAGE}.{module}; sys.exit('{PACKAGE}._etcd.client' in sys.modules)"
-    environment = {"PYTHONPATH": str(FOLDER.resolve().parents[1] / "collections")}
+    environment = {"PYTHONPATH": str(DIRECTORY.resolve().parents[1] / "collections")}
     subprocess.run([sys.executable, "-S", "-c", program], env=environment, check=True)

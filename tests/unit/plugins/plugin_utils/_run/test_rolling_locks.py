@@ -11,7 +11,11 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import TurnError, growing_turn, turn
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import (
+    RollingLockError,
+    parallel_rolling_lock,
+    rolling_lock,
+)
 
 # Fork, as Ansible does for its workers.
 CONTEXT = multiprocessing.get_context("fork")
@@ -20,7 +24,7 @@ CONTEXT = multiprocessing.get_context("fork")
 def take(folder: Path, host: str, fate: str, roll: str = "task") -> None:
     """Simulate a worker: log the start and end of its turn, and succeed, fail or die according to fate."""
     try:
-        with turn(str(folder), "etcd", roll, host), open(folder / "log", "a") as log:
+        with rolling_lock(str(folder), "etcd", roll, host), open(folder / "log", "a") as log:
             # This fails if another worker is in its turn at the same time.
             os.close(os.open(folder / "inside", os.O_CREAT | os.O_EXCL))
             print("in", host, file=log, flush=True)
@@ -33,7 +37,7 @@ def take(folder: Path, host: str, fate: str, roll: str = "task") -> None:
                 (folder / "inside").unlink()
                 raise RuntimeError("no quorum\nand more")
             (folder / "inside").unlink()
-    except TurnError as error:
+    except RollingLockError as error:
         with open(folder / "log", "a") as log:
             print("refused", host, error, file=log)
     except RuntimeError:
@@ -65,23 +69,23 @@ def test_a_turn_that_goes_wrong_stops_the_others(tmp_path: Path, fate: str, told
 
 def test_only_the_same_task_is_stopped_and_the_host_itself_may_try_again(tmp_path: Path) -> None:
     run(tmp_path, {"n1": "fails"})
-    with turn(str(tmp_path), "etcd", "the task that repairs", "n2"):
+    with rolling_lock(str(tmp_path), "etcd", "the task that repairs", "n2"):
         pass
-    with turn(str(tmp_path), "etcd", "task", "n1"):
+    with rolling_lock(str(tmp_path), "etcd", "task", "n1"):
         pass
-    with turn(str(tmp_path), "etcd", "task", "n2"):
+    with rolling_lock(str(tmp_path), "etcd", "task", "n2"):
         pass
 
 
 def test_locks_do_not_know_each_other(tmp_path: Path) -> None:
-    with turn(str(tmp_path), "etcd", "task", "n1"), turn(str(tmp_path), "../api server", "task", "n1"):
+    with rolling_lock(str(tmp_path), "etcd", "task", "n1"), rolling_lock(str(tmp_path), "../api server", "task", "n1"):
         assert {path.parent for path in tmp_path.iterdir()} == {tmp_path}
 
 
 def grow(folder: Path, host: str, fate: str) -> None:
-    """Simulate a worker that uses growing_turn, and log the start and end of its turn."""
+    """Simulate a worker that uses parallel_rolling_lock, and log the start and end of its turn."""
     try:
-        with growing_turn(str(folder), "nodes", "task", host, 3):
+        with parallel_rolling_lock(str(folder), "nodes", "task", host, 3):
             with open(folder / "log", "a") as log:
                 print("in", host, file=log, flush=True)
             time.sleep(0.3)
@@ -91,7 +95,7 @@ def grow(folder: Path, host: str, fate: str) -> None:
                 raise RuntimeError("no kubelet\nand more")
             with open(folder / "log", "a") as log:
                 print("out", host, file=log, flush=True)
-    except TurnError as error:
+    except RollingLockError as error:
         with open(folder / "log", "a") as log:
             print("refused", host, error, file=log)
     except RuntimeError:
@@ -136,7 +140,7 @@ def how_many_begin(folder: Path, most: int) -> int:
     with ExitStack() as running:
         for number in range(10):
             try:
-                running.enter_context(growing_turn(str(folder), "nodes", "task", f"n{number}", most))
+                running.enter_context(parallel_rolling_lock(str(folder), "nodes", "task", f"n{number}", most))
             except Waits:
                 return number
     raise AssertionError("no host had to wait")
@@ -153,7 +157,7 @@ def test_a_refused_host_names_the_one_that_failed(
 ) -> None:
     run_growing(tmp_path, {"n1": fate})
     monkeypatch.setattr(time, "sleep", Mock(side_effect=Waits))
-    with pytest.raises(TurnError, match=f"because it failed on n1: {told}"):
+    with pytest.raises(RollingLockError, match=f"because it failed on n1: {told}"):
         how_many_begin(tmp_path, 5)
 
 

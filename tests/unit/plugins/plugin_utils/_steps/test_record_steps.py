@@ -7,7 +7,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import state_copy
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.record import forget_in_state
 from recorded_cluster import cluster, installed
@@ -28,7 +28,7 @@ ALL = sorted(PROD.addresses)
     ids=["all", "a dry run", "one host", "a host is missing", "the empty hosts of a copied inventory"],
 )
 def test_only_what_was_reset_is_forgotten(tmp_path, hosts, everything, check_mode, left, warns):
-    folder = StateFolder(str(tmp_path))
+    folder = StateDirectory(str(tmp_path))
     state_copy.write(folder, installed(PROD).compare(PROD).record, ["/production"])
     task = SimpleNamespace(check_mode=check_mode)
     result = forget_in_state(task, hosts=hosts, state_dir=str(tmp_path), everything=everything)

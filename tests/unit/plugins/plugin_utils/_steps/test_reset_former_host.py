@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import HostIdentity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.reset_former_host import doubt
 from cryptography.hazmat.primitives.asymmetric import ec
 
@@ -18,19 +18,19 @@ FOLDER = SimpleNamespace(
     certificates=lambda _name, trusted: [PRESENT],
     generations=SimpleNamespace(former=[x509.public_digest(FORMER.public_key())]),
 )
-HOST, COMPONENTS = Host("watch", {"cluster": PRESENT}), ["firewall", "metrics-proxy", "prometheus"]
+HOST, COMPONENTS = HostIdentity("watch", {"cluster": PRESENT}), ["firewall", "metrics-proxy", "prometheus"]
 
 
 @pytest.mark.parametrize("authority", [PRESENT, FORMER])
 def test_a_monitoring_host_of_this_cluster_is_cleared(authority):
-    assert doubt(FOLDER, Host("watch", {"cluster": authority}), COMPONENTS) == ""
+    assert doubt(FOLDER, HostIdentity("watch", {"cluster": authority}), COMPONENTS) == ""
 
 
 @pytest.mark.parametrize(
     ("host", "more", "words"),
     [
-        (Host("watch", {"cluster": FOREIGN}), [], "another cluster"),
-        (Host("watch"), [], "no CA"),
+        (HostIdentity("watch", {"cluster": FOREIGN}), [], "another cluster"),
+        (HostIdentity("watch"), [], "no CA"),
         (replace(HOST, format="99"), [], "Upgrade the collection"),
         *((HOST, [name], f"also has {name}") for name in ("edge", "etcd", "kube-apiserver", "kubelet")),
     ],

@@ -7,7 +7,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateFolder
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.rotation_plan import _refusals
 from recorded_cluster import cluster, installed
 
@@ -19,6 +19,6 @@ def test_a_host_that_the_inventory_lacks_is_not_cut_off(tmp_path, missing):
     hostvars = {name: {"found": {"facts": {"identity": {}}}} for name in plan.addresses}
     variables = {"cluster_facts": installed(whole).lists(plan), "hostvars": hostvars}
     task = SimpleNamespace(variable=variables.get, variables=variables, check_mode=False)
-    refusals = _refusals(task, "prod", "prod", StateFolder(str(tmp_path)), False, "found", "")
+    refusals = _refusals(task, "prod", "prod", StateDirectory(str(tmp_path)), False, "found", "")
     named = [text.partition(":")[0] for text in refusals if "not in the inventory" in text]
     assert named == ([", ".join(missing)] if missing else [])

@@ -28,7 +28,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_mig
     bucket,
     compare,
     digest,
-    folders,
+    directories,
     lease_seconds,
     leaves,
     moved,
@@ -87,7 +87,7 @@ class TestAnswers:
             Leaf("/b/d", "", 6, MOMENT - 158.5),
         ]
         assert expiring == {"/b/": MOMENT}
-        assert list(folders(node)) == [("/b", MOMENT), ("/empty", None)]
+        assert list(directories(node)) == [("/b", MOMENT), ("/empty", None)]
 
     @pytest.mark.parametrize(
         ("text", "moment"),

@@ -99,23 +99,23 @@ class TestSnapshot:
 
 class TestWorkshop:
     def test_a_journal_comes_back_as_it_was_noted(self, tmp_path: Path) -> None:
-        shop = io.Workshop(str(tmp_path / "work"))
-        assert shop.read() == Entry("", "")
-        with shop.alone():
-            shop.note(Entry("x", "frozen", {"index": 5}))
-            shop.keep_changes({"id": "x", "changes": [["/a", "\ud800", 0]]})
-        assert shop.read() == Entry("x", "frozen", {"index": 5})
-        assert shop.read_changes()["changes"] == [["/a", "\ud800", 0]]
+        workspace = io.Workspace(str(tmp_path / "work"))
+        assert workspace.read() == Entry("", "")
+        with workspace.locked():
+            workspace.note(Entry("x", "frozen", {"index": 5}))
+            workspace.keep_changes({"id": "x", "changes": [["/a", "\ud800", 0]]})
+        assert workspace.read() == Entry("x", "frozen", {"index": 5})
+        assert workspace.read_changes()["changes"] == [["/a", "\ud800", 0]]
         assert {path.stat().st_mode & 0o777 for path in (tmp_path / "work").iterdir()} == {0o600}
         assert (tmp_path / "work").stat().st_mode & 0o777 == 0o700
 
     def test_only_one_run_at_a_time(self, tmp_path: Path) -> None:
-        shop = io.Workshop(str(tmp_path))
-        with shop.alone(), pytest.raises(MigrationError, match="another"), io.Workshop(str(tmp_path)).alone():
+        workspace = io.Workspace(str(tmp_path))
+        with workspace.locked(), pytest.raises(MigrationError, match="another"), io.Workspace(str(tmp_path)).locked():
             pass
 
     @pytest.mark.parametrize("content", ["", "{", "[]", '{"state": "odd"}'])
     def test_a_journal_that_is_none(self, tmp_path: Path, content: str) -> None:
         (tmp_path / "journal.json").write_text(content)
         with pytest.raises(MigrationError, match=r"journal\.json"):
-            io.Workshop(str(tmp_path)).read()
+            io.Workspace(str(tmp_path)).read()

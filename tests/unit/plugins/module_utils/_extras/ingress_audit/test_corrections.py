@@ -20,7 +20,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses import (
     by_namespace,
-    circumstances,
+    check_context,
     evaluate,
     report_of,
 )
@@ -158,7 +158,7 @@ def test_each_namespace_has_a_page_of_its_own(tmp_path: Path) -> None:
     listed.append(ingress(namespace="moved", host="moved.example.org", ingress_class="traefik"))
     options = {"whitelist-source-range": "192.0.2.0/24"}
     running = Instance("Deployment", "web", "controller", "v1.11.2", config_map=("web", "options"), options=options)
-    given = circumstances(found(*listed, instances=[running]), ANNOTATIONS, NOW)
+    given = check_context(found(*listed, instances=[running]), ANNOTATIONS, NOW)
     audit, listed_rows = evaluate(given, RULES)
     pages = [
         (namespace, report_of(namespace, part, RULES, own, now=NOW, fail_on="never"))

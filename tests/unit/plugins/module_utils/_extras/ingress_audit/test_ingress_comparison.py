@@ -17,7 +17,7 @@ DOCUMENTED = list(documented())
 
 
 def test_ingress_nginx_answers_as_its_own_tests_say() -> None:
-    given = ingresses.circumstances(found(*(thing for thing, _gets in DOCUMENTED)), ANNOTATIONS, NOW)
+    given = ingresses.check_context(found(*(thing for thing, _gets in DOCUMENTED)), ANNOTATIONS, NOW)
     model = IngressNginx([site_of(ingress, given) for ingress in given.ingresses if not ingress.is_canary])
     asked = {
         (thing["metadata"]["name"], path): model.answer(thing["spec"]["rules"][0]["host"], path)

@@ -133,7 +133,7 @@ def test_ingresses_of_a_class_that_traefik_does_not_serve_are_not_ready() -> Non
 
 def test_two_destinations_side_by_side() -> None:
     cluster = found(ingress(), ingress("limited", host="limited.example.org", nginx={"configuration-snippet": "x;"}))
-    given = ingresses.circumstances(cluster, ANNOTATIONS, NOW, in_front="nothing")
+    given = ingresses.check_context(cluster, ANNOTATIONS, NOW, in_front="nothing")
     audit, rows = ingresses.evaluate(given, RULES)
     _audit, others = ingresses.evaluate(ingresses.moved_to("nginx", given), RULES)
     both = ingresses.side_by_side({"traefik": rows, "nginx": others})

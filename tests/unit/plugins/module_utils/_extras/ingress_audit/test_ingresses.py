@@ -418,7 +418,7 @@ REDIRECT = {"permanent-redirect": "https://new.example.net"}
 def test_redirects_of_paths_that_no_ingress_has(options: Object, others: list[Object], parts: list[str]) -> None:
     cluster = found(ingress(**options), *(ingress("z-other", **other) for other in others))
     assert parts_of("redirects-fewer-requests", cluster) == parts
-    given = ingresses.circumstances(cluster, ANNOTATIONS, NOW)
+    given = ingresses.check_context(cluster, ANNOTATIONS, NOW)
     cluster.ingresses += [change.after for change in changes_for(given.ingresses[0], given) if not change.before]
     assert len(cluster.ingresses) == 1 + len(others) + len(parts)
     assert rules_found(cluster) == set()
@@ -439,7 +439,7 @@ def test_a_redirect_comes_before_that_to_https() -> None:
     cluster = found(ingress(nginx=REDIRECT, tls=tls), ingress("other", path="/other", nginx=REDIRECT))
     assert rules_found(cluster) == {"annotation-differs"}
     assert parts_of("annotation-differs", cluster, "other") == []
-    given = ingresses.circumstances(cluster, ANNOTATIONS, NOW)
+    given = ingresses.check_context(cluster, ANNOTATIONS, NOW)
     (change,) = changes_for(given.ingresses[0], given)
     assert change.after["metadata"]["annotations"][f"{NGINX}ssl-redirect"] == "false"
     assert rules_found(found(change.after)) == set()
@@ -503,7 +503,7 @@ def test_rows_verdicts_and_namespaces() -> None:
         ingress("elsewhere", namespace="other"),
         instances=[Instance("DaemonSet", "ingress", "controller", "v1.11.2")],
     )
-    given = ingresses.circumstances(cluster, ANNOTATIONS, NOW, in_front="nothing")
+    given = ingresses.check_context(cluster, ANNOTATIONS, NOW, in_front="nothing")
     audit, rows = ingresses.evaluate(given, RULES, ["te*"])
     verdicts = {row["name"]: row["verdict"] for row in rows}
     # The Ingress in the other namespace is not audited, but has the same host and path as one that is.

@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas i
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.errors import DocumentError
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import Item, Plan, Reader
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas_io import Look, Writer
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas_io import Inspector, Writer
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import TENANT_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
@@ -59,7 +59,7 @@ class FakeApi:
         self.fail = fail
         self.done: list[tuple[str, str]] = []
 
-    def at_the_same_time(self, work: Callable[[Any], Any], on: Iterable[Any]) -> list[Any]:
+    def in_parallel(self, work: Callable[[Any], Any], on: Iterable[Any]) -> list[Any]:
         answers = []
         for item in on:
             try:
@@ -181,5 +181,5 @@ def test_a_namespace_is_in_use_although_none_of_its_pods_runs_now(kind: str) -> 
 
         list_metadata = list
 
-    (line,) = Look(Objects()).in_use(["shop"])  # type: ignore[arg-type]
+    (line,) = Inspector(Objects()).in_use(["shop"])  # type: ignore[arg-type]
     assert f"namespace shop would be deleted, but is in use: {kind} report." in line
