@@ -7,10 +7,10 @@ from __future__ import annotations
 from inspect import getmodule
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import call
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import ProcedureAction, Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result, function_named, specification
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ..module_utils._components.hooks import call
+from ..plugin_utils._procedures.task import ProcedureAction, Task
+from ..plugin_utils._run.steps import Result, function_named, specification
+from ..plugin_utils._run.task_arguments import validated
 
 
 class ActionModule(ProcedureAction):

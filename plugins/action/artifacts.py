@@ -7,7 +7,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
+from ..module_utils._artifacts.artifacts import (
     ARGUMENT_SPEC,
     ArtifactFaults,
     ArtifactsError,
@@ -18,28 +18,15 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     report,
     source_fault,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts_io import (
-    install,
-    unavailable,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    ARCHITECTURES,
-    describe,
-    fault_of,
-    resolve,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_artifacts import inspect, machine
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import (
-    catalogue_for,
-    requests,
-    settings,
-    supplies,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ..module_utils._artifacts.artifacts_io import install, unavailable
+from ..module_utils._artifacts.catalogue import ARCHITECTURES, describe, fault_of, resolve
+from ..module_utils._artifacts.installed_artifacts import inspect, machine
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._old_names.results import with_old_keys
+from ..plugin_utils._components.artifact_supply import catalogue_for, requests, settings, supplies
+from ..plugin_utils._run import facts_cache
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.task_arguments import validated
 
 
 class ActionModule(BaseAction):

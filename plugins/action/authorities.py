@@ -9,17 +9,11 @@ import re
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
-    AdminSpec,
-    AuthoritySpec,
-    Outcome,
-    StateMaker,
-    specs_from,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._host.certificates import CertificateError
+from ..plugin_utils._pki import expired
+from ..plugin_utils._pki.authorities import AdminSpec, AuthoritySpec, Outcome, StateMaker, specs_from
+from ..plugin_utils._pki.cluster_identity import (
     Comparison,
     HostIdentity,
     compare_or_refuse,
@@ -27,22 +21,12 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     is_control_plane,
     is_in,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import CLIENTS, SIGNER
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import (
-    ControlPlane,
-    control_plane_of,
-    make_signer,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    ADMIN_KUBECONFIG,
-    StateDirectory,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
-    validated,
-)
+from ..plugin_utils._pki.host_signers import CLIENTS, SIGNER
+from ..plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
+from ..plugin_utils._pki.signer import ControlPlane, control_plane_of, make_signer
+from ..plugin_utils._pki.state_directory import ADMIN_KUBECONFIG, StateDirectory
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.task_arguments import argument_or_variable, validated
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "state_dir": {"type": "str"},

@@ -7,20 +7,16 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import (
-    at_endpoints,
-    in_files,
-    in_text,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import Entry
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.in_api import of_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.plain_text import at
+from ..module_utils._host.certificate_survey import at_endpoints, in_files, in_text
+from ..plugin_utils._api.api_action import ApiAction
+from ..plugin_utils._api.cluster_api import connect
+from ..plugin_utils._expiry import entries
+from ..plugin_utils._expiry.entries import Entry
+from ..plugin_utils._expiry.in_api import of_api
+from ..plugin_utils._run.no_log import without_logging
+from ..plugin_utils._run.task_arguments import validated
 
 ENDPOINT = {
     "address": {"type": "str", "required": True},

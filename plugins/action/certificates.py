@@ -7,20 +7,12 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import (
-    inspect,
-    install,
-    make_key,
-    set_attributes,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
-    validated,
-)
+from ..module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
+from ..module_utils._host.certificates_io import inspect, install, make_key, set_attributes
+from ..plugin_utils._pki.leaf_certificates import LeafCertificates
+from ..plugin_utils._run import facts_cache
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.task_arguments import argument_or_variable, validated
 
 ARGUMENTS = {
     "items": {"type": "list", "elements": "dict", "options": LEAF_ARGUMENTS, "required": True},

@@ -10,56 +10,31 @@ from functools import partial, reduce
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    resolve,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
-    Query,
-    certificates_to_read_again,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_transaction import guarded_switch
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import contents, gather
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import (
-    ChangeSet,
-    Places,
-    Preparation,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_units import retire
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.restarts import all_pass
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import prepare, switch
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records as all_records
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import LEAVING, optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import create_missing_keys
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
-    artifact_supply,
-    component_removal,
-    host_states,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import (
-    ARGUMENTS,
-    UNCHANGED,
-    Compared,
-    Comparer,
-    is_wanted,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
-    ComponentChange,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, idle_plays
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import (
-    parallel_rolling_lock,
-    rolling_lock,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    validated,
-)
+
+from ..module_utils._artifacts.catalogue import resolve
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._changes import optional_components
+from ..module_utils._changes.component import Query, certificates_to_read_again
+from ..module_utils._changes.guarded_transaction import guarded_switch
+from ..module_utils._changes.host_facts import contents, gather
+from ..module_utils._changes.messages import ChangeSet, Places, Preparation
+from ..module_utils._changes.replaced_units import retire
+from ..module_utils._changes.restarts import all_pass
+from ..module_utils._changes.transaction import prepare, switch
+from ..module_utils._components.records import records as all_records
+from ..module_utils._components.states import LEAVING, optional
+from ..module_utils._host.certificates_io import create_missing_keys
+from ..module_utils._host.units import wanted_units
+from ..plugin_utils._components import artifact_supply, component_removal, host_states
+from ..plugin_utils._components.check_definitions import named_definitions
+from ..plugin_utils._components.comparing import ARGUMENTS, UNCHANGED, Compared, Comparer, is_wanted
+from ..plugin_utils._components.component_change import ComponentChange
+from ..plugin_utils._components.confirmation import confirm
+from ..plugin_utils._run import facts_cache, idle_plays
+from ..plugin_utils._run.changing_action import ChangingAction
+from ..plugin_utils._run.rendering import Renderer
+from ..plugin_utils._run.rolling_locks import parallel_rolling_lock, rolling_lock
+from ..plugin_utils._run.task_arguments import validated
 
 
 class ActionModule(ChangingAction):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
+from ..plugin_utils._components.reset_permission import (
     announcement,
     host_to_reset,
     how_to_confirm,
@@ -15,10 +15,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
     quorum_fault,
     removal_fault,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ..plugin_utils._pki.state_directory import StateDirectory
+from ..plugin_utils._run import jobs
+from ..plugin_utils._run.base_action import BaseAction, Faults
+from ..plugin_utils._run.task_arguments import validated
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "facts": {"type": "str", "required": True},

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.base_action import BaseAction
 
 
 def inspected(variables: Mapping[str, Any]) -> Mapping[str, Any]:

@@ -12,15 +12,11 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.options import SOURCES, RestoreOptions
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
-    OPEN,
-    UNDO,
-    RestoreError,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.source_choice import best_backup
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.state_machine import (
+from ..module_utils._base.errors import PlainkubeError, printable
+from ..module_utils._etcd_restore.options import SOURCES, RestoreOptions
+from ..module_utils._etcd_restore.restore_journal import OPEN, UNDO, RestoreError
+from ..module_utils._etcd_restore.source_choice import best_backup
+from ..module_utils._etcd_restore.state_machine import (
     ANY,
     CLAIM,
     COMMANDS,
@@ -38,15 +34,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.st
     next_step,
     steps_ahead,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import missing_members
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    foreign_host_faults,
-    read_host,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.this_run import who
+from ..module_utils._preflight.preflight import missing_members
+from ..plugin_utils._pki.cluster_identity import foreign_host_faults, read_host
+from ..plugin_utils._pki.state_directory import StateDirectory
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.task_arguments import validated
+from ..plugin_utils._run.this_run import who
 
 NAMES = {"type": "list", "elements": "str"}
 ARGUMENTS: dict[str, dict[str, Any]] = {

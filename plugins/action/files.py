@@ -8,14 +8,15 @@ from functools import partial
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, completed
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import apply
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import render
+
+from ..module_utils._host.files import FilesError, completed
+from ..module_utils._host.files_io import apply
+from ..plugin_utils._run import facts_cache
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.host_calls import HostError
+from ..plugin_utils._run.host_programs import expanded
+from ..plugin_utils._run.rendering import Renderer
+from ..plugin_utils._run.templates import render
 
 ARGUMENTS = {"items": {"type": "list", "elements": "dict", "required": True}}
 

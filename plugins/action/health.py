@@ -7,11 +7,11 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_valid
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+from ..module_utils._checks.checks import pick, require_valid
+from ..module_utils._checks.health import report
+from ..plugin_utils._components.check_definitions import named_definitions
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.task_arguments import validated
 
 ARGUMENTS = {
     "checks": {"type": "list", "elements": "str", "required": True},

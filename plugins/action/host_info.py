@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import host_text
+from ..module_utils._base.errors import printable
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._text import host_text
 
 
 class ActionModule(BaseAction):

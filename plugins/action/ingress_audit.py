@@ -6,12 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import (
-    ingress_annotations,
-    ingress_rules,
-    report_template,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.shipped_data import ShippedDataAction
+from ..plugin_utils._extras.audit_data import ingress_annotations, ingress_rules, report_template
+from ..plugin_utils._extras.shipped_data import ShippedDataAction
 
 
 class ActionModule(ShippedDataAction):

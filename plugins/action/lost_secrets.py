@@ -7,28 +7,16 @@ from __future__ import annotations
 import base64
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    HostIdentity,
-    compare_or_refuse,
-    hosts_from,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import HostSigners, place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    ENCRYPTION_KEY,
-    FORMER,
-    SERVICE_ACCOUNT_KEY,
-    StateDirectory,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
-    validated,
-)
+from ..module_utils._base.atomic_files import write_atomically
+from ..module_utils._host import identity
+from ..module_utils._host.certificates import CertificateError
+from ..plugin_utils._pki import x509
+from ..plugin_utils._pki.cluster_identity import HostIdentity, compare_or_refuse, hosts_from
+from ..plugin_utils._pki.host_signers import HostSigners, place_of
+from ..plugin_utils._pki.state_directory import ENCRYPTION_KEY, FORMER, SERVICE_ACCOUNT_KEY, StateDirectory
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.no_log import without_logging
+from ..plugin_utils._run.task_arguments import argument_or_variable, validated
 
 ARGUMENTS = {
     "state_dir": {"type": "str"},

@@ -7,20 +7,18 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import manifests, objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet, Outcome
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, records, shipped
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
-    validated,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import reason, rendered
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._kubernetes.api import title
+from ..plugin_utils._api import manifests, objects
+from ..plugin_utils._api.api_action import ApiAction
+from ..plugin_utils._api.cluster_api import connect
+from ..plugin_utils._api.object_set import ObjectSet, Outcome
+from ..plugin_utils._components import host_states, records, shipped
+from ..plugin_utils._run.controller_files import content_of
+from ..plugin_utils._run.rendering import Renderer
+from ..plugin_utils._run.task_arguments import argument_or_variable, validated
+from ..plugin_utils._run.templates import reason, rendered
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "default": ""},

@@ -9,33 +9,24 @@ from importlib.util import find_spec
 from typing import Any
 
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import with_checksums
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import (
-    KEPT,
-    LEAVING,
-    WANTED,
-    hosts_by_component,
-    kept_warning,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.shared_addresses import Share, routers
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight import evaluate
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import running_versions, site_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    compare,
-    format_faults,
-    hosts_from,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.lost_keys import is_lost
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._record.run import Run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction, Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Rendered
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import by_cause
+
+from ..module_utils._artifacts.catalogue import with_checksums
+from ..module_utils._artifacts.versions import shipped_catalogue
+from ..module_utils._base.errors import printable
+from ..module_utils._base.plain_text import number_of
+from ..module_utils._components.states import KEPT, LEAVING, WANTED, hosts_by_component, kept_warning
+from ..module_utils._contract.shared_addresses import Share, routers
+from ..module_utils._host.certificates import CertificateError
+from ..module_utils._preflight.preflight import evaluate
+from ..plugin_utils._components import running_versions, site_roles
+from ..plugin_utils._pki.cluster_identity import compare, format_faults, hosts_from
+from ..plugin_utils._pki.lost_keys import is_lost
+from ..plugin_utils._pki.state_directory import StateDirectory
+from ..plugin_utils._record.run import Run
+from ..plugin_utils._run.base_action import BaseAction, Faults
+from ..plugin_utils._run.rendering import Rendered
+from ..plugin_utils._run.task_arguments import validated
+from ..plugin_utils._text.host_groups import by_cause
 
 display = Display()
 ARGUMENTS = {

@@ -9,35 +9,22 @@ from functools import partial
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, compare, is_change
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    ARCHITECTURES,
-    describe,
-    fault_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import (
-    authority_files,
-    own_units,
-    ports,
-    users,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import read_lock
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import names_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.clocks import clock_offset
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import inspect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import (
-    artifact_supply,
-    component_removal,
-    host_states,
-    image_trial,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import inspections, oldest_packages
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+
+from ..module_utils._artifacts.artifacts import ROOT, compare, is_change
+from ..module_utils._artifacts.catalogue import ARCHITECTURES, describe, fault_of
+from ..module_utils._components.records import authority_files, own_units, ports, users
+from ..module_utils._components.states import optional
+from ..module_utils._host.run_lock import read_lock
+from ..module_utils._packages.package_database import names_for
+from ..module_utils._preflight.clocks import clock_offset
+from ..module_utils._preflight.preflight_io import inspect
+from ..plugin_utils._components import artifact_supply, component_removal, host_states, image_trial
+from ..plugin_utils._components.records import inspections, oldest_packages
+from ..plugin_utils._inputs import old_names
+from ..plugin_utils._run import this_run
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.rendering import Renderer
+from ..plugin_utils._run.task_arguments import validated
 
 PORT = {
     "port": {"type": "int", "required": True},

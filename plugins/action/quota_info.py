@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.shipped_data import ShippedDataAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import document
+from ..plugin_utils._extras.shipped_data import ShippedDataAction
+from ..plugin_utils._run.data_files import document
 
 
 class ActionModule(ShippedDataAction):

@@ -7,11 +7,11 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import REMOVE_NETWORK
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.preflight_io import foreign_networks
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ..module_utils._base.errors import printable
+from ..module_utils._components.records import cleanups
+from ..module_utils._host.facts import REMOVE_NETWORK
+from ..module_utils._preflight.preflight_io import foreign_networks
+from ..plugin_utils._run.base_action import BaseAction
 
 
 class ActionModule(BaseAction):

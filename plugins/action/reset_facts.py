@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import authority_files
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ..module_utils._components.records import authority_files
+from ..plugin_utils._run.base_action import BaseAction
 
 
 class ActionModule(BaseAction):

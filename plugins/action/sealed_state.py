@@ -6,19 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.sealed_copies import ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
-    SealedDirectory,
-    SealedStateError,
-    passphrases_of,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
-    validated,
-)
+from ..module_utils._host.sealed_copies import ARGUMENTS
+from ..plugin_utils._pki.sealed_state import SealedDirectory, SealedStateError, passphrases_of
+from ..plugin_utils._pki.state_directory import StateDirectory
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.no_log import without_logging
+from ..plugin_utils._run.task_arguments import argument_or_variable, validated
 
 
 class ActionModule(BaseAction):

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiModuleAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import NoRoute
+from ..plugin_utils._api.api_action import ApiModuleAction
+from ..plugin_utils._api.cluster_api import NoRoute
 
 
 class ActionModule(ApiModuleAction):

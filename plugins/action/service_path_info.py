@@ -7,9 +7,10 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import service_text
+
+from ..module_utils._base.errors import printable
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._text import service_text
 
 
 class ActionModule(BaseAction):

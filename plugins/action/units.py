@@ -8,12 +8,13 @@ from typing import Any
 
 from ansible import constants as C
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import ARGUMENTS, UnitError, wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import rolling_lock
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+
+from ..module_utils._host.units import ARGUMENTS, UnitError, wanted_units
+from ..plugin_utils._components.check_definitions import named_definitions
+from ..plugin_utils._run import facts_cache
+from ..plugin_utils._run.base_action import BaseAction
+from ..plugin_utils._run.rolling_locks import rolling_lock
+from ..plugin_utils._run.task_arguments import validated
 
 display = Display()
 

@@ -17,23 +17,18 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as ansible_version
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    checksum_faults,
-    with_checksums,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
-    shipped_catalogue,
-    version_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import foreign
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import with_booleans
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults, offered
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, PREFIX, Fault
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
+
+from ..module_utils._artifacts.catalogue import checksum_faults, with_checksums
+from ..module_utils._artifacts.versions import shipped_catalogue, version_faults
+from ..module_utils._base.plain_text import number_of
+from ..module_utils._components import hooks
+from ..module_utils._components.records import ROLES, role_names
+from ..module_utils._contract import foreign
+from ..module_utils._contract.booleans import with_booleans
+from ..module_utils._contract.contract import contract_faults, offered
+from ..module_utils._contract.facts import derived_facts
+from ..module_utils._contract.faults import INVENTORY, PREFIX, Fault
+from ..module_utils._contract.groups import (
     GROUP_VARIABLES,
     Inventory,
     group_variables,
@@ -42,23 +37,16 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups
     second_cluster_fault,
     zone_warnings,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leaving import (
-    facts_without,
-    hosts_in,
-    leaving_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
-    role_input_faults,
-    unknown_inputs,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables as old_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._record import sources
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection, unrendered
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.ansible_release import refuse_old_ansible
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import meaning_faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings, variable_files
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
+from ..module_utils._contract.leaving import facts_without, hosts_in, leaving_faults
+from ..module_utils._contract.specification import role_input_faults, unknown_inputs
+from ..module_utils._old_names import variables as old_names
+from ..module_utils._record import sources
+from ..plugin_utils._inputs import selection, unrendered
+from ..plugin_utils._inputs.ansible_release import refuse_old_ansible
+from ..plugin_utils._inputs.meanings import meaning_faults
+from ..plugin_utils._inputs.spellings import Spellings, variable_files
+from ..plugin_utils._run import jobs
+from ..plugin_utils._run.base_action import Faults
 
 ARGUMENTS = {
     "require_complete": {"type": "bool", "default": False},
@@ -70,9 +58,9 @@ UNORDERED_STRATEGIES = ("free", "host_pinned")
 # This is the first task of most playbooks, and Ansible imports its plugin in the main process.
 # With an ansible-core that is too old, the import fails, and the task explains why.
 with contextlib.suppress(ImportError):
-    from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.preloading import preload
-    from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.read_inputs import ReadInputs
-    from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+    from ..plugin_utils._components.preloading import preload
+    from ..plugin_utils._components.read_inputs import ReadInputs
+    from ..plugin_utils._run.rendering import Renderer
 
     preload()
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiModuleAction
+from ..plugin_utils._api.api_action import ApiModuleAction
 
 
 class ActionModule(ApiModuleAction):

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.exemptions import SELECTIONS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import report_template, shipped_rules
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.shipped_data import ShippedDataAction
+from ..module_utils._extras.audit.exemptions import SELECTIONS
+from ..plugin_utils._extras.audit_data import report_template, shipped_rules
+from ..plugin_utils._extras.shipped_data import ShippedDataAction
 
 
 class ActionModule(ShippedDataAction):

@@ -30,10 +30,11 @@ from typing import Any
 from ansible import context
 from ansible.playbook import Playbook
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import answers
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.selection import is_ours, tasks_of
+
+from ..module_utils._contract.faults import PREFIX
+from ..plugin_utils._inputs import answers
+from ..plugin_utils._inputs.role_inputs import RoleInputs
+from ..plugin_utils._inputs.selection import is_ours, tasks_of
 
 # What these include is only known when they run.
 INCLUDES = ("include_role", "include_tasks")

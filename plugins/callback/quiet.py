@@ -37,14 +37,11 @@ from typing import TYPE_CHECKING, Any
 from ansible import constants as C
 from ansible.executor import task_result
 from ansible.plugins.callback.default import CallbackModule as Default
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import NAMES_SHOWN, host_list
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.progress import Progress
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.task_text import (
-    error_of,
-    message_of,
-    without_repeats,
-)
+
+from ..module_utils._base.errors import printable
+from ..plugin_utils._text.host_groups import NAMES_SHOWN, host_list
+from ..plugin_utils._text.progress import Progress
+from ..plugin_utils._text.task_text import error_of, message_of, without_repeats
 
 if TYPE_CHECKING:
     from ansible.executor.task_result import CallbackTaskResult

@@ -40,9 +40,10 @@ from typing import TYPE_CHECKING, Any
 from ansible import constants as C
 from ansible.playbook.play import Play
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.facts_cache import place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summary import (
+
+from ..module_utils._base.errors import printable
+from ..plugin_utils._run.facts_cache import place_of
+from ..plugin_utils._text.run_summary import (
     DIFFERENCES,
     EARLY_WARNINGS,
     attention,

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_text import command
+from ..plugin_utils._text.systemd_text import command
 
 DOCUMENTATION = r"""
 name: _systemd_command

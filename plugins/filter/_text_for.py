@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import config_text, systemd_text, unwritable
+from ..plugin_utils._text import config_text, systemd_text, unwritable
 
 DOCUMENTATION = r"""
 name: _text_for

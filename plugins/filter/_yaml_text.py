@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import scalar
+from ..plugin_utils._text.yaml_text import scalar
 
 DOCUMENTATION = r"""
 name: _yaml_text

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import address_in
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.old_names import old_filter
+from ..module_utils._contract.addresses import address_in
+from ..plugin_utils._inputs.old_names import old_filter
 
 DOCUMENTATION = r"""
 name: address_in

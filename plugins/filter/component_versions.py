@@ -7,8 +7,9 @@ from __future__ import annotations
 from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+
+from ..module_utils._artifacts.versions import component_versions
+from ..module_utils._base.errors import PlainkubeError
 
 DOCUMENTATION = r"""
 name: component_versions

@@ -8,8 +8,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, read_bytes
+
+from ..module_utils._base import pem
+from ..module_utils._base.user_files import FileError, read_bytes
 
 DOCUMENTATION = r"""
 name: edge_certificates

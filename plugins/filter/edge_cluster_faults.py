@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.edge import cluster_faults
+from ..module_utils._contract.edge import cluster_faults
 
 DOCUMENTATION = r"""
 name: edge_cluster_faults

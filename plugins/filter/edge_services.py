@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.edge import services
+from ..module_utils._contract.edge import services
 
 DOCUMENTATION = r"""
 name: edge_services

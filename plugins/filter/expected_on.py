@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import expected_on
+from ..module_utils._components.host_ports import expected_on
 
 DOCUMENTATION = r"""
 name: expected_on

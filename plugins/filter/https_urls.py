@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import https_urls
+from ..module_utils._contract.topology import https_urls
 
 DOCUMENTATION = r"""
 name: https_urls

@@ -8,9 +8,10 @@ from collections.abc import Iterable
 from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import image_reference
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+
+from ..module_utils._artifacts.catalogue import image_reference
+from ..module_utils._artifacts.versions import shipped_catalogue
+from ..module_utils._base.errors import PlainkubeError
 
 DOCUMENTATION = r"""
 name: image_reference

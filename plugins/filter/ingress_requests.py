@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.ingress_instances import requests
+from ..module_utils._contract.ingress_instances import requests
 
 DOCUMENTATION = r"""
 name: ingress_requests

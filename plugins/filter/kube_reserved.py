@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.node_resources import kube_reserved_mib
+from ..module_utils._contract.node_resources import kube_reserved_mib
 
 DOCUMENTATION = r"""
 name: kube_reserved

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.filters import network_traits
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.old_names import old_filter
+from ..module_utils._old_names.filters import network_traits
+from ..plugin_utils._inputs.old_names import old_filter
 
 DOCUMENTATION = r"""
 name: network_traits

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import node_labels
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.old_names import old_filter
+from ..module_utils._contract.topology import node_labels
+from ..plugin_utils._inputs.old_names import old_filter
 
 DOCUMENTATION = r"""
 name: node_labels

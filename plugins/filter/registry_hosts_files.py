@@ -8,8 +8,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries as configuration
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._contract import registries as configuration
 
 DOCUMENTATION = r"""
 name: registry_hosts_files

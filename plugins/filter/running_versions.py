@@ -8,12 +8,10 @@ from collections.abc import Mapping
 from typing import Any, Callable
 
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import with_checksums
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
-    component_versions,
-    shipped_catalogue,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.running_versions import choose
+
+from ..module_utils._artifacts.catalogue import with_checksums
+from ..module_utils._artifacts.versions import component_versions, shipped_catalogue
+from ..plugin_utils._components.running_versions import choose
 
 DOCUMENTATION = r"""
 name: running_versions

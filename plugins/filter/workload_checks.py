@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload import workload_checks
+from ..module_utils._checks.workload import workload_checks
 
 DOCUMENTATION = r"""
 name: workload_checks

@@ -43,10 +43,11 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import sources
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ..module_utils._base.errors import PlainkubeError
+from ..plugin_utils._components import tls_ports
+from ..plugin_utils._expiry import sources
+from ..plugin_utils._run.rendering import Renderer
 
 
 class LookupModule(LookupBase):

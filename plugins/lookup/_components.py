@@ -52,10 +52,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import lasting_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, records, site_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.idle_plays import has_restarted
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ..module_utils._components.records import lasting_units
+from ..plugin_utils._components import host_states, records, site_roles
+from ..plugin_utils._run.idle_plays import has_restarted
+from ..plugin_utils._run.rendering import Renderer
 
 
 class LookupModule(LookupBase):

@@ -36,13 +36,9 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
-    GROUP_VARIABLES,
-    MONITORING,
-    group_variables,
-    own_groups,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.selection import host_variables
+
+from ..module_utils._contract.groups import GROUP_VARIABLES, MONITORING, group_variables, own_groups
+from ..plugin_utils._inputs.selection import host_variables
 
 
 class LookupModule(LookupBase):

@@ -38,14 +38,10 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    ENCRYPTION_KEY,
-    NOT_YET,
-    StateDirectory,
-    files_of,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
+
+from ..module_utils._base.errors import PlainkubeError
+from ..plugin_utils._pki.state_directory import ENCRYPTION_KEY, NOT_YET, StateDirectory, files_of
+from ..plugin_utils._run.task_arguments import argument_or_variable
 
 
 def value_of(directory: StateDirectory, term: str, check_mode: bool) -> Any:

@@ -49,11 +49,12 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, notifying, scraping
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring.sources import Sources
+
+from ..module_utils._artifacts.proxies import Proxy
+from ..module_utils._components.host_ports import LOOPBACK
+from ..module_utils._components.records import ports
+from ..plugin_utils._monitoring import alerts, notifying, scraping
+from ..plugin_utils._monitoring.sources import Sources
 
 HEARTBEAT_URL = "kube_monitoring_heartbeat_url"
 

@@ -35,8 +35,9 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import TABLE
+
+from ..module_utils._old_names.notice import notice
+from ..module_utils._old_names.variables import TABLE
 
 
 class LookupModule(LookupBase):

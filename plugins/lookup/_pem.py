@@ -36,9 +36,10 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
+
+from ..module_utils._base import pem
+from ..module_utils._base.errors import PlainkubeError
+from ..plugin_utils._run.controller_files import content_of
 
 
 class LookupModule(LookupBase):

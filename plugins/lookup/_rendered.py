@@ -36,7 +36,8 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ..plugin_utils._run.rendering import Renderer
 
 
 class LookupModule(LookupBase):

@@ -36,7 +36,8 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 from ansible.release import __version__ as ansible_version
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.ansible_release import refuse_old_ansible
+
+from ..plugin_utils._inputs.ansible_release import refuse_old_ansible
 
 
 class LookupModule(LookupBase):

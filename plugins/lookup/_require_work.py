@@ -42,11 +42,12 @@ from typing import Any
 from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import command_line, selection
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.facts_cache import place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summary import EARLY_WARNINGS
+
+from ..module_utils._base.errors import printable
+from ..plugin_utils._inputs import command_line, selection
+from ..plugin_utils._run import jobs
+from ..plugin_utils._run.facts_cache import place_of
+from ..plugin_utils._text.run_summary import EARLY_WARNINGS
 
 # With these options, ansible-playbook runs no task anyway.
 LISTINGS = ("syntax", "listhosts", "listtasks", "listtags")

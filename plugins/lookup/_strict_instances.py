@@ -36,12 +36,13 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import is_strict
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._kubernetes.api import RESOURCES, Api
+from ..module_utils._kubernetes.metadata import is_strict
+from ..plugin_utils._api.cluster_api import connect
+from ..plugin_utils._api.control_plane_hosts import Login
+from ..plugin_utils._run.task_arguments import argument_or_variable
 
 KEPT = (
     "Traefik instance {} keeps its legacy path matching: the Prefix /api also gets requests for /apiary. "

@@ -45,7 +45,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.idle_plays import is_healthy, is_idle
+
+from ..plugin_utils._run.idle_plays import is_healthy, is_idle
 
 # Ansible refuses an empty list, and warns about a name that matches nothing.
 NO_HOST = "all:!all"

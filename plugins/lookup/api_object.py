@@ -35,11 +35,12 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._kubernetes.api import RESOURCES
+from ..plugin_utils._api.cluster_api import connect
+from ..plugin_utils._api.control_plane_hosts import Login
+from ..plugin_utils._run.task_arguments import argument_or_variable
 
 
 class LookupModule(LookupBase):

@@ -53,10 +53,11 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._components.records import users
+from ..plugin_utils._components import records
+from ..plugin_utils._run.rendering import Renderer
 
 
 class LookupModule(LookupBase):

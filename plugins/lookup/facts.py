@@ -106,9 +106,10 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Rendered
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._contract.facts import derived_facts
+from ..plugin_utils._run.rendering import Rendered
 
 
 class LookupModule(LookupBase):

@@ -31,7 +31,8 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
+
+from ..module_utils._components.records import ports
 
 
 class LookupModule(LookupBase):

@@ -42,9 +42,10 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import NOT_YET, StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
+
+from ..module_utils._base.errors import PlainkubeError
+from ..plugin_utils._pki.state_directory import NOT_YET, StateDirectory
+from ..plugin_utils._run.task_arguments import argument_or_variable
 
 
 def joined(contents: list[str]) -> str:

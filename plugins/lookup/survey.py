@@ -48,9 +48,10 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.surveys import survey_of
+
+from ..module_utils._base.errors import PlainkubeError
+from ..plugin_utils._inputs.role_inputs import RoleInputs
+from ..plugin_utils._inputs.surveys import survey_of
 
 
 class LookupModule(LookupBase):

@@ -84,7 +84,11 @@ class Importer:
         self.sources = sources
 
     def find_spec(self, name: str, *_where: Any) -> ModuleSpec | None:
-        return ModuleSpec(name, self, is_package=True) if name in self.sources else None  # type: ignore[arg-type]
+        if name not in self.sources:
+            return None
+        # Relative imports depend on this.
+        is_package = any(other.startswith(f"{name}.") for other in self.sources)
+        return ModuleSpec(name, self, is_package=is_package)  # type: ignore[arg-type]
 
     def create_module(self, _spec: ModuleSpec) -> None:
         """Leave it to Python."""

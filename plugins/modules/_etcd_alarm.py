@@ -48,14 +48,11 @@ changed:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    Etcdctl,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import disarm_refusal
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, Etcdctl, connection_from
+from ..module_utils._etcd.cluster_io import survey
+from ..module_utils._etcd_members.members import disarm_refusal
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     **CONNECTION_ARGUMENTS,

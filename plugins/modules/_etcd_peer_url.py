@@ -49,14 +49,12 @@ previous:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once, survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.addresses import ADVICE, to_update
+
+from ..module_utils._base.errors import EtcdError, PlainkubeError
+from ..module_utils._base.present import present
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd.cluster_io import once, survey
+from ..module_utils._etcd_members.addresses import ADVICE, to_update
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     **CONNECTION_ARGUMENTS,

@@ -107,26 +107,13 @@ import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    Connection,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import (
-    move_leader,
-    once,
-    survey,
-    wait_for,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import (
-    Candidate,
-    candidates,
-    defragment_refusal,
-    next_leader,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
+
+from ..module_utils._base.errors import EtcdError, PlainkubeError
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, Connection, connection_from
+from ..module_utils._etcd.cluster import View
+from ..module_utils._etcd.cluster_io import move_leader, once, survey, wait_for
+from ..module_utils._etcd_members.members import Candidate, candidates, defragment_refusal, next_leader
+from ..module_utils._host.run_lock import holding
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,

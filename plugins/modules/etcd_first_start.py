@@ -99,11 +99,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, http_get
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Member
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.first_start import (
+
+from ..module_utils._base.errors import EtcdError, PlainkubeError
+from ..module_utils._etcd.client import Connection, http_get
+from ..module_utils._etcd.cluster import Member
+from ..module_utils._etcd.cluster_io import once
+from ..module_utils._etcd_members.first_start import (
     EXISTING,
     Evidence,
     MustNotStart,

@@ -243,13 +243,11 @@ members:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.facts import cluster_facts
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd.cluster_io import survey
+from ..module_utils._etcd_members.facts import cluster_facts
 
 
 def main() -> None:

@@ -135,29 +135,12 @@ from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    Connection,
-    Refused,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
-    Member,
-    Seen,
-    View,
-    data_agree,
-    hexadecimal,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import (
-    Deadline,
-    MemberApi,
-    move_leader,
-    once,
-    survey,
-    wait_for,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import (
+
+from ..module_utils._base.errors import EtcdError, PlainkubeError
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, Connection, Refused, connection_from
+from ..module_utils._etcd.cluster import Member, Seen, View, data_agree, hexadecimal
+from ..module_utils._etcd.cluster_io import Deadline, MemberApi, move_leader, once, survey, wait_for
+from ..module_utils._etcd_members.members import (
     ABSENT,
     PRESENT,
     PROMOTED,
@@ -172,7 +155,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.me
     promotion_refusal,
     wanted_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
+from ..module_utils._host.run_lock import holding
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,

@@ -282,18 +282,14 @@ seconds:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import migration as run
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import phases, states
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.census import Rules
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import (
-    REQUEST_BYTES,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._extras.etcd_migration import migration as run
+from ..module_utils._extras.etcd_migration import phases, states
+from ..module_utils._extras.etcd_migration.census import Rules
+from ..module_utils._extras.etcd_migration.write_requests import REQUEST_BYTES
+from ..module_utils._old_names.results import with_old_keys
 
 COMMAND = {"type": "list", "elements": "str"}
 MEMBER_ARGUMENTS = {

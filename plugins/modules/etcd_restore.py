@@ -266,18 +266,16 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import secret_keys
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import host_control
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.present import present
+from ..module_utils._etcd import secret_keys
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd.proofs import SnapshotProof
+from ..module_utils._etcd_restore import host_control
+from ..module_utils._etcd_restore import restore as plan
+from ..module_utils._etcd_restore import restore_io as io
+from ..module_utils._etcd_restore.restore_journal import (
     FINISHED,
     MIGRATION,
     OPEN,
@@ -286,7 +284,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.re
     Layout,
     RestoreError,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
+from ..module_utils._old_names.notice import notice
 
 STATES = ["claimed", "proven", "staged", "stopped", "swapped", "started", "checked", "finished", "rolled_back"]
 STATES += ["salvaged", "set_aside", "known"]

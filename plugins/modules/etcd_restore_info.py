@@ -198,20 +198,18 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import digest_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.member_condition import connected_members
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import host_control as host
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.member_data import replace_refusal
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import OPEN, RestoreError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import identity
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.http_client import Tls
+from ..module_utils._base.text_files import text_of
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd.proofs import digest_of
+from ..module_utils._etcd_members.member_condition import connected_members
+from ..module_utils._etcd_restore import host_control as host
+from ..module_utils._etcd_restore import restore_io as io
+from ..module_utils._etcd_restore.member_data import replace_refusal
+from ..module_utils._etcd_restore.restore_journal import OPEN, RestoreError
+from ..module_utils._host.identity import identity
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "kept": {"type": "str", "default": "latest"},

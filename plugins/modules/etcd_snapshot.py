@@ -242,23 +242,11 @@ space:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
-    DEFAULT_NAME,
-    FILE,
-    MANIFEST_SUFFIX,
-    VERIFY,
-    SnapshotOptions,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
-    Decision,
-    decide,
-    take_snapshot,
-)
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd_backup.snapshots import DEFAULT_NAME, FILE, MANIFEST_SUFFIX, VERIFY, SnapshotOptions
+from ..module_utils._etcd_backup.snapshots_io import Decision, decide, take_snapshot
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     **CONNECTION_ARGUMENTS,

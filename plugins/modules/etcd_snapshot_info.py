@@ -184,14 +184,15 @@ from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import KeyValue
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import verify_snapshot
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_snapshot
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import content_of, difference
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import prove_with_manifest
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.results import with_old_keys
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._etcd.bbolt import open_database
+from ..module_utils._etcd.pages import KeyValue
+from ..module_utils._etcd.proofs import verify_snapshot
+from ..module_utils._etcd.secret_keys import in_snapshot
+from ..module_utils._etcd_backup.snapshots import content_of, difference
+from ..module_utils._etcd_backup.snapshots_io import prove_with_manifest
+from ..module_utils._old_names.results import with_old_keys
 
 
 def shown(name: bytes) -> str:

@@ -90,10 +90,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
+
+from ..module_utils._base.errors import EtcdError, PlainkubeError
+from ..module_utils._base.waiting import attempts
+from ..module_utils._etcd.bbolt import open_database
+from ..module_utils._etcd.client import (
     CONNECTION_ARGUMENTS,
     Connection,
     Etcdctl,
@@ -101,9 +102,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client imp
     last_words,
     run_command,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import minor_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.versions import (
+from ..module_utils._etcd.cluster import minor_of
+from ..module_utils._etcd.cluster_io import survey
+from ..module_utils._etcd_members.versions import (
     Move,
     cluster_faults,
     plan_move,

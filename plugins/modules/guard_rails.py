@@ -97,18 +97,13 @@ import json
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import guard_rails
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import HAS_JMESPATH
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import rules_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    ARGUMENTS,
-    HAS_KUBERNETES,
-    Api,
-    secrets_in,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._extras.audit import guard_rails
+from ..module_utils._extras.audit.expressions import HAS_JMESPATH
+from ..module_utils._extras.audit.rules import rules_of
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, secrets_in, title
+from ..module_utils._kubernetes.kinds import list_kind
 
 FIELD_MANAGER = "plainkube-guard-rails"
 

@@ -104,13 +104,14 @@ from pathlib import Path
 from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading import ReadError, run, run_json
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain import firewall_view, host_views, proxy_rules
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listening import listeners
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.reading import ReadError, run, run_json
+from ..module_utils._explain import firewall_view, host_views, proxy_rules
+from ..module_utils._host import units_io
+from ..module_utils._host.certificate_metrics import lifetime
+from ..module_utils._host.listening import listeners
+from ..module_utils._reset import reset
 
 OLD_TABLES = "/proc/net/ip_tables_names"
 

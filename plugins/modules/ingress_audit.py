@@ -212,35 +212,18 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import audits, manifests_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits_io import (
-    require_template,
-    write_pages,
-    write_reports,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifests import Manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import SEVERITIES
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope, scope_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit import (
-    ingress_manifests,
-    ingresses,
-    ingresses_io,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
-    DESTINATIONS,
-    IN_FRONT,
-    INGRESS_NGINX,
-    Found,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    ARGUMENTS,
-    HAS_KUBERNETES,
-    Api,
-    secrets_in,
-)
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._extras.audit import audits, manifests_io
+from ..module_utils._extras.audit import reports as audit_reports
+from ..module_utils._extras.audit.audits_io import require_template, write_pages, write_reports
+from ..module_utils._extras.audit.errors import AuditError
+from ..module_utils._extras.audit.manifests import Manifests
+from ..module_utils._extras.audit.rules import SEVERITIES
+from ..module_utils._extras.audit.scopes import Scope, scope_of
+from ..module_utils._extras.ingress_audit import ingress_manifests, ingresses, ingresses_io
+from ..module_utils._extras.ingress_audit.objects import DESTINATIONS, IN_FRONT, INGRESS_NGINX, Found
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, secrets_in
 
 # A namespace, and the content of its page.
 Page = tuple[str, dict[str, Any]]

@@ -47,13 +47,10 @@ removed:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import (
-    clear_policies,
-    policy_chains,
-    policy_sets,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._host.iptables import clear_policies, policy_chains, policy_sets
+from ..module_utils._reset import reset_io
 
 
 def main() -> None:

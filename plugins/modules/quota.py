@@ -204,30 +204,15 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import HAS_JSONSCHEMA
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import (
-    quota_checks,
-    quota_reports,
-    quotas,
-    quotas_io,
-    tenants,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.confinement import (
-    confine,
-    still_confined,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.errors import message
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    ARGUMENTS,
-    HAS_KUBERNETES,
-    Api,
-    NoKubeconfig,
-    problem_lines,
-    secrets_in,
-)
+
+from ..module_utils._base.atomic_files import write_atomically
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._contract.json_schema import HAS_JSONSCHEMA
+from ..module_utils._extras.quotas import quota_checks, quota_reports, quotas, quotas_io, tenants
+from ..module_utils._extras.quotas.confinement import confine, still_confined
+from ..module_utils._extras.quotas.documents import load_document
+from ..module_utils._extras.quotas.errors import message
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, NoKubeconfig, problem_lines, secrets_in
 
 SHOWN = 20
 WORDS = ("created", "changed", "unchanged", "pruned", "refused")

@@ -103,17 +103,12 @@ table:
 """
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import HAS_JSONSCHEMA
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import quota_use, quotas_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    ARGUMENTS,
-    HAS_KUBERNETES,
-    RESOURCES,
-    Api,
-    secrets_in,
-)
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._contract.json_schema import HAS_JSONSCHEMA
+from ..module_utils._extras.quotas import quota_use, quotas_io
+from ..module_utils._extras.quotas.documents import load_document
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, RESOURCES, Api, secrets_in
 
 
 def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:

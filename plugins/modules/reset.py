@@ -68,9 +68,10 @@ removed:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset, reset_io
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._host.run_lock import holding
+from ..module_utils._reset import reset, reset_io
 
 
 def main() -> None:

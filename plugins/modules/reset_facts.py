@@ -67,16 +67,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    CONNECTION_ARGUMENTS,
-    connection_from,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory, member_name
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES, of_this_host
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.text_files import text_of
+from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd.cluster_io import survey
+from ..module_utils._etcd.unit_file import data_directory, member_name
+from ..module_utils._host.identity import AUTHORITIES, of_this_host
+from ..module_utils._reset import reset
 
 
 def etcd_facts(params: dict[str, Any]) -> dict[str, Any]:

@@ -98,13 +98,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.sealed_copies import (
-    ARGUMENTS,
-    SUFFIX,
-    copies,
-    keep,
-)
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._host.sealed_copies import ARGUMENTS, SUFFIX, copies, keep
 
 
 def main() -> None:

@@ -69,9 +69,10 @@ unreadable:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain import service_views
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._explain import service_views
+from ..module_utils._kubernetes.api import (
     ARGUMENTS,
     HAS_KUBERNETES,
     RESOURCES,

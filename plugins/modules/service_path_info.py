@@ -134,12 +134,13 @@ import socket
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading import ReadError, run_json
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.dns import decode_answer, encode_query
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain import service_paths
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Table
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
+
+from ..module_utils._base.reading import ReadError, run_json
+from ..module_utils._checks.dns import decode_answer, encode_query
+from ..module_utils._explain import service_paths
+from ..module_utils._explain.proxy_rules import Table
+from ..module_utils._host import units_io
+from ..module_utils._host.units import UnitError
 
 PROXY = "kube-proxy.service"
 NAME_SECONDS = 2.0

@@ -165,15 +165,11 @@ deferred:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.restarts import Act, plan_units, with_deferred
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import pick, require_valid
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
-    ARGUMENTS,
-    Plan,
-    make_diff,
-    wanted_units,
-)
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._changes.restarts import Act, plan_units, with_deferred
+from ..module_utils._checks.checks import pick, require_valid
+from ..module_utils._host.units import ARGUMENTS, Plan, make_diff, wanted_units
 
 
 def main() -> None:

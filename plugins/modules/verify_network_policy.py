@@ -71,12 +71,13 @@ seconds:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_check import PolicyCheck
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import HAS_KUBERNETES, RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import ignore_environment
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import ScratchNamespace
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._checks.policy_check import PolicyCheck
+from ..module_utils._kubernetes.api import HAS_KUBERNETES, RESOURCES, Api
+from ..module_utils._kubernetes.pod_access import ignore_environment
+from ..module_utils._kubernetes.scratch_namespace import ScratchNamespace
+from ..module_utils._old_names.notice import notice
 
 
 def checked(options: dict[str, Any]) -> dict[str, Any]:

@@ -166,26 +166,14 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks import workload
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_check import PolicyCheck
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    HAS_KUBERNETES,
-    RESOURCES,
-    Api,
-    Forbidden,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import (
-    NoAccess,
-    PodAccess,
-    ignore_environment,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_warnings import last_warning
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import (
-    FIELD_MANAGER,
-    LIFETIME_SECONDS,
-    ScratchNamespace,
-)
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._checks import workload
+from ..module_utils._checks.policy_check import PolicyCheck
+from ..module_utils._kubernetes.api import HAS_KUBERNETES, RESOURCES, Api, Forbidden
+from ..module_utils._kubernetes.pod_access import NoAccess, PodAccess, ignore_environment
+from ..module_utils._kubernetes.pod_warnings import last_warning
+from ..module_utils._kubernetes.scratch_namespace import FIELD_MANAGER, LIFETIME_SECONDS, ScratchNamespace
 
 PAUSE_SECONDS = 0.3
 CONNECT_SECONDS = 5

@@ -211,14 +211,11 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import (
-    audits,
-    manifests_io,
-    workload_manifests,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits_io import (
+
+from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._extras.audit import audits, manifests_io, workload_manifests
+from ..module_utils._extras.audit import reports as audit_reports
+from ..module_utils._extras.audit.audits_io import (
     hold_baseline,
     read_baseline,
     read_cluster,
@@ -226,25 +223,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.au
     require_template,
     write_reports,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.baselines import (
-    baseline_of,
-    compare,
-    only_warn,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.exemptions import idle_waivers, waivers_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import HAS_JMESPATH
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import (
-    SEVERITIES,
-    require_enabled,
-    rules_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import scope_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    ARGUMENTS,
-    HAS_KUBERNETES,
-    Api,
-    secrets_in,
-)
+from ..module_utils._extras.audit.baselines import baseline_of, compare, only_warn
+from ..module_utils._extras.audit.exemptions import idle_waivers, waivers_of
+from ..module_utils._extras.audit.expressions import HAS_JMESPATH
+from ..module_utils._extras.audit.rules import SEVERITIES, require_enabled, rules_of
+from ..module_utils._extras.audit.scopes import scope_of
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, secrets_in
 
 # Their pods only live for a minute, and need what some rules forbid.
 SMOKE_TEST = ("plainkube-verify", "plainkube-verify-policy")

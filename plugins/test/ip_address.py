@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address
+from ..module_utils._contract.names import is_address
 
 DOCUMENTATION = r"""
 name: ip_address

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.oidc import ROLE_NAME
+from .._contract.names import DNS_LABEL
+from .._contract.oidc import ROLE_NAME
 
 Object = dict[str, Any]
 

@@ -7,23 +7,10 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access import grants
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import (
-    FIELD_MANAGER,
-    LABEL,
-    NAMESPACE,
-    Grant,
-    Object,
-    Terms,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    path_of,
-    problem_lines,
-)
+from .._base.errors import PlainkubeError
+from .._kubernetes.api import RESOURCES, Api, ApiError, path_of, problem_lines
+from . import grants
+from .grants import FIELD_MANAGER, LABEL, NAMESPACE, Grant, Object, Terms
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import posixpath
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
 
 MANIFEST = ".plainkube.json"
 ROOT = "/opt/plainkube"

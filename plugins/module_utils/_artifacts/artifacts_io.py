@@ -17,37 +17,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
-    MANIFEST,
-    STAGING_SUFFIX,
-    ArtifactsError,
-    compare,
-    title,
-    version_directory,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import (
-    CHUNK,
-    DownloadError,
-    copy_file,
-    download,
-    probe,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_artifacts import (
-    artifact_lock,
-    ctr,
-    inspect,
-    leftovers,
-    loaded_images,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    hash_file,
-    locked_within,
-    replace_link,
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
+from .._base.atomic_files import hash_file, locked_within, replace_link, sync_directory, write_atomically
+from .._base.errors import PlainkubeError
+from .._base.present import present
+from .artifacts import MANIFEST, STAGING_SUFFIX, ArtifactsError, compare, title, version_directory
+from .download import CHUNK, DownloadError, copy_file, download, probe
+from .installed_artifacts import artifact_lock, ctr, inspect, leftovers, loaded_images
 
 AT_ONCE = 4
 LOCK_SECONDS = 300

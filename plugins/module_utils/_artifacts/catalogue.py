@@ -14,8 +14,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import CHECKSUM
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
+from .download import CHECKSUM
 
 CATALOGUE = str(Path(__file__).resolve().parents[2] / "data" / "catalogue.yml")
 # The kernel's name of an architecture -> the name in Go releases.

@@ -14,15 +14,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
-    MANIFEST,
-    STAGING_SUFFIX,
-    ArtifactsError,
-    version_directory,
-    wanted_links,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import hash_file
+from .._base import commands
+from .._base.atomic_files import hash_file
+from .artifacts import MANIFEST, STAGING_SUFFIX, ArtifactsError, version_directory, wanted_links
 
 
 def machine() -> str:

@@ -14,15 +14,11 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ArtifactsError
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import Artifact
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import (
-    DownloadError,
-    checksum_in,
-    fetch_text,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, decoded, read_bytes
+from .._base.user_files import FileError, decoded, read_bytes
+from .artifacts import ArtifactsError
+from .catalogue import Artifact
+from .download import DownloadError, checksum_in, fetch_text
+from .proxies import NONE, Proxy
 
 PINNED = "pinned in the catalogue or the inventory"
 # Takes a URL and the keyword proxy. Raises DownloadError.

@@ -10,12 +10,8 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    entries,
-    load,
-    with_checksums,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
+from .catalogue import entries, load, with_checksums
 
 
 class VersionsError(PlainkubeError):

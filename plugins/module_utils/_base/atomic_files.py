@@ -11,7 +11,7 @@ import os
 from pathlib import Path
 from typing import IO
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
+from .waiting import attempts
 
 TEMPORARY_SUFFIX = ".plainkube-new"
 LOCK_PAUSE_SECONDS = 0.1

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Union
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
+from .errors import PlainkubeError, shortened
 
 # docs/files.md states these. They count an alias as what it stands for.
 MAX_BYTES = 32 << 20

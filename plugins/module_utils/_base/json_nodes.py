@@ -12,7 +12,7 @@ import math
 import re
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import BadSyntaxError, Node, Reader
+from .file_nodes import BadSyntaxError, Node, Reader
 
 SPACE = re.compile(r"[ \t\n]*")
 SURROGATE = re.compile("[\ud800-\udfff]")

@@ -12,8 +12,8 @@ import contextlib
 import re
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError, FileFault
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import decoded
+from .file_nodes import FileError, FileFault
+from .user_files import decoded
 
 # The rest of the marker is missing if the file is cut off there.
 MARKER = re.compile(r"-----(BEGIN|END)\s(?:([A-Z0-9 ]{1,40})-----)?")

@@ -12,9 +12,9 @@ import time
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import DeadlineSocket, Tls
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
+from .errors import PlainkubeError, shortened
+from .http_client import DeadlineSocket, Tls
+from .plain_text import at
 
 # The numbers of a record type and of a message type in TLS.
 HANDSHAKE, CERTIFICATE = 22, 11

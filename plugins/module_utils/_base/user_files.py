@@ -14,17 +14,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import (
-    MAX_BYTES,
-    BadSyntaxError,
-    FileError,
-    FileFault,
-    Key,
-    Node,
-    path_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.json_nodes import JsonReader
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.yaml_nodes import YamlReader
+from .file_nodes import MAX_BYTES, BadSyntaxError, FileError, FileFault, Key, Node, path_of
+from .json_nodes import JsonReader
+from .yaml_nodes import YamlReader
 
 __all__ = ["Document", "FileError", "FileFault", "decoded", "documents", "one_document", "path_of", "read_bytes"]
 

@@ -14,15 +14,8 @@ import math
 import re
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import (
-    MAX_BYTES,
-    BadSyntaxError,
-    FileError,
-    FileFault,
-    Node,
-    Reader,
-)
+from .errors import shortened
+from .file_nodes import MAX_BYTES, BadSyntaxError, FileError, FileFault, Node, Reader
 
 try:
     import yaml

@@ -8,11 +8,11 @@ import socket
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import last_error
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files_io import candidates_directory
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of
+from .._base import commands
+from .._base.errors import shortened
+from .._host.files_io import candidates_directory
+from .._host.unit_text import command_of
+from .error_lines import last_error
 
 SECONDS = 60
 # An API server checks these only when it really starts.

@@ -12,20 +12,9 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places, UnitFacts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
-    OWN_FILES,
-    SYSTEM_CAS,
-    Change,
-    Clock,
-    Moment,
-    Plan,
-    Unit,
-    Wanted,
-    full_name,
-    make_plan,
-)
+from .._host import files
+from .._host.units import OWN_FILES, SYSTEM_CAS, Change, Clock, Moment, Plan, Unit, Wanted, full_name, make_plan
+from .messages import Facts, Places, UnitFacts
 
 # The parts of a record that describe the state of a host.
 LISTS = ("artifacts", "certificates", "files", "units", "pruned", "replaces")

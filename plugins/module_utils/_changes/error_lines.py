@@ -9,7 +9,7 @@ import json
 import re
 from collections.abc import Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
+from .._base.errors import shortened
 
 # How klog, cobra, Go's flag package and runtime, zap, logrus, CoreDNS and HAProxy begin such a line.
 ERROR = re.compile(

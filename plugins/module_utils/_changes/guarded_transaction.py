@@ -7,10 +7,10 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import Switch, host_lock
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import guard, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan
+from .._host import guard, units_io
+from .._host.units import Plan
+from .messages import ChangeSet
+from .transaction import Switch, host_lock
 
 
 def guarded_switch(request: ChangeSet, seconds: int) -> list[dict[str, Any]]:

@@ -10,20 +10,14 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_artifacts
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, title
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import TEMPORARY_SUFFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER, is_ours
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places, UnitFacts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
-    certificates_io,
-    files,
-    files_io,
-    undo,
-    units_io,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import own_unit_files
+from .._artifacts import installed_artifacts
+from .._artifacts.artifacts import ROOT, title
+from .._base.atomic_files import TEMPORARY_SUFFIX
+from .._base.errors import PlainkubeError
+from .._base.text_files import HEADER, is_ours
+from .._host import certificates_io, files, files_io, undo, units_io
+from .._host.units import own_unit_files
+from .messages import Facts, Places, UnitFacts
 
 
 def gather(places: Places) -> Facts:

@@ -10,14 +10,14 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Removal, Traces
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.replaced_units import retire
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files_io, run_lock, undo, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, UnitError
+from .._artifacts.artifacts import ROOT
+from .._base import commands
+from .._base.errors import PlainkubeError
+from .._base.text_files import is_ours
+from .._host import files_io, run_lock, undo, units_io
+from .._host.units import OWN_FILES, UnitError
+from .messages import Removal, Traces
+from .replaced_units import retire
 
 NFT_SECONDS = 30
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files_io, units_io
+from .._base.text_files import is_ours
+from .._host import files_io, units_io
 
 
 def retire(items: list[dict[str, Any]]) -> None:

@@ -9,16 +9,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.error_lines import last_error_in_journal
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import (
-    failure_text,
-    pauses,
-    pick,
-    wait_for,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
+from .._checks.checks import failure_text, pauses, pick, wait_for
+from .._checks.results import Result
+from .._host import units_io
+from .._host.units import (
     SYSTEM_CAS,
     Plan,
     Unit,
@@ -31,6 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.units impo
     progress,
     stable,
 )
+from .error_lines import last_error_in_journal
 
 # In a change of a component, a restarted process has to stay ready for this long.
 STAY_SECONDS = 5

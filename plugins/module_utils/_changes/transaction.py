@@ -11,33 +11,14 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, refuse
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import command_trial
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet, Preparation
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.restarts import (
-    Act,
-    failures,
-    pass_gate,
-    plan_units,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
-    certificates_io,
-    files,
-    files_io,
-    run_lock,
-    undo,
-    units_io,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
-    OWN_FILES,
-    Plan,
-    Unit,
-    UnitError,
-    Wanted,
-    wanted_units,
-)
+from .._artifacts import artifacts_io
+from .._artifacts.artifacts import ROOT, refuse
+from .._base.errors import PlainkubeError
+from .._host import certificates_io, files, files_io, run_lock, undo, units_io
+from .._host.units import OWN_FILES, Plan, Unit, UnitError, Wanted, wanted_units
+from . import command_trial
+from .messages import ChangeSet, Preparation
+from .restarts import Act, failures, pass_gate, plan_units
 
 # The change has just waited for its whole deadline, so a rollback only allows for a check that fails once.
 ROLLBACK_GATE_SECONDS = 10

@@ -21,15 +21,13 @@ from pathlib import Path
 from typing import Any, Callable
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands, http_client
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.dns import (
-    attempt_dns,
-    attempt_dns_chain,
-    attempt_outside_names,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd import (
+from .._base import commands, http_client
+from .._base.errors import PlainkubeError, shortened
+from .._base.text_files import text_of
+from .._host import sysctls, undo
+from .._old_names.checks import attempt_dial, attempt_etcd_first_start
+from .dns import attempt_dns, attempt_dns_chain, attempt_outside_names
+from .etcd import (
     ETCD_EXPECTATIONS,
     attempt_etcd_agreement,
     attempt_etcd_leads,
@@ -38,31 +36,10 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd imp
     attempt_etcd_older_member,
     attempt_etcd_rollback,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.network import (
-    attempt_proxy_rules,
-    attempt_unfragmented,
-    inside_network_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.nodes import (
-    attempt_node_follows,
-    attempt_pods_protected,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.protection import (
-    attempt_firewall,
-    attempt_log_server,
-    attempt_logins,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
-    Definition,
-    Result,
-    attempt_seconds,
-    reason_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import sysctls, undo
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.checks import (
-    attempt_dial,
-    attempt_etcd_first_start,
-)
+from .network import attempt_proxy_rules, attempt_unfragmented, inside_network_of
+from .nodes import attempt_node_follows, attempt_pods_protected
+from .protection import attempt_firewall, attempt_log_server, attempt_logins
+from .results import Definition, Result, attempt_seconds, reason_of
 
 FIRST_PAUSE = 0.1
 LONGEST_PAUSE = 1.0
@@ -183,12 +160,8 @@ def attempt_not_applicable(definition: Definition) -> Result:
 
 def attempt_unit(definition: Definition) -> Result:
     """Check that the systemd unit `name` is active."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
-        UnitError,
-        explain_down,
-        full_name,
-    )
-    from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import show
+    from .._host.units import UnitError, explain_down, full_name
+    from .._host.units_io import show
 
     name = full_name(definition["name"])
     expected = f"{name} is active"
@@ -299,7 +272,7 @@ def attempt_node_reports(definition: Definition) -> Result:
     import json
     from datetime import datetime
 
-    from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import show
+    from .._host.units_io import show
 
     name, unit = str(definition["name"]), str(definition["unit"])
     expected = f"{unit} has reported to {definition['url']} since its start"

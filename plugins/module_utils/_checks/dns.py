@@ -9,18 +9,9 @@ import re
 import time
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
-    Definition,
-    Result,
-    attempt_seconds,
-    reason_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import (
-    RESOLVED_FILE,
-    name_servers,
-    resolver_file,
-)
+from .._base.text_files import text_of
+from .._host.facts import RESOLVED_FILE, name_servers, resolver_file
+from .results import Definition, Result, attempt_seconds, reason_of
 
 DNS_TYPES = {"A": 1, "AAAA": 28}
 DNS_CODES = {1: "FORMERR", 2: "SERVFAIL", 3: "NXDOMAIN", 4: "NOTIMP", 5: "REFUSED"}

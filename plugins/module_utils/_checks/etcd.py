@@ -9,15 +9,11 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
-    Definition,
-    Result,
-    attempt_seconds,
-)
+from .results import Definition, Result, attempt_seconds
 
 if TYPE_CHECKING:
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View
+    from .._etcd.client import Connection
+    from .._etcd.cluster import View
 
 ETCD_EXPECTATIONS = ("all", "others_safe")
 LOOPBACK = "127.0.0.1"
@@ -26,7 +22,7 @@ ADD_MEMBER = "add it with playbooks/replace_etcd_member.yml"
 
 def connection_of(definition: Definition) -> Connection:
     """Return a connection with the endpoints and TLS files of a definition."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
+    from .._etcd.client import Connection
 
     endpoints = definition.get("endpoints") or [definition["endpoint"]]
     return Connection(
@@ -43,9 +39,9 @@ def attempt_etcd_members(definition: Definition) -> Result:
 
     A member is healthy if it has a leader and can commit.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.addresses import stale_peer_urls
+    from .._base.errors import EtcdError
+    from .._etcd.cluster_io import survey
+    from .._etcd_members.addresses import stale_peer_urls
 
     connection = connection_of(definition)
     own = str(definition.get("own") or "").rstrip("/")
@@ -68,8 +64,8 @@ def judge_restart(view: View, own: str, endpoints: Sequence[str]) -> tuple[str, 
 
     endpoints: those of the members in the inventory.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.addresses import has_host
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import restart_refusal
+    from .._etcd_members.addresses import has_host
+    from .._etcd_members.quorum import restart_refusal
 
     # After a change of its address, a member has its old endpoint until this restart.
     alone = len(view.members) == 1 and urlsplit(view.members[0].endpoint).hostname == LOOPBACK
@@ -93,10 +89,7 @@ def judge_all(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
 
 def judge_gone(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
     """Return which members are down and no longer in the inventory, and how to remove them from etcd."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import (
-        left_behind,
-        removal_advice,
-    )
+    from .._etcd_members.quorum import left_behind, removal_advice
 
     gone = left_behind(view, endpoints)
     if not gone:
@@ -106,9 +99,9 @@ def judge_gone(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
 
 def attempt_etcd_rollback(definition: Definition) -> Result:
     """Check that the member at `own`, which has failed its checks after a change, can restart once more."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import rollback_refusal
+    from .._base.errors import EtcdError
+    from .._etcd.cluster_io import survey
+    from .._etcd_members.quorum import rollback_refusal
 
     connection, own = connection_of(definition), str(definition["own"]).rstrip("/")
     expected = f"another restart of {own} costs no quorum"
@@ -125,9 +118,9 @@ def attempt_etcd_rollback(definition: Definition) -> Result:
 
 def attempt_etcd_older_member(definition: Definition) -> Result:
     """Check that a member runs a minor release before `version`. Until none does, etcd keeps the older data format."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import minor_of
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
+    from .._base.errors import EtcdError
+    from .._etcd.cluster import minor_of
+    from .._etcd.cluster_io import survey
 
     version = str(definition["version"])
     expected = f"a member still runs a minor release before {version}"
@@ -141,8 +134,8 @@ def attempt_etcd_older_member(definition: Definition) -> Result:
 
 def attempt_etcd_leads(definition: Definition) -> Result:
     """Check that the member at endpoint is the leader."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import MemberApi, once
+    from .._base.errors import EtcdError
+    from .._etcd.cluster_io import MemberApi, once
 
     connection = connection_of(definition)
     (endpoint,) = connection.endpoints
@@ -157,9 +150,9 @@ def attempt_etcd_leads(definition: Definition) -> Result:
 
 def attempt_etcd_agreement(definition: Definition) -> Result:
     """Check that all members have the same data, by comparing HashKV at one revision."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import data_agree, problems
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
+    from .._base.errors import EtcdError
+    from .._etcd.cluster import data_agree, problems
+    from .._etcd.cluster_io import survey
 
     expected = "all etcd members have the same data"
     try:
@@ -178,13 +171,9 @@ def attempt_etcd_metrics(definition: Definition) -> Result:
 
     If `seconds` is not 0, the metrics are read twice with this interval.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import http_get
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.metrics import (
-        read_metrics,
-        summary,
-        warnings_of,
-    )
+    from .._base.errors import EtcdError
+    from .._etcd.client import http_get
+    from .._etcd_members.metrics import read_metrics, summary, warnings_of
 
     connection = connection_of(definition)
     (endpoint,) = connection.endpoints

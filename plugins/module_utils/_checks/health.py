@@ -6,15 +6,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import (
-    failure_text,
-    journal_unit,
-    wait_for,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Result
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import full_name
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import journal
+from .._base.plain_text import number_of
+from .._host.units import full_name
+from .._host.units_io import journal
+from .checks import failure_text, journal_unit, wait_for
+from .results import Result
 
 
 def failures_and_warnings(definitions: dict[str, Any], deadline: int) -> dict[str, dict[str, str]]:

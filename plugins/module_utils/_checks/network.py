@@ -10,12 +10,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
-    Definition,
-    Result,
-    attempt_seconds,
-    reason_of,
-)
+from .results import Definition, Result, attempt_seconds, reason_of
 
 # --- Maximum packet size ----------------------------------------------------------------------------------------------
 
@@ -75,7 +70,7 @@ def link_mtu(name: bytes = POD_LINK) -> int:
 
 def route_mtu(host: str) -> int:
     """Return the MTU that the pod network has set on the route to a host, as Cilium does. 0 if it has set none."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading import ReadError, run_json
+    from .._base.reading import ReadError, run_json
 
     try:
         # Without fibmatch, an MTU that the kernel has learned would hide a narrow link on the way.
@@ -152,8 +147,8 @@ FIXED_RULES_AT_MOST = 60
 
 def attempt_proxy_rules(definition: Definition) -> Result:
     """Check that kube-proxy's table (family ip or ip6) has only the rules that its Services need."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._base.reading import ReadError, run_json
-    from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Table, count
+    from .._base.reading import ReadError, run_json
+    from .._explain.proxy_rules import Table, count
 
     family = str(definition.get("family") or "ip")
     expected = f"every rule in table {family} kube-proxy belongs to a Service"

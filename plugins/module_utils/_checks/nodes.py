@@ -10,10 +10,10 @@ import time
 from collections.abc import Sequence
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks import node_pods
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Definition, Result
+from .._base import commands
+from .._base.errors import shortened
+from . import node_pods
+from .results import Definition, Result
 
 Get = Callable[[str, Definition], tuple[int, str]]
 

@@ -9,13 +9,13 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks import policy_matrix, workload
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.policy_matrix import Connection
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_access import NoAccess, PodAccess
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import ScratchNamespace
+from .._base.errors import PlainkubeError
+from .._base.waiting import wait_for
+from .._kubernetes.api import RESOURCES
+from .._kubernetes.pod_access import NoAccess, PodAccess
+from .._kubernetes.scratch_namespace import ScratchNamespace
+from . import policy_matrix, workload
+from .policy_matrix import Connection
 
 PAUSE_SECONDS = 0.2
 # A new Service does not work on all nodes immediately: a short timeout with retries is faster.

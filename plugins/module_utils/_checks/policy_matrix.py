@@ -14,8 +14,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload import PORT
+from .._base.plain_text import at
+from .workload import PORT
 
 ROLE = "plainkube/policy-matrix"
 SERVICE_PORT = 80

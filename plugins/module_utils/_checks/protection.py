@@ -8,20 +8,15 @@ import os
 from datetime import datetime, timezone
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import (
-    Definition,
-    Result,
-    attempt_seconds,
-    reason_of,
-)
+from .._base.errors import PlainkubeError, shortened
+from .._base.http_client import Tls
+from .._base.text_files import text_of
+from .results import Definition, Result, attempt_seconds, reason_of
 
 
 def attempt_firewall(_definition: Definition) -> Result:
     """Check that the kernel has the rules of the host firewall, and no others in their table."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table import FILE, difference
+    from .._host.firewall_table import FILE, difference
 
     try:
         found = difference()
@@ -32,11 +27,7 @@ def attempt_firewall(_definition: Definition) -> Result:
 
 def attempt_logins(_definition: Definition) -> Result:
     """Warn about accounts that are going to be locked out."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._host.accounts import (
-        PAM_ACCOUNT,
-        SHADOW,
-        coming_lockouts,
-    )
+    from .._host.accounts import PAM_ACCOUNT, SHADOW, coming_lockouts
 
     user, today = os.environ.get("SUDO_USER", "root"), datetime.now(timezone.utc).date()
     warnings = tuple(coming_lockouts(text_of(SHADOW), text_of(PAM_ACCOUNT), user, today))

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at, number_of
+from .._base.plain_text import at, number_of
 
 NAME = "probe"
 NEIGHBOUR = "probe-neighbour"

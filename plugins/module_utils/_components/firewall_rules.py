@@ -9,12 +9,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import (
-    GROUPS,
-    PROTOCOL_NUMBERS,
-    WITH_PORTS,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import Cluster, complete, needed
+from .host_kinds import GROUPS, PROTOCOL_NUMBERS, WITH_PORTS
+from .host_ports import Cluster, complete, needed
 
 FAMILIES = {4: "ip", 6: "ip6"}
 # nftables allows 128 bytes.

@@ -9,7 +9,7 @@ from importlib import import_module
 from inspect import signature
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
+from .records import records
 
 # A record names a function by its dotted path in the collection.
 COLLECTION = "ansible_collections.plainkube.cluster"

@@ -12,10 +12,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS, PLACES, kinds_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports, purposes, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT, WANTED
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.switches import components_of_switches
+from .._old_names.switches import components_of_switches
+from .host_kinds import GROUPS, PLACES, kinds_of
+from .records import ports, purposes, records
+from .states import KEPT, WANTED
 
 # The variants of a component that need a port, as the firewall page words them. "" means all.
 CONDITIONS: dict[str, str] = {

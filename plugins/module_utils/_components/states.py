@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
+from .._base.errors import shortened
+from .records import records
 
 WANTED = "wanted"
 # Turned off, but something may still need it. It runs on unchanged until the user asks for its removal.

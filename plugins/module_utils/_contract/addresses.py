@@ -9,14 +9,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Callable, Union
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    PREFIX,
-    Fault,
-    Variables,
-    shown,
-)
+from .._base.errors import PlainkubeError
+from .faults import INVENTORY, PREFIX, Fault, Variables, shown
 
 # kube-controller-manager refuses to split a pod network into more than 2^16 node networks.
 MOST_NODE_NETWORK_BITS = 16

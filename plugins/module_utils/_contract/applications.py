@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words, shown
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
+from .faults import Words, shown
+from .names import DNS_LABEL
 
 SOURCES = ("manifests", "kustomize", "chart")
 OF_DOWNLOADS = ("repository", "version", "username", "password", "ca_file", "plain_http")

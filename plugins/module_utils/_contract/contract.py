@@ -11,41 +11,18 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import edge, oidc
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import (
-    IPV4,
-    IPV6,
-    address_faults,
-    dual_stack_faults,
-    network_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    Fault,
-    Variables,
-    each,
-    shown,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
-    GROUP_VARIABLES,
-    Inventory,
-    group_faults,
-    members_of,
-    name_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
-    agreement_faults,
-    checked_by_type,
-    spelling_faults,
-    without_secret,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.twin import twin_faults
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS, split_port
+from .._components import hooks
+from .._components.host_ports import node_ports, taken_ports
+from . import edge, oidc
+from . import ingress_instances as ingress
+from .addresses import IPV4, IPV6, address_faults, dual_stack_faults, network_faults
+from .booleans import is_true
+from .faults import INVENTORY, Fault, Variables, each, shown
+from .groups import GROUP_VARIABLES, Inventory, group_faults, members_of, name_faults
+from .load_balancer import POOL
+from .specification import agreement_faults, checked_by_type, spelling_faults, without_secret
+from .twin import twin_faults
+from .values import VALUE_CHECKS, split_port
 
 # Variables that may differ between hosts. All others describe the whole cluster.
 HOST_VARIABLES = frozenset(

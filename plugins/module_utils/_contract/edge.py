@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address, is_network
+from .._components.records import ports
+from . import ingress_instances as ingress
+from .faults import Words
+from .names import is_address, is_network
 
 Service = Mapping[str, Any]
 

@@ -7,24 +7,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import (
-    edge,
-    ingress_instances,
-    shared_addresses,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import address_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING, group_variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.networks import UNITS, network_traits
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import (
-    Hosts,
-    https_urls,
-    node_labels,
-    topology,
-    with_hosts,
-)
+from .._components.records import ports
+from . import edge, ingress_instances, shared_addresses
+from .addresses import address_in
+from .booleans import is_true
+from .faults import Variables
+from .groups import MONITORING, group_variables
+from .networks import UNITS, network_traits
+from .topology import Hosts, https_urls, node_labels, topology, with_hosts
 
 LOOPBACK = ("localhost", "127.0.0.0/8", "::1")
 

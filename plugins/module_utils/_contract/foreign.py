@@ -9,12 +9,7 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    PREFIX,
-    Variables,
-    together,
-)
+from .faults import INVENTORY, PREFIX, Variables, together
 
 KUBESPRAY = {
     "kube_version": "plainkube_kubernetes_version",

@@ -8,15 +8,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    Fault,
-    Variables,
-    nearest,
-    shown,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_dns_name
+from .booleans import is_true
+from .faults import INVENTORY, Fault, Variables, nearest, shown
+from .names import is_dns_name
 
 GROUP_VARIABLES = {
     "etcd": "plainkube_etcd_group",

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address, is_network
+from .names import is_address, is_network
 
 TRAEFIK, F5_NGINX = "traefik", "nginx"
 HTTP_PORT = 80

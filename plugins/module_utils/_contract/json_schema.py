@@ -11,10 +11,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, path_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import rename_advice
+from .._base import user_files
+from .._base.errors import shortened
+from .._base.file_nodes import FileFault, path_of
+from .faults import rename_advice
 
 try:
     from jsonschema import Draft202012Validator

@@ -7,14 +7,9 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, shown
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import (
-    GROUP_VARIABLES,
-    Inventory,
-    group_faults,
-    play_groups,
-)
+from .facts import derived_facts
+from .faults import INVENTORY, Fault, shown
+from .groups import GROUP_VARIABLES, Inventory, group_faults, play_groups
 
 
 def hosts_in(text: str) -> list[str]:

@@ -8,15 +8,9 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    Fault,
-    Variables,
-    each,
-    shown,
-)
+from .._components.records import ports
+from .addresses import IPV4
+from .faults import INVENTORY, Fault, Variables, each, shown
 
 POOL, RESERVED = "plainkube_load_balancer_addresses", "load_balancer_reserved"
 # keepalived announces each of them after a failover.

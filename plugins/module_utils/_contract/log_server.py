@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address, is_dns_name
+from .faults import Fault, Variables, each
+from .names import is_address, is_dns_name
 
 VARIABLE = "plainkube_log_server"
 URL = re.compile(

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
 
 # Bytes that the network adds to a packet between hosts. WireGuard adds 60 over IPv4 and 80 over IPv6; flannel always
 # reserves 80. VXLAN carries IPv6 in IPv6 packets, whose longer header flannel does not account for.

@@ -11,10 +11,10 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, shown
+from .._base import pem
+from .._base.file_nodes import FileError
+from . import names
+from .faults import INVENTORY, Fault, shown
 
 # The controller has cryptography; hosts may not.
 with contextlib.suppress(ImportError):

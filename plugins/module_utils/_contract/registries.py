@@ -15,15 +15,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import SplitResult, unquote, urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    Fault,
-    Variables,
-    each,
-    rename_advice,
-)
+from .._base import pem
+from .._base.errors import PlainkubeError
+from .._base.user_files import FileError
+from .faults import Fault, Variables, each, rename_advice
 
 # The controller has cryptography; hosts may not.
 with contextlib.suppress(ImportError):

@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, TypedDict
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import INVENTORY, Fault, Variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import POOL, pool
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import Hosts
+from .addresses import IPV4
+from .faults import INVENTORY, Fault, Variables
+from .load_balancer import POOL, pool
+from .topology import Hosts
 
 VARIABLES = {"api": "plainkube_api_address", "ingress": "plainkube_ingress_address", "pool": POOL}
 ROUTER_IDS = 255

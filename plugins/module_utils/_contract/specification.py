@@ -9,19 +9,9 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import FALSE, TRUE
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    PREFIX,
-    Fault,
-    Variables,
-    each,
-    nearest,
-    rename_advice,
-    shown,
-    together,
-)
+from . import registries
+from .booleans import FALSE, TRUE
+from .faults import INVENTORY, PREFIX, Fault, Variables, each, nearest, rename_advice, shown, together
 
 # Variables whose values must not appear in messages.
 SECRET_VARIABLES = frozenset(

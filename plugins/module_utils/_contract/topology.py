@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Variables
+from .faults import Variables
 
 Hosts = Sequence[Mapping[str, str]]
 

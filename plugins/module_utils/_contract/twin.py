@@ -6,13 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    Fault,
-    Variables,
-    shown,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory, members_of
+from .faults import INVENTORY, Fault, Variables, shown
+from .groups import Inventory, members_of
 
 
 def twin_faults(inventory: Inventory, shared: Variables) -> Iterator[Fault]:

@@ -9,17 +9,11 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import node_ports, taken_ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import applications, edge, passphrases
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.addresses import IPV4
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Words, shown
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import (
-    DNS_LABEL,
-    is_address,
-    is_dns_name,
-    is_label_key,
-    is_label_value,
-)
+from .._components.host_ports import node_ports, taken_ports
+from . import applications, edge, passphrases
+from .addresses import IPV4
+from .faults import Words, shown
+from .names import DNS_LABEL, is_address, is_dns_name, is_label_key, is_label_value
 
 # From the smallest MTU of IPv6 links (RFC 8200) to the largest IPv4 packet.
 POD_MTUS = range(1280, 65536)

@@ -12,10 +12,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands, http_client
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import ATTEMPT_SECONDS, reason_of
+from .._base import commands, http_client
+from .._base.atomic_files import write_atomically
+from .._base.errors import PlainkubeError, shortened
+from .._checks.results import ATTEMPT_SECONDS, reason_of
 
 # The faults that hit units.
 OF_UNITS = ("stop", "kill", "freeze")

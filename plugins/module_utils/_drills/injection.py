@@ -18,25 +18,16 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills import drill_host, packets
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import (
-    OF_UNITS,
-    ORDER,
-    REASON,
-    DrillError,
-    read,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_config
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import holding
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain import ANNOTATION
+from .._base import commands
+from .._base.atomic_files import sync_directory, write_atomically
+from .._base.errors import PlainkubeError
+from .._base.text_files import HEADER
+from .._base.waiting import wait_for
+from .._host import sshd_config
+from .._host.run_lock import holding
+from .._lifecycle.drain import ANNOTATION
+from . import drill_host, packets
+from .drill_host import OF_UNITS, ORDER, REASON, DrillError, read
 
 UNIT = "plainkube-drill.service"
 UNIT_FILE = Path("/etc/systemd/system", UNIT)

@@ -12,12 +12,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import attempt, in_parallel
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills import drill_host
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import CA, ORDER, REASON, DrillError
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.drain import ANNOTATION
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import is_ready
+from .._base.http_client import Tls
+from .._checks.checks import attempt, in_parallel
+from .._lifecycle.drain import ANNOTATION
+from .._lifecycle.obstacles import is_ready
+from . import drill_host
+from .drill_host import CA, ORDER, REASON, DrillError
 
 NAME = "plainkube-drill-probes"
 UNIT = f"{NAME}.service"

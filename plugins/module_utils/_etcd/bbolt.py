@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import (
+from .pages import (
     BUCKET_FLAG,
     BUCKET_HEADER,
     ELEMENT_BYTES,

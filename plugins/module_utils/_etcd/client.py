@@ -18,10 +18,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands, http_client
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import CannotRun, Finished
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError, shortened
+from .._base import commands, http_client
+from .._base.clock_skew import not_valid_yet
+from .._base.commands import CannotRun, Finished
+from .._base.errors import EtcdError, shortened
 
 if TYPE_CHECKING:
     import http.client

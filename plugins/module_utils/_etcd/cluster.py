@@ -13,8 +13,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import as_int
+from .._base.errors import EtcdError
+from .gateway import as_int
 
 # A member this many raft entries behind its leader is lagging. On a busy cluster, members always differ by a few.
 LAG_AT_MOST = 1000

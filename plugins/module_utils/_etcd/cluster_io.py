@@ -15,10 +15,10 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, Etcdctl, Refused
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
+from .._base.errors import EtcdError
+from .._base.waiting import attempts
+from .client import Connection, Etcdctl, Refused
+from .cluster import (
     Alarm,
     Hash,
     Member,
@@ -35,7 +35,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster im
     parse_status,
     revision_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, encode
+from .gateway import Gateway, encode
 
 # The share of the time for finding out who answers; the rest is for hashes.
 SHARE_OF_STATUS = 0.5

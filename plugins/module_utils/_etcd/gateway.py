@@ -12,15 +12,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import quote, urlencode
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import READ_BYTES
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    HistoryLost,
-    HttpEndpoint,
-    Refused,
-    Unreachable,
-)
+from .._base.errors import shortened
+from .._base.http_client import READ_BYTES
+from .client import Connection, HistoryLost, HttpEndpoint, Refused, Unreachable
 
 # The path of the API: since 3.4, in 3.3 and 3.4, before.
 GATEWAY_PREFIXES = ("/v3", "/v3beta", "/v3alpha")

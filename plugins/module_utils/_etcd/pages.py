@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple, Optional
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
+from .._base.errors import EtcdError
 
 MAGIC = 0xED0CDAED
 FORMAT_VERSION = 2

@@ -9,12 +9,8 @@ import os
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import Database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import (
-    DamagedDatabase,
-    disagreements,
-    read_metas,
-)
+from .bbolt import Database
+from .pages import DamagedDatabase, disagreements, read_metas
 
 DIGEST_BYTES = 32
 HASH_CHUNK = 1 << 20

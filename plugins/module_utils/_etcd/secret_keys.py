@@ -9,9 +9,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import connection_from
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, decode, encode
+from .bbolt import open_database
+from .client import connection_from
+from .gateway import Gateway, decode, encode
 
 SECRETS, AFTER_SECRETS = b"/registry/secrets/", b"/registry/secrets0"
 PREFIX = re.compile(rb"k8s:enc:secretbox:v1:([^:]{1,100}):")

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import posixpath
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import flag_value
+from .._host.unit_text import flag_value
 
 ETCD_DATA = "/var/lib/etcd"
 

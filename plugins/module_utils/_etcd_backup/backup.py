@@ -19,8 +19,8 @@ from dataclasses import dataclass, field, fields
 from typing import Any
 from urllib.parse import quote
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.masking import masked
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import KEEP_RULES, BackupError
+from .._base.masking import masked
+from .stored import KEEP_RULES, BackupError
 
 SNAPSHOT_NAME = "etcd.db"
 MANIFEST_NAME = SNAPSHOT_NAME + ".json"

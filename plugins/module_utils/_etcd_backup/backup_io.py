@@ -20,20 +20,17 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Union
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_directory
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof, digest_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import stored as etcd_stored
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import (
-    Configuration,
-    RepositoryMissing,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import (
+from .._base.atomic_files import sync_directory
+from .._base.errors import EtcdError
+from .._etcd.client import Connection
+from .._etcd.cluster import Hash
+from .._etcd.pages import DamagedDatabase
+from .._etcd.proofs import SnapshotProof, digest_of
+from . import backup as plan
+from . import stored as etcd_stored
+from .backup import Configuration, RepositoryMissing
+from .local_repository import LocalRepository
+from .restic_repository import (
     SPARE_BYTES,
     Restic,
     cluster_lock,
@@ -43,22 +40,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.res
     read_record,
     say,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
-    InvalidSnapshot,
-    SnapshotOptions,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import (
-    prove_with_manifest,
-    rehearse,
-    take_snapshot,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import (
-    BackupError,
-    Cluster,
-    Lineage,
-    Stored,
-    moment_text,
-)
+from .snapshots import InvalidSnapshot, SnapshotOptions
+from .snapshots_io import prove_with_manifest, rehearse, take_snapshot
+from .stored import BackupError, Cluster, Lineage, Stored, moment_text
 
 # Where backups are stored. Both classes have the same methods.
 Store = Union[Restic, LocalRepository]

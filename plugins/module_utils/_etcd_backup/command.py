@@ -16,16 +16,12 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import stored as etcd_stored
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import (
-    Configuration,
-    Record,
-    RepositoryMissing,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup_io import (
+from .._base.atomic_files import write_atomically
+from .._base.errors import EtcdError
+from . import backup as plan
+from . import stored as etcd_stored
+from .backup import Configuration, Record, RepositoryMissing
+from .backup_io import (
     Outcome,
     UnverifiedSnapshot,
     back_up,
@@ -37,14 +33,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.bac
     repository,
     try_restore,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import (
-    note_of,
-    open_repository,
-    read,
-    read_record,
-    say,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import BackupError
+from .restic_repository import note_of, open_repository, read, read_record, say
+from .stored import BackupError
 
 # Commands whose output is also read by programs.
 PRINTING = ("list", "find", "repository")

@@ -13,19 +13,11 @@ from collections.abc import Sequence
 from datetime import datetime, timezone
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import SNAPSHOT_NAME, Configuration
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import prove_with_manifest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import (
-    BackupError,
-    Stored,
-    moment_text,
-    stored_from,
-)
+from .._base.atomic_files import sync_directory, write_atomically
+from .._base.errors import EtcdError
+from .backup import SNAPSHOT_NAME, Configuration
+from .snapshots_io import prove_with_manifest
+from .stored import BackupError, Stored, moment_text, stored_from
 
 # Holds what restic's list would say about a snapshot. A directory without this file is not a snapshot.
 NOTE = "stored.json"

@@ -18,35 +18,18 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import Finished
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.mounts import missing_mount
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    Etcdctl,
-    Refused,
-    run_command,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, as_int
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import (
-    Configuration,
-    Place,
-    Record,
-    RepositoryBusy,
-    RepositoryMissing,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import (
-    BackupError,
-    Cluster,
-    Stored,
-    stored_from,
-    uid_in,
-)
+from .._base.atomic_files import write_atomically
+from .._base.commands import Finished
+from .._base.errors import EtcdError
+from .._base.mounts import missing_mount
+from .._base.waiting import attempts
+from .._etcd.bbolt import open_database
+from .._etcd.client import Connection, Etcdctl, Refused, run_command
+from .._etcd.gateway import Gateway, as_int
+from . import backup as plan
+from .backup import Configuration, Place, Record, RepositoryBusy, RepositoryMissing
+from .local_repository import LocalRepository
+from .stored import BackupError, Cluster, Stored, stored_from, uid_in
 
 # A transfer may take long, and the systemd unit has its own timeout.
 RESTIC_SECONDS = 12 * 3600.0

@@ -15,12 +15,12 @@ from dataclasses import asdict, dataclass
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import TEMPORARY_SUFFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash, Seen, minor_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import KeyValue
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
+from .._base.atomic_files import TEMPORARY_SUFFIX
+from .._base.errors import EtcdError
+from .._base.formats import SNAPSHOT_MANIFEST
+from .._etcd.cluster import Hash, Seen, minor_of
+from .._etcd.pages import KeyValue
+from .._etcd.proofs import SnapshotProof
 
 DEFAULT_NAME = "etcd-{time}-{revision}.db"
 # With what each placeholder in a name is replaced.

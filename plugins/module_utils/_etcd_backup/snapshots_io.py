@@ -21,32 +21,15 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    locked_within,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    ENVIRONMENT,
-    GRACE_SECONDS,
-    Connection,
-    Etcdctl,
-    last_words,
-    run_command,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Hash, best_snapshot_member
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof, verify_snapshot
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import snapshots as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots import (
-    Existing,
-    InvalidSnapshot,
-    SnapshotError,
-    SnapshotOptions,
-    Source,
-    UnknownManifest,
-)
+from .._base.atomic_files import locked_within, write_atomically
+from .._base.errors import EtcdError
+from .._base.formats import SNAPSHOT_MANIFEST
+from .._etcd.bbolt import open_database
+from .._etcd.client import ENVIRONMENT, GRACE_SECONDS, Connection, Etcdctl, last_words, run_command
+from .._etcd.cluster import Hash, best_snapshot_member
+from .._etcd.proofs import SnapshotProof, verify_snapshot
+from . import snapshots as plan
+from .snapshots import Existing, InvalidSnapshot, SnapshotError, SnapshotOptions, Source, UnknownManifest
 
 LOCK_NAME = ".plainkube-etcd.lock"
 WORK_PREFIX = ".plainkube-etcd-"
@@ -85,7 +68,7 @@ def decide(connection: Connection, options: SnapshotOptions) -> Decision:
 
     Raises SnapshotError with everything that prevents the snapshot, EtcdError if the cluster does not answer.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
+    from .._etcd.cluster_io import survey
 
     faults = plan.option_faults(options)
     if faults:
@@ -312,7 +295,7 @@ def stamp_of(path: str) -> Stamp:
 
 def _hash_of(connection: Connection, source: Source, revision: int) -> Hash | None:
     """Return the member's HashKV at a revision, None if the revision has been compacted. Raises EtcdError."""
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import MemberApi
+    from .._etcd.cluster_io import MemberApi
 
     api = MemberApi(connection, source.endpoint)
     try:
@@ -339,9 +322,9 @@ def rehearse(
     wanted: HashKV of the member that the snapshot is from, at the same compact revision, if known. serve: read the copy
     through a server in any case. Raises SnapshotError if the copy is wrong, EtcdError if it could not be made.
     """
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import MemberApi
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as etcd_restore_io
-    from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.scratch_server import ScratchServer
+    from .._etcd.cluster_io import MemberApi
+    from .._etcd_restore import restore_io as etcd_restore_io
+    from .._etcd_restore.scratch_server import ScratchServer
 
     directory = f"{work}/rehearsal"
     shutil.rmtree(directory, ignore_errors=True)

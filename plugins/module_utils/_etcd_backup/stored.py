@@ -18,8 +18,8 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BACKUP
+from .._base.errors import EtcdError
+from .._base.formats import BACKUP
 
 # Tags for kinds of backups. A snapshot has the first two.
 SNAPSHOT_TAG = "plainkube-etcd"

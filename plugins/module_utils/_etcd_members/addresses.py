@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Seen, View, hexadecimal
+from .._base.errors import EtcdError
+from .._etcd.cluster import Seen, View, hexadecimal
 
 ADVICE = (
     "Start etcd on the other hosts. If several hosts have new addresses, give all but one their old addresses back, on "

@@ -6,16 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
-    Seen,
-    View,
-    data_agree,
-    fragmentation,
-    hexadecimal,
-    lag,
-    problems,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import stop_refusal
+from .._etcd.cluster import Seen, View, data_agree, fragmentation, hexadecimal, lag, problems
+from .quorum import stop_refusal
 
 
 def member_facts(view: View, seen: Seen) -> dict[str, Any]:

@@ -13,13 +13,9 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import Member, parse_members
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.members import (
-    PRESENT,
-    Wanted,
-    initial_cluster,
-)
+from .._base.errors import EtcdError
+from .._etcd.cluster import Member, parse_members
+from .members import PRESENT, Wanted, initial_cluster
 
 NEW, EXISTING = "new", "existing"
 

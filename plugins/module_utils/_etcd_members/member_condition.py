@@ -10,11 +10,11 @@ import time
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listening import etcd_peers
+from .._base import commands
+from .._base.clock_skew import not_valid_yet
+from .._base.http_client import Tls, ask
+from .._host.certificate_metrics import lifetime
+from .._host.listening import etcd_peers
 
 CERTIFICATES = "/etc/etcd/pki"
 HEALTH = Tls(f"{CERTIFICATES}/ca.crt", f"{CERTIFICATES}/health.crt", f"{CERTIFICATES}/health.key")

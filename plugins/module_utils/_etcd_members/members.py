@@ -8,23 +8,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
-    LAG_AT_MOST,
-    Member,
-    Seen,
-    View,
-    data_agree,
-    fragmentation,
-    lag,
-    minor_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.quorum import (
-    add_refusal,
-    promote_refusal,
-    remove_refusal,
-    replace_refusal,
-)
+from .._base.errors import EtcdError
+from .._etcd.cluster import LAG_AT_MOST, Member, Seen, View, data_agree, fragmentation, lag, minor_of
+from .quorum import add_refusal, promote_refusal, remove_refusal, replace_refusal
 
 PRESENT, PROMOTED, ABSENT, REPLACED = "present", "promoted", "absent", "replaced"
 FIRST_WITH_LEARNERS = (3, 4)

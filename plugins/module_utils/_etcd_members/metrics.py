@@ -13,8 +13,8 @@ import math
 import re
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration, number_of
+from .._base.errors import EtcdError
+from .._base.plain_text import duration, number_of
 
 # The limits from etcd's documentation, https://etcd.io/docs/latest/faq/: 99th percentile in milliseconds.
 DISK_LIMITS = {

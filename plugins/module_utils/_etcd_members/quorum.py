@@ -9,14 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
-    LAG_AT_MOST,
-    Seen,
-    View,
-    data_agree,
-    hexadecimal,
-    lag,
-)
+from .._etcd.cluster import LAG_AT_MOST, Seen, View, data_agree, hexadecimal, lag
 
 
 def stop_refusal(view: View, seen: Seen) -> str:

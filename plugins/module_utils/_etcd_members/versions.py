@@ -12,13 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
-    View,
-    data_agree,
-    minor_of,
-    parse_version,
-    problems,
-)
+from .._etcd.cluster import View, data_agree, minor_of, parse_version, problems
 
 Minor = tuple[int, int]
 

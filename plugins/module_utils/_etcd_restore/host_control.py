@@ -9,24 +9,19 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, connection_from
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import hexadecimal
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import once
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore, salvaging
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
-    SWAPPED,
-    Layout,
-    RestoreError,
-    what_next,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import run_lock, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
+from .._base.atomic_files import write_atomically
+from .._base.errors import EtcdError
+from .._etcd.bbolt import open_database
+from .._etcd.client import Connection, connection_from
+from .._etcd.cluster import hexadecimal
+from .._etcd.cluster_io import once
+from .._etcd.pages import DamagedDatabase
+from .._etcd.proofs import SnapshotProof
+from .._host import run_lock, units_io
+from .._host.units import UnitError
+from . import restore, salvaging
+from . import restore_io as io
+from .restore_journal import SWAPPED, Layout, RestoreError, what_next
 
 # "activating" includes a unit that waits for its next start after a crash: it may write, or open the data, at any time.
 ACTIVE = ("active", "activating", "deactivating", "reloading", "refreshing")

@@ -9,19 +9,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.mounts import missing_mount
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import (
-    data_directory,
-    log_directory,
-    member_name,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
-    layout,
-    parse_journal,
-    what_next,
-)
+from .._base.errors import PlainkubeError
+from .._base.mounts import missing_mount
+from .._base.text_files import is_ours, our_text, text_of
+from .._etcd.unit_file import data_directory, log_directory, member_name
+from .restore_journal import layout, parse_journal, what_next
 
 UNIT_DIRECTORY = Path("/etc/systemd/system")
 ETCD_UNIT = "/etc/systemd/system/etcd.service"

@@ -16,14 +16,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import (
-    View,
-    data_agree,
-    minor_of,
-    problems,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
+from .._etcd.cluster import View, data_agree, minor_of, problems
+from .._etcd.proofs import SnapshotProof
+from .restore_journal import (
     FINISHED,
     OPEN,
     ROLLED_BACK,

@@ -17,39 +17,20 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    locked_within,
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import SNAPSHOT_MANIFEST
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    Etcdctl,
-    Refused,
-    last_words,
-    run_command,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View, hexadecimal, minor_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import gateway_unusable, wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, as_int, encode
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import DamagedDatabase
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import (
-    SnapshotProof,
-    digest_of,
-    proof_of,
-    verify_snapshot,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore as plan
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import (
-    HostResources,
-    Request,
-    Tool,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
+from .._base.atomic_files import locked_within, sync_directory, write_atomically
+from .._base.errors import EtcdError
+from .._base.formats import SNAPSHOT_MANIFEST
+from .._base.waiting import attempts
+from .._etcd.bbolt import open_database
+from .._etcd.client import Connection, Etcdctl, Refused, last_words, run_command
+from .._etcd.cluster import View, hexadecimal, minor_of
+from .._etcd.cluster_io import gateway_unusable, wait_for
+from .._etcd.gateway import Gateway, as_int, encode
+from .._etcd.pages import DamagedDatabase
+from .._etcd.proofs import SnapshotProof, digest_of, proof_of, verify_snapshot
+from . import restore as plan
+from .restore import HostResources, Request, Tool
+from .restore_journal import (
     FINISHED,
     OPEN,
     ROLLED_BACK,

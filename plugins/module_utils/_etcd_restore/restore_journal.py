@@ -10,8 +10,8 @@ from __future__ import annotations
 import json
 from dataclasses import asdict, dataclass, fields, replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import RESTORE_JOURNAL
+from .._base.errors import EtcdError
+from .._base.formats import RESTORE_JOURNAL
 
 # The phases of a restore on this host.
 STAGED = "staged"  # the copy next to the live data is complete and checked

@@ -9,23 +9,13 @@ import os
 import shutil
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_directory
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, Etcdctl
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import megabytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_io import (
-    MEMBER_DATABASE,
-    count_keys,
-    free_bytes,
-    parent,
-    prove,
-    remove,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import RestoreError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.scratch_server import (
-    ScratchServer,
-    ServerExited,
-)
+from .._base.atomic_files import sync_directory
+from .._etcd.client import Connection, Etcdctl
+from .._etcd.proofs import SnapshotProof
+from .restore import megabytes
+from .restore_io import MEMBER_DATABASE, count_keys, free_bytes, parent, prove, remove
+from .restore_journal import RestoreError
+from .scratch_server import ScratchServer, ServerExited
 
 COPY_CHUNK = 1 << 20
 

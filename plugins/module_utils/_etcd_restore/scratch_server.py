@@ -12,22 +12,13 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import search_path
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    last_words,
-    program_path,
-    run_command,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, as_int
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import (
-    Request,
-    Tool,
-    restore_command,
-)
+from .._base.commands import search_path
+from .._base.errors import EtcdError
+from .._base.waiting import attempts
+from .._etcd.client import Connection, last_words, program_path, run_command
+from .._etcd.gateway import Gateway, as_int
+from . import restore_io
+from .restore import Request, Tool, restore_command
 
 RESTORE_SECONDS = 1800.0
 START_SECONDS = 120.0

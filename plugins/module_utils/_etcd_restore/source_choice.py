@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import plain_id
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import RestoreError
+from .restore import plain_id
+from .restore_journal import RestoreError
 
 # How etcd-backup says that it has no match. Any other error may hide a better one.
 NO_MATCH = ("etcd-backup find: there is no verified snapshot", "etcd-backup find: 0 verified snapshots")

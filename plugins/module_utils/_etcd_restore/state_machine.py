@@ -17,17 +17,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
-    FINISHED,
-    MIGRATION,
-    OPEN,
-    ROLLED_BACK,
-    ROLLING_BACK,
-    STAGED,
-    SWAPPED,
-    SWAPPING,
-    UNDO,
-)
+from .restore_journal import FINISHED, MIGRATION, OPEN, ROLLED_BACK, ROLLING_BACK, STAGED, SWAPPED, SWAPPING, UNDO
 
 # The journal phases on the way to restored data.
 FORWARD = (STAGED, SWAPPING, SWAPPED, FINISHED)

@@ -14,13 +14,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector, LeftOut
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.pod_secrets import given_to
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
-    without,
-)
+from .._base import commands
+from .._base.errors import PlainkubeError
+from .parts import Collector, LeftOut
+from .pod_secrets import given_to
+from .redaction import without
 
 CONTAINERS = 40
 LOG_BYTES = 256 << 10

@@ -13,16 +13,16 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import hash_file
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.container_logs import container_logs
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import FILE_BYTES, Collector, LeftOut
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain import node_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import in_files
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import explain_down
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import show
+from .._base import commands
+from .._base.atomic_files import hash_file
+from .._base.errors import PlainkubeError, shortened
+from .._checks.health import report
+from .._explain import node_io
+from .._host.certificate_survey import in_files
+from .._host.units import explain_down
+from .._host.units_io import show
+from .container_logs import container_logs
+from .parts import FILE_BYTES, Collector, LeftOut
 
 JOURNAL_LINES = 10000
 # None of these may print the arguments or the environment of a process, as systemctl status and ps -f do.

@@ -9,12 +9,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import LeftOut
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
-    credentials_in,
-    suspects,
-    with_lines,
-)
+from .parts import LeftOut
+from .redaction import credentials_in, suspects, with_lines
 
 # What the runtime and the kubelet add to every environment.
 HARMLESS = re.compile(r"(PATH|HOME|HOSTNAME|POD_(NAME|NAMESPACE|IP)|\w+_SERVICE_HOST|\w+_PORT(_\d+_\w+)?)=")

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.masking import masked
+from .._base.masking import masked
 
 REMOVED = "<removed>"
 # A shorter value is part of too many harmless words, and the gaps would give it away.

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import PLACES, PROTOCOL_NUMBERS
+from .._components.host_kinds import PLACES, PROTOCOL_NUMBERS
 
 TABLE = ("inet", "plainkube_firewall")
 RULE = re.compile(r'^\s*ip6? saddr (\{[^}]*\}|\S+) (.*?) ?accept comment "(.*)"$', re.MULTILINE)

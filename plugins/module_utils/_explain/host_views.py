@@ -14,13 +14,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
-    number_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import kinds_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import Counts, counts_in_words
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import BUILT_IN_CHAINS
+from .._base.clock_skew import not_valid_yet
+from .._base.plain_text import number_of
+from .._components.host_kinds import kinds_of
+from .._host.iptables import BUILT_IN_CHAINS
+from .proxy_rules import Counts, counts_in_words
 
 SOMEBODY_ELSE = "unknown: not managed by plainkube.cluster"
 # Certificates are renewed when a third of their lifetime is left. One with less time left was not renewed.

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration, paragraph
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_journal import STOPPED, Span
+from .._base.errors import printable, shortened
+from .._base.plain_text import duration, paragraph
+from .node_journal import STOPPED, Span
 
 Data = Mapping[str, Any]
 

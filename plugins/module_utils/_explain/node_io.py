@@ -14,12 +14,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands, reading
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain import node_journal
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import CLIENT, CNI, UNITS
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_metrics import lifetime
+from .._base import commands, reading
+from .._base.errors import PlainkubeError, shortened
+from .._base.http_client import Tls, ask
+from .._host.certificate_metrics import lifetime
+from . import node_journal
+from .node import CLIENT, CNI, UNITS
 
 CA = "/etc/kubernetes/pki/ca.crt"
 DISKS = ("/var/lib/kubelet", "/var/lib/containerd", "/var/log", "/run")

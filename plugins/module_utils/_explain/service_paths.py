@@ -13,17 +13,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
-    at,
-    number_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import (
-    Packet,
-    Table,
-    Verdict,
-    follow,
-    service_of,
-)
+from .._base.plain_text import at, number_of
+from .proxy_rules import Packet, Table, Verdict, follow, service_of
 
 View = Mapping[str, Any]
 End = tuple[str, int]

@@ -11,8 +11,8 @@ import difflib
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
+from .._base.errors import PlainkubeError
+from .._kubernetes.selectors import selects
 
 Object = Mapping[str, Any]
 NEAR_NAMES = 5

@@ -11,9 +11,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import SYSCTLS
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_config, sysctls
+from .._base.text_files import text_of
+from .._host import sshd_config, sysctls
+from .controls import SYSCTLS
 
 # These programs read a list of users with the rights of their group.
 READERS = {"/etc/cron.allow": "/usr/bin/crontab", "/etc/at.allow": "/usr/bin/at"}

@@ -13,7 +13,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from .._base.text_files import text_of
 
 PEOPLE = range(1000, 60000)
 PERMISSIONS = 0o7777

@@ -10,19 +10,13 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.guarded_transaction import GuardedSwitch
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import ChangeSet
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.transaction import host_lock
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, effects, file_modes
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.host_survey import (
-    COMPONENT,
-    HardeningError,
-    Order,
-    Survey,
-    lacking,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, files_io, sshd_config, units_io
+from .._base import commands
+from .._changes.guarded_transaction import GuardedSwitch
+from .._changes.messages import ChangeSet
+from .._changes.transaction import host_lock
+from .._host import files, files_io, sshd_config, units_io
+from . import edits, effects, file_modes
+from .host_survey import COMPONENT, HardeningError, Order, Survey, lacking
 
 COMMAND_SECONDS = 300
 UNIT_SECONDS = 120

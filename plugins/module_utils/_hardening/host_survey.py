@@ -13,28 +13,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import edits, effects, file_modes
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import (
-    RELEASES,
-    SYSCTLS,
-    Needs,
-    needs_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
-    accounts,
-    distribution_habits,
-    facts,
-    files,
-    files_io,
-    guard,
-    sshd_config,
-    undo,
-    units_io,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages import package_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import missing_packages
+from .._base.errors import PlainkubeError
+from .._base.text_files import text_of
+from .._host import accounts, distribution_habits, facts, files, files_io, guard, sshd_config, undo, units_io
+from .._packages import package_database
+from .._packages.installing import missing_packages
+from . import edits, effects, file_modes
+from .controls import RELEASES, SYSCTLS, Needs, needs_of
 
 COMPONENT = "hardening"
 OTHER_TIME_SERVICES = ("chrony", "ntp", "ntpsec", "openntpd")

@@ -13,9 +13,9 @@ import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base import commands
+from .._base.atomic_files import write_atomically
+from .._base.errors import PlainkubeError
 
 FILE = "plainkube-certificates.prom"
 # What openssl calls each end of a certificate's lifetime -> the metric, and its description.

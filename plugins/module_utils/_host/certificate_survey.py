@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.served import ServedError, served_certificates
+from .._base.served import ServedError, served_certificates
 
 BEGIN = "-----BEGIN CERTIFICATE-----"
 CERTIFICATE = re.compile(BEGIN + r"[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")

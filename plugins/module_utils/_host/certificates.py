@@ -16,9 +16,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address
+from .._base.clock_skew import not_valid_yet
+from .._base.errors import PlainkubeError
+from .._contract.names import is_address
 
 MISSING = "certificate missing"
 DAMAGED = "certificate damaged"

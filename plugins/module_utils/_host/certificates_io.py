@@ -14,16 +14,9 @@ import stat
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    TEMPORARY_SUFFIX,
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
-    CERTIFICATE_MODE,
-    CertificateError,
-)
+from .._base import commands
+from .._base.atomic_files import TEMPORARY_SUFFIX, sync_directory, write_atomically
+from .certificates import CERTIFICATE_MODE, CertificateError
 
 # Suffix of a new key or certificate until both can be moved into place.
 OPENSSL_SECONDS = 120

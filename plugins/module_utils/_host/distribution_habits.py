@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from .._base.text_files import text_of
 
 
 def habits() -> list[str]:

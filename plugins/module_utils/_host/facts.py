@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
+from .._contract import networks
 
 # Paths that show that another installer was used, and its name.
 REMNANTS: tuple[tuple[str, str], ...] = (

@@ -17,8 +17,8 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
+from .._base.errors import PlainkubeError
+from .._base.text_files import has_header
 
 FILE, DIRECTORY, ABSENT = "file", "directory", "absent"
 STATES = (FILE, DIRECTORY, ABSENT)

@@ -15,20 +15,12 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    TEMPORARY_SUFFIX,
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import (
-    has_header,
-    is_rewritten,
-    text_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, sysctls
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError, Found, Wanted
+from .._base import commands
+from .._base.atomic_files import TEMPORARY_SUFFIX, sync_directory, write_atomically
+from .._base.present import present
+from .._base.text_files import has_header, is_rewritten, text_of
+from . import files, sysctls
+from .files import FilesError, Found, Wanted
 
 VALIDATOR_SECONDS = 60
 # A file system in memory, so that a killed run leaves no secrets on a disk.

@@ -8,8 +8,8 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import output
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.commands import output
+from .._base.errors import PlainkubeError
 
 UNIT = "nftables.service"
 SHOW = ["systemctl", "show", "--property=ActiveState,UnitFileState,ExecStart,ExecReload", UNIT]

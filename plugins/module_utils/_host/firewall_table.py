@@ -9,9 +9,9 @@ import hashlib
 import re
 import time
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from .._base import commands
+from .._base.errors import PlainkubeError
+from .._base.text_files import text_of
 
 FILE = "/etc/plainkube/firewall.nft"
 LIST = "nft --stateless list table inet plainkube_firewall"

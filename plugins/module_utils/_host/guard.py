@@ -18,11 +18,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import undo
+from .._base import commands
+from .._base.atomic_files import write_atomically
+from .._base.errors import PlainkubeError
+from .._base.text_files import text_of
+from . import undo
 
 PROGRAM = "/usr/local/lib/plainkube/lockout-guard"
 LOCK = "/run/plainkube-guard.lock"

@@ -9,8 +9,8 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import version_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from .._base.formats import version_in
+from .._base.text_files import text_of
 
 # Where nodes and etcd members have the certificate of each CA. records.authority_files() also knows other hosts.
 AUTHORITIES: dict[str, tuple[str, ...]] = {

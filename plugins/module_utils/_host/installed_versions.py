@@ -9,8 +9,8 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import our_text, text_of
+from .._base.atomic_files import write_atomically
+from .._base.text_files import our_text, text_of
 
 # On control-plane hosts, during an upgrade to a patch release. A run of site.yml that was killed leaves the same mix of
 # versions, and the next one must finish that.

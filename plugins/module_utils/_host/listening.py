@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
+from .._base.text_files import text_of
+from .._base.waiting import attempts
+from . import facts as host_facts
 
 # The socket of a process that is ending has no owner until its last thread has gone.
 OWNER_SECONDS = 3

@@ -12,9 +12,9 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
+from .._base import commands
+from .._base.text_files import text_of
+from . import facts as host_facts
 
 # The result of adjtimex(2) if no time service synchronizes the clock, and a size that holds its structure on any
 # architecture.

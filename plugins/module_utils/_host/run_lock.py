@@ -16,7 +16,7 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import IO, Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
 
 # In /run, so that a full disk does not stop a run.
 PLACE = "/run/plainkube-run.json"

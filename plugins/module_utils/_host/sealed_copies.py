@@ -9,8 +9,8 @@ import os
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.atomic_files import write_atomically
+from .._base.errors import PlainkubeError
 
 # Arguments of the action plugin and its module.
 ARGUMENTS: dict[str, dict[str, Any]] = {

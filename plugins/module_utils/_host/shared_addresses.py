@@ -7,9 +7,9 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import our_text, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import netlink
+from .._base.text_files import our_text, text_of
+from .._base.waiting import wait_for
+from . import netlink
 
 CONFIGURATION = "/etc/plainkube/shared-addresses.conf"
 # keepalived lowers the host's priority while this file has a 1. A reboot deletes it.

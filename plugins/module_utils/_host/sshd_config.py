@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from .._base import commands
+from .._base.text_files import text_of
 
 CONFIGURATION = "/etc/ssh/sshd_config"
 # sshd's own limit.

@@ -8,7 +8,7 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
+from .._base.text_files import text_of
 
 OUR_FILE = "/etc/sysctl.d/zz-plainkube.conf"
 # `sysctl -p` and `sysctl --system` apply this file after all others. systemd does not.

@@ -18,11 +18,7 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    replace_link,
-    sync_directory,
-    write_atomically,
-)
+from .._base.atomic_files import replace_link, sync_directory, write_atomically
 
 FOLDER = "/var/lib/plainkube/undo"
 JOURNAL = "journal.json"

@@ -12,10 +12,10 @@ import time
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, Unit
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units_io import show
+from .._base.atomic_files import write_atomically
+from .._base.text_files import is_ours
+from .units import OWN_FILES, Unit
+from .units_io import show
 
 FILE = "plainkube-units.prom"
 PAUSE_SECONDS = 30

@@ -9,8 +9,8 @@ import stat
 import time
 from pathlib import Path, PurePosixPath
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import (
+from .._base import commands
+from .units import (
     FILE_CLOCK_TICK_US,
     OWN_FILES,
     PROPERTIES,

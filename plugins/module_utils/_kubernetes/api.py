@@ -21,18 +21,10 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.answers import (
-    UNTYPED,
-    decoded,
-    plain,
-    schema_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.client_settings import (
-    credentials,
-    load_kubeconfig,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import group_path
+from .._base.errors import PlainkubeError
+from .answers import UNTYPED, decoded, plain, schema_faults
+from .client_settings import credentials, load_kubeconfig
+from .listing import group_path
 
 try:
     import urllib3

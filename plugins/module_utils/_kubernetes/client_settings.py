@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import user_kubeconfig
+from .._base.errors import PlainkubeError, shortened
+from . import user_kubeconfig
 
 with contextlib.suppress(ImportError):
     from kubernetes.config import ConfigException, load_incluster_config

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, Resource
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import group_path
+from .api import RESOURCES, Api, Object, Resource
+from .listing import group_path
 
 
 def list_kind(api: Api, kind: str, namespace: str = "", **query: Any) -> Iterator[Object]:

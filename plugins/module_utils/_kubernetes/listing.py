@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any, Callable, NamedTuple
 from urllib.parse import urlencode
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
 
 Object = dict[str, Any]
 # Returns the answer for a path. Raises PlainkubeError.

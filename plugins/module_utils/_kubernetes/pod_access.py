@@ -12,8 +12,8 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import DIRECT, ROUTE, configuration_of
+from .._base.errors import PlainkubeError
+from .api import DIRECT, ROUTE, configuration_of
 
 try:
     from kubernetes import client

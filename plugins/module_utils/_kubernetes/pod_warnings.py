@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, ApiError, Object
+from .api import RESOURCES, Api, ApiError, Object
 
 # These only repeat that an earlier attempt has failed.
 REPEATS = ("Back-off ", "Error: ErrImagePull", "Error: ImagePullBackOff")

@@ -9,9 +9,9 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, ApiError
+from .._base.errors import PlainkubeError
+from .._base.present import present
+from .api import RESOURCES, Api, ApiError
 
 FIELD_MANAGER = "plainkube"
 # The label that identifies these namespaces, so that no other one is ever removed.

@@ -14,13 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError, FileFault, Key, Node
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
-    Document,
-    one_document,
-    read_bytes,
-)
+from .._base.errors import shortened
+from .._base.file_nodes import FileError, FileFault, Key, Node
+from .._base.user_files import Document, one_document, read_bytes
 
 FILES = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
 ENCODED = ("certificate-authority-data", "client-certificate-data", "client-key-data")

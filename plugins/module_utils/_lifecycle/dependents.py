@@ -8,8 +8,8 @@ import base64
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import grant_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.presented_keys import key_id
+from .._access.grants import grant_of
+from .presented_keys import key_id
 
 Object = Mapping[str, Any]
 OF_A_NAMESPACE = "system:serviceaccounts:"

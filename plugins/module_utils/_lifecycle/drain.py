@@ -8,17 +8,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import (
-    lasting_taints,
-    selects,
-    selects_node,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
-    Object,
-    how_to_accept,
-    is_ready,
-)
+from .._kubernetes.metadata import controller_of
+from .._kubernetes.selectors import lasting_taints, selects, selects_node
+from .obstacles import Object, how_to_accept, is_ready
 
 # On a node that we have cordoned, so that we never uncordon one that somebody else has. Its value says what for.
 ANNOTATION = "plainkube.io/drained-for"

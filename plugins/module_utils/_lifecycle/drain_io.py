@@ -8,16 +8,11 @@ import time
 from collections.abc import Collection, Sequence
 from typing import Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts, wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, workloads_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
-    Object,
-    blocking_webhooks,
-    how_to_accept,
-    is_ready,
-)
+from .._base.errors import PlainkubeError, shortened
+from .._base.waiting import attempts, wait_for
+from .._kubernetes.api import RESOURCES, Api
+from . import drain, workloads_io
+from .obstacles import Object, blocking_webhooks, how_to_accept, is_ready
 
 # It owns only the cordon and its annotation, so applying nothing takes both away.
 FIELD_MANAGER = workloads_io.FIELD_MANAGER

@@ -12,17 +12,17 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import artifacts_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import command_trial
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import failure_text, wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import explain_down
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.maintenance import reboot_reason
+from .._artifacts import artifacts_io
+from .._artifacts.artifacts import ROOT
+from .._base import commands
+from .._base.errors import PlainkubeError
+from .._base.http_client import Tls, ask
+from .._base.waiting import attempts
+from .._changes import command_trial
+from .._checks.checks import failure_text, wait_for
+from .._host import units_io
+from .._host.units import explain_down
+from .maintenance import reboot_reason
 
 # Next to the programs in use, since temporary directories may not allow programs to run.
 TRIALS = f"{ROOT}/.trial"

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import redundancy
+from . import redundancy
 
 # In their order, with what they do. The role remove_node carries them out, and site.yml the last one.
 STAGES = {

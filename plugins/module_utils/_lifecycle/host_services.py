@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import shared_addresses, units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.maintenance import uses_replaced_files
+from .._base.text_files import is_ours, text_of
+from .._host import shared_addresses, units_io
+from .._host.units import OWN_FILES
+from .maintenance import uses_replaced_files
 
 # Lists the units that a handover has stopped. A reboot starts them, and deletes this file.
 HANDED_OVER = Path("/run/plainkube-handed-over")

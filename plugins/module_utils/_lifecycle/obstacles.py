@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import minor, numbers
+from .releases import minor, numbers
 
 Object = Mapping[str, Any]
 

@@ -11,9 +11,9 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.served import ServedError, served_certificates
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
+from .._base.served import ServedError, served_certificates
+from .._base.text_files import text_of
+from .._host import identity
 
 PODS = "/var/lib/kubelet/pods"
 PROJECTED = "*/volumes/kubernetes.io~projected/*/..data"

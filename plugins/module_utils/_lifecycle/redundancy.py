@@ -7,12 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
-    Object,
-    how_to_accept,
-    is_ready,
-)
+from . import drain
+from .obstacles import Object, how_to_accept, is_ready
 
 ETCD = "etcd"
 # What happens without enough hosts of each kind. All but the first are values of plainkube_accept_risks.

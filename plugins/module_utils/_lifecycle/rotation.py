@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from .._base.errors import PlainkubeError
 
 AUTHORITIES = ("cluster", "etcd", "front-proxy")
 SIGNER, SERVICE_ACCOUNT, ENCRYPTION = "signer", "service-account", "encryption"

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import ask
+from .._base.errors import PlainkubeError, shortened
+from .._base.http_client import ask
 
 AUTHOR = "plainkube.cluster"
 REQUEST_SECONDS = 10

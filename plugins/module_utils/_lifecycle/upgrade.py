@@ -11,14 +11,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import (
-    Release,
-    minor,
-    minors_between,
-    newest,
-    numbers,
-    served_version,
-)
+from .releases import Release, minor, minors_between, newest, numbers, served_version
 
 # In their order, with what they do.
 STAGES = {

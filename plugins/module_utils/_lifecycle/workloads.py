@@ -8,9 +8,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import Object
+from .._base.errors import shortened
+from . import drain
+from .obstacles import Object
 
 
 class Workload(NamedTuple):

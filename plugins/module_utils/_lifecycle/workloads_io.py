@@ -10,18 +10,14 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Mapping, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts, wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload import pod_spec
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, path_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import Discovery
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, workloads
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import (
-    Object,
-    how_to_accept,
-    is_ready,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.workloads import Workload
+from .._base.errors import PlainkubeError
+from .._base.waiting import attempts, wait_for
+from .._checks.workload import pod_spec
+from .._kubernetes.api import RESOURCES, Api, path_of
+from .._kubernetes.kinds import Discovery
+from . import drain, workloads
+from .obstacles import Object, how_to_accept, is_ready
+from .workloads import Workload
 
 FIELD_MANAGER = "plainkube-drain"
 NAMESPACE = "kube-system"

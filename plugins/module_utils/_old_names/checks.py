@@ -8,9 +8,9 @@ import json
 from pathlib import Path
 from typing import Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.results import Definition, Result, reason_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
+from .._base.errors import shortened
+from .._checks.results import Definition, Result, reason_of
+from .notice import notice
 
 Get = Callable[[str, Definition], "tuple[int, str]"]
 DIAL = (notice("The check type dial", "http, tcp or dns with the key source"),)

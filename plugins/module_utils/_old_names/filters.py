@@ -7,14 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import topology as hosts
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.ingress_instances import (
-    F5_NGINX,
-    PORTS,
-    TRAEFIK,
-    Instance,
-)
+from .._contract import networks
+from .._contract import topology as hosts
+from .._contract.ingress_instances import F5_NGINX, PORTS, TRAEFIK, Instance
 
 # The objects of an instance in the shared namespace, each with the ending of its name, in the order of their removal.
 OBJECTS = {

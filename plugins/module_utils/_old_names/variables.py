@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, together
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
+from .._contract.faults import Fault, Variables, together
+from .notice import notice
 
 # The controller has PyYAML; hosts may not.
 with contextlib.suppress(ImportError):

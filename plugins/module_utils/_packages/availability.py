@@ -9,10 +9,10 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import missing_packages
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import DNF_LACKS
+from .._base import commands
+from .._base.errors import PlainkubeError
+from .installing import missing_packages
+from .package_database import DNF_LACKS
 
 SECONDS = 120
 # With these settings, apt writes no cache or log, and an update runs none of the host's hooks.

@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import REMEDY
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import source_advice
+from .minimum_versions import REMEDY
+from .package_database import source_advice
 
 FAMILIES = ("debian", "rhel")
 # The beginning of PRETTY_NAME in /etc/os-release. The tests run on these: tests/lab/plainkube_lab/model.py.

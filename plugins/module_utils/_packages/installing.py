@@ -9,13 +9,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages import package_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import FAMILIES
+from .._base import commands
+from .._base.errors import PlainkubeError
+from .._base.text_files import text_of
+from .._base.waiting import attempts
+from .._host import facts
+from . import package_database
+from .package_database import FAMILIES
 
 # Long, because interrupting the package manager would leave packages half installed.
 SECONDS = 3600

@@ -8,10 +8,10 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import TypedDict
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import FAMILIES, names_for
+from .._base import commands
+from .._base.text_files import text_of
+from .._host import facts
+from .package_database import FAMILIES, names_for
 
 # Each prints the name and the version of the packages that it knows, without a look at the network.
 INSTALLED = {

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
+from .._base import commands
 
 # The families of facts.family(), as records and Ansible name them.
 FAMILIES = {"debian": "Debian", "rhel": "RedHat"}

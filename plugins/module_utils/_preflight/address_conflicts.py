@@ -12,7 +12,7 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import netlink, shared_addresses
+from .._host import netlink, shared_addresses
 
 ETH_P_ARP, ETH_P_IP, ETHERNET, REQUEST, REPLY = 0x0806, 0x0800, 1, 1, 2
 # Hardware, protocol, their lengths, operation, then hardware and IP address of the sender and of the target.

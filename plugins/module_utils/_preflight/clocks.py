@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.findings import Facts, Finding
+from .findings import Facts, Finding
 
 
 def clock_faults(hosts: Mapping[str, Facts]) -> Iterator[Finding]:

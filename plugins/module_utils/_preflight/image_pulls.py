@@ -11,8 +11,8 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, TypedDict
 from urllib.parse import urlencode
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import DownloadError, look
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
+from .._artifacts.download import DownloadError, look
+from .._artifacts.proxies import Proxy
 
 SECONDS = 10
 MANIFESTS = (

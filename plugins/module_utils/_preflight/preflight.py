@@ -13,13 +13,13 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import DNS_LABEL
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import firewall
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import NETWORK_DIRECTORY, OWN_NETWORK
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages import distributions
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import clocks, resources, routes
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.findings import Facts, Finding, Words
+from .._components import hooks
+from .._contract.names import DNS_LABEL
+from .._host import firewall
+from .._host.facts import NETWORK_DIRECTORY, OWN_NETWORK
+from .._packages import distributions
+from . import clocks, resources, routes
+from .findings import Facts, Finding, Words
 
 ARCHITECTURES = ("x86_64", "aarch64")
 CGROUP_CONTROLLERS = ("cpu", "cpuset", "memory", "pids")

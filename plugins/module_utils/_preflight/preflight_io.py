@@ -17,43 +17,25 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts import installed_artifacts
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import is_ours, our_text, text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members import member_condition
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.member_data import (
-    etcd_data,
-    stopped_by_restore,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import (
-    distribution_habits,
-    firewall,
-    identity,
-    netlink,
-    sshd_config,
-    sysctls,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import links as host_links
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.installed_versions import (
-    api_server_argument,
-    version_behind,
-    versions,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.listening import listeners
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.operating_system import (
-    control_groups,
-    kernel_module_states,
-    system_facts,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages import package_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.availability import not_offered
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import too_old
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import trial_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._record import record_io
+from .._artifacts import installed_artifacts
+from .._artifacts.artifacts import ROOT
+from .._base import commands
+from .._base.text_files import is_ours, our_text, text_of
+from .._changes import optional_components
+from .._contract import networks
+from .._etcd_members import member_condition
+from .._etcd_restore.member_data import etcd_data, stopped_by_restore
+from .._host import distribution_habits, firewall, identity, netlink, sshd_config, sysctls
+from .._host import facts as host_facts
+from .._host import links as host_links
+from .._host.installed_versions import api_server_argument, version_behind, versions
+from .._host.listening import listeners
+from .._host.operating_system import control_groups, kernel_module_states, system_facts
+from .._packages import package_database
+from .._packages.availability import not_offered
+from .._packages.minimum_versions import too_old
+from .._record import record_io
+from . import trial_io
 
 RESOLVE_SECONDS = 5.0
 # The typical size of a write to etcd's write-ahead log.

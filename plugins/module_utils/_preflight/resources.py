@@ -8,12 +8,9 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.node_resources import kube_reserved_mib
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.sysctls import LEGACY_FILE
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    QuantityError,
-    parse_quantity,
-)
+from .._contract.node_resources import kube_reserved_mib
+from .._host.sysctls import LEGACY_FILE
+from .._kubernetes.quantities import QuantityError, parse_quantity
 
 Facts = Mapping[str, Any]
 Words = tuple[str, str]

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import REMOVE_NETWORK
+from .._components.records import records
+from .._host.facts import REMOVE_NETWORK
 
 Facts = Mapping[str, Any]
 Words = tuple[str, str]

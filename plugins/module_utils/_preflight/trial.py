@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import Cluster, complete, needed
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.findings import Finding
+from .._base.errors import shortened
+from .._components.host_ports import Cluster, complete, needed
+from .findings import Finding
 
 # The protocol of the packets between pods, in the records.
 PODS = "any"

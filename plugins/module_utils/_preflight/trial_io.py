@@ -16,7 +16,7 @@ from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.address_conflicts import ETH_P_IP, answering
+from .address_conflicts import ETH_P_IP, answering
 
 # An abstract socket. The receiver tells what has arrived to whoever connects as its own user, and then ends.
 CONTROL = "\0plainkube-network-trial"

@@ -10,21 +10,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import (
-    INGRESS_GROUP,
-    MONITORING,
-    OPTIONS,
-    PROTECTION,
-    REPOSITORY,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import (
-    NODE_ROLES,
-    ROLES,
-    Record,
-    RecordedHost,
-    host_of,
-)
+from .._base.errors import shortened
+from .options import INGRESS_GROUP, MONITORING, OPTIONS, PROTECTION, REPOSITORY
+from .record import NODE_ROLES, ROLES, Record, RecordedHost, host_of
 
 Hosts = Mapping[str, RecordedHost]
 

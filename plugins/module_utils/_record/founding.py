@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.comparison import Seen, Wanted, accept
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import Record
+from .comparison import Seen, Wanted, accept
+from .record import Record
 
 RISK = "rebuild"
 

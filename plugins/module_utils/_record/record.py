@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import CLUSTER_RECORD
+from .._base.errors import PlainkubeError
+from .._base.formats import CLUSTER_RECORD
 
 # The groups that a host can be in, as the topology names them.
 ROLES = ("etcd", "control_plane", "workers", "ingress", "edge", "monitoring")

@@ -14,17 +14,13 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    TEMPORARY_SUFFIX,
-    hash_file,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members import member_condition
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import OPTIONS, SETTINGS
+from .._base.atomic_files import TEMPORARY_SUFFIX, hash_file, write_atomically
+from .._base.errors import PlainkubeError
+from .._base.http_client import Tls, ask
+from .._base.text_files import text_of
+from .._etcd_members import member_condition
+from .._host import identity
+from .options import OPTIONS, SETTINGS
 
 RECORD = "/var/lib/plainkube/cluster.json"
 # Not below /var/lib/plainkube, which a former monitoring host loses.

@@ -10,18 +10,11 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX, Variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.foreign import mirrors
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.load_balancer import pool
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import (
-    INGRESS,
-    INGRESS_GROUP,
-    OPTIONS,
-    POOL,
-    PROTECTION,
-    REPOSITORY,
-)
+from .._contract.faults import PREFIX, Variables
+from .._contract.foreign import mirrors
+from .._contract.groups import Inventory
+from .._contract.load_balancer import pool
+from .options import INGRESS, INGRESS_GROUP, OPTIONS, POOL, PROTECTION, REPOSITORY
 
 
 def role_inputs(defaults: Mapping[str, Any]) -> dict[str, str]:

@@ -16,14 +16,10 @@ import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import (
-    ETCD_DATA,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.iptables import (
-    plan_iptables,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import flag_value
+from .._base.errors import PlainkubeError
+from .._etcd.unit_file import ETCD_DATA
+from .._host.iptables import plan_iptables
+from .._host.unit_text import flag_value
 
 STORE = "/opt/plainkube"
 UNIT_DIRECTORY = "/etc/systemd/system"

@@ -17,22 +17,16 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER, is_rewritten
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import networks
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import units_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.facts import FLANNEL_CONFIGURATION
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import UnitError
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import (
-    DirectoryFact,
-    Process,
-    ResetError,
-    Step,
-    UnitFact,
-)
+from .._base import commands
+from .._base.text_files import HEADER, is_rewritten
+from .._base.waiting import wait_for
+from .._contract import networks
+from .._etcd.unit_file import data_directory
+from .._host import units_io
+from .._host.facts import FLANNEL_CONFIGURATION
+from .._host.units import UnitError
+from . import reset
+from .reset import DirectoryFact, Process, ResetError, Step, UnitFact
 
 # Long enough for an API server to drain its connections.
 STOP_SECONDS = 20

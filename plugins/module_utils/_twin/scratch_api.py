@@ -20,25 +20,13 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls, ask
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.scratch_server import (
-    ScratchServer,
-    free_ports,
-    last_line,
-    self_signed,
-    started,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import (
-    Get,
-    Listing,
-    Object,
-    everything,
-    pages,
-)
+from .._base.errors import PlainkubeError, shortened
+from .._base.http_client import Tls, ask
+from .._base.waiting import attempts
+from .._etcd.bbolt import open_database
+from .._etcd.client import Connection
+from .._etcd_restore.scratch_server import ScratchServer, free_ports, last_line, self_signed, started
+from .._kubernetes.listing import Get, Listing, Object, everything, pages
 
 CLONE_NEWNET = 0x40000000
 SIOCSIFFLAGS = 0x8914

@@ -18,14 +18,14 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd import secret_keys
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import stored as etcd_stored
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import SNAPSHOT_NAME, Configuration
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup_io import fetch_verified, scratch
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import Restic
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import Cluster, Stored
-from ansible_collections.plainkube.cluster.plugins.module_utils._twin.scratch_api import contents
+from .._base.errors import PlainkubeError
+from .._etcd import secret_keys
+from .._etcd_backup import stored as etcd_stored
+from .._etcd_backup.backup import SNAPSHOT_NAME, Configuration
+from .._etcd_backup.backup_io import fetch_verified, scratch
+from .._etcd_backup.restic_repository import Restic
+from .._etcd_backup.stored import Cluster, Stored
+from .scratch_api import contents
 
 # The arguments of the action _twin_refresh.
 Source = Mapping[str, Any]

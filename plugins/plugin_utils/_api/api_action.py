@@ -8,17 +8,11 @@ import sys
 from contextlib import ExitStack, suppress
 from typing import Any, ClassVar
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    DIRECT,
-    HAS_KUBERNETES,
-    ROUTE,
-    NoKubeconfig,
-    secrets_in,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import route_to
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.inline_module import InlineModule
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+from ...module_utils._kubernetes.api import DIRECT, HAS_KUBERNETES, ROUTE, NoKubeconfig, secrets_in
+from .._run.base_action import BaseAction
+from .cluster_api import route_to
+from .control_plane_hosts import Login
+from .inline_module import InlineModule
 
 
 class ApiAction(BaseAction):

@@ -12,17 +12,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    DIRECT,
-    HAS_KUBERNETES,
-    Api,
-    NoKubeconfig,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login, RelayFailure
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.tunnel import tunnel
+
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import attempts
+from ...module_utils._kubernetes.api import DIRECT, HAS_KUBERNETES, Api, NoKubeconfig
+from .control_plane_hosts import Login, RelayFailure
+from .tunnel import tunnel
 
 try:
     from kubernetes.config import kube_config

@@ -18,7 +18,8 @@ from ansible import context as command_line
 from ansible.errors import AnsibleError
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins.loader import connection_loader
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.tunnel import CONNECTED, RELAY
+
+from .tunnel import CONNECTED, RELAY
 
 UNIT = "/etc/systemd/system/kube-apiserver.service"
 

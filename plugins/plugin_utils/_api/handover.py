@@ -13,20 +13,13 @@ import contextlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    Object,
-    path_of,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_warnings import last_warning
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import RESOURCES, Api, ApiError, Object, path_of, title
+from ...module_utils._kubernetes.kinds import list_kind
+from ...module_utils._kubernetes.metadata import controller_of
+from ...module_utils._kubernetes.pod_warnings import last_warning
+from . import objects
 
 # The pods and the revisions of a DaemonSet have this label.
 REVISION = "controller-revision-hash"

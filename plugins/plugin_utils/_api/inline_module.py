@@ -16,8 +16,9 @@ from importlib import import_module
 from typing import Any, NoReturn
 
 from ansible.module_utils.common.json import Direction, get_module_encoder
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import remove_key_files
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+
+from .._run.task_arguments import validated
+from .cluster_api import remove_key_files
 
 MODULES = "ansible_collections.plainkube.cluster.plugins.modules"
 

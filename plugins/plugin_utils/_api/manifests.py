@@ -7,9 +7,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import Document, documents
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, is_list, key
+from ...module_utils._base.user_files import Document, documents
+from ...module_utils._kubernetes.api import Object, title
+from .objects import Key, is_list, key
 
 NAMES = (("apiVersion",), ("kind",), ("metadata", "name"), ("metadata", "namespace"))
 

@@ -8,26 +8,17 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    NotTried,
-    Object,
-    Unreachable,
-    path_of,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import Discovery, list_kind
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.pod_warnings import last_warning
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.applied_fields import is_applied
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.former_objects import FORMER, Query
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.handover import Handover, RolledBack
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import attempts
+from ...module_utils._kubernetes.api import RESOURCES, Api, ApiError, NotTried, Object, Unreachable, path_of, title
+from ...module_utils._kubernetes.kinds import Discovery, list_kind
+from ...module_utils._kubernetes.pod_warnings import last_warning
+from ...module_utils._kubernetes.selectors import selects
+from . import objects
+from .applied_fields import is_applied
+from .former_objects import FORMER, Query
+from .handover import Handover, RolledBack
+from .objects import Key, key
 
 Item = TypeVar("Item")
 Answer = TypeVar("Answer")

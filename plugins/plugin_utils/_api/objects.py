@@ -8,10 +8,11 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any, ClassVar
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import object_sets
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, Resource, content, title
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
+
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._components.records import object_sets
+from ...module_utils._kubernetes.api import Object, Resource, content, title
+from ...module_utils._kubernetes.metadata import CLASS_ANNOTATION
 
 # The label with the name of the set.
 PART_OF = "plainkube.io/part-of"

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
+from ...module_utils._kubernetes.api import Object
 
 # Returns the object that an owner reference in a namespace names, or None.
 Find = Callable[[Object, str], Object | None]

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import ApiError, Object, Request, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan, pruning, readiness
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster, Refusal, Refused
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.writing import ONLY_WHOLE
+from ...module_utils._base.waiting import attempts
+from ...module_utils._kubernetes.api import ApiError, Object, Request, title
+from .._api import objects
+from .._api.object_set import POLL_SECONDS
+from . import plan, pruning, readiness
+from .cluster import Cluster, Refusal, Refused
+from .writing import ONLY_WHOLE
 
 
 def require_schema(cluster: Cluster, things: Sequence[Object]) -> None:

@@ -17,15 +17,12 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import documents
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.applications import is_remote, is_url
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, helm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import (
-    Application,
-    Capabilities,
-    Files,
-)
+
+from ...module_utils._base.user_files import documents
+from ...module_utils._contract.applications import is_remote, is_url
+from ...module_utils._kubernetes.api import Object
+from . import fields, helm
+from .sources import Application, Capabilities, Files
 
 EXACT_VERSION = re.compile(r"v?\d+\.\d+\.\d+([-+]\S+)?")
 

@@ -8,28 +8,14 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    Api,
-    ApiError,
-    Object,
-    Request,
-    Resource,
-    Unreachable,
-    content,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import (
-    ESTABLISHED_SECONDS,
-    ObjectSet,
-    apply_one,
-    refusal,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.fields import without_nulls
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.writing import Write
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import Api, ApiError, Object, Request, Resource, Unreachable, content, title
+from .._api import objects
+from .._api.object_set import ESTABLISHED_SECONDS, ObjectSet, apply_one, refusal
+from . import plan
+from .fields import without_nulls
+from .writing import Write
 
 
 class Refusal(NamedTuple):

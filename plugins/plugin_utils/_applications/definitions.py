@@ -7,14 +7,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster, Refused
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.record import Record
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import Application
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import RESOURCES, Object, title
+from .._api import objects
+from .._api.objects import key
+from . import fields
+from .cluster import Cluster, Refused
+from .record import Record
+from .sources import Application
 
 GATEWAY_API = ".gateway.networking.k8s.io"
 

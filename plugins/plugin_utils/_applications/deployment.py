@@ -8,33 +8,18 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import (
-    applying,
-    helm,
-    history,
-    namespaces,
-    plan,
-    pruning,
-    releases,
-    rendering,
-    revising,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster, Refused
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.definitions import Definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.owners import Owners
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.record import Record, kind_of, object_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import (
-    Application,
-    Capabilities,
-    Files,
-    about,
-)
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._kubernetes.api import Object, title
+from .._api import objects
+from .._api.objects import Key, key
+from . import applying, helm, history, namespaces, plan, pruning, releases, rendering, revising
+from .charts import Chart
+from .cluster import Cluster, Refused
+from .definitions import Definitions
+from .owners import Owners
+from .record import Record, kind_of, object_of
+from .sources import Application, Capabilities, Files, about
 
 
 class Deployment:

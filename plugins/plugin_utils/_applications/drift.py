@@ -9,18 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    ApiError,
-    Object,
-    Unreachable,
-    content,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.history import Revision
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.writing import Write
+from ...module_utils._kubernetes.api import ApiError, Object, Unreachable, content, title
+from .._api import objects
+from . import fields, plan
+from .cluster import Cluster
+from .history import Revision
+from .writing import Write
 
 
 def repair(cluster: Cluster, things: Sequence[Object], live: Mapping[objects.Key, Object]) -> None:

@@ -13,8 +13,8 @@ import json
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import FIELD_MANAGER, SHARED
+from ...module_utils._kubernetes.api import Object
+from .._api.objects import FIELD_MANAGER, SHARED
 
 Fields = Mapping[str, Any]
 HELM = "helm"

@@ -11,14 +11,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Node
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import decoded
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.yaml_nodes import YamlReader
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import SECONDS, is_installed
+from ...module_utils._base import commands
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.file_nodes import Node
+from ...module_utils._base.user_files import decoded
+from ...module_utils._base.yaml_nodes import YamlReader
+from ...module_utils._kubernetes.api import Api, Object
+from .._api import objects
+from .sources import SECONDS, is_installed
 
 # The first that can take objects over.
 OLDEST = (3, 17)

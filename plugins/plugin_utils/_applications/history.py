@@ -17,14 +17,14 @@ from collections.abc import Collection, Iterable
 from datetime import datetime, timezone
 from functools import cached_property
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, helm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.present import present
+from ...module_utils._base.waiting import attempts
+from ...module_utils._kubernetes.api import RESOURCES, Object
+from .._api import objects
+from .._api.object_set import POLL_SECONDS
+from . import fields, helm
+from .cluster import Cluster
 
 DEPLOYED, FAILED, UNINSTALLED = "deployed", "failed", "uninstalled"
 SUCCEEDED = (DEPLOYED, "superseded")

@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, plan
+from ...module_utils._kubernetes.api import Object
+from .._api import objects
+from .._api.objects import Key, key
+from . import fields, plan
 
 INSTALL, UPGRADE = "install", "upgrade"
 

@@ -6,18 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    Conflict,
-    Object,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import Application
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import RESOURCES, Api, Conflict, Object, title
+from .._api import objects
+from . import fields
+from .cluster import Cluster
+from .sources import Application
 
 LEVEL = "pod-security.kubernetes.io/enforce"
 # With its own manager, the label comes and goes without a change to the others.

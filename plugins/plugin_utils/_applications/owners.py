@@ -8,10 +8,10 @@ from collections.abc import Collection, Iterator
 from functools import cache
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, Resource
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, history, plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
+from ...module_utils._kubernetes.api import Object, Resource
+from .._api.objects import Key, key
+from . import fields, history, plan
+from .cluster import Cluster
 
 FLUX = {"helm.toolkit.fluxcd.io": "HelmRelease", "kustomize.toolkit.fluxcd.io": "Kustomization"}
 ARGO, TRACKING = "argoproj.io", "argocd.argoproj.io/tracking-id"

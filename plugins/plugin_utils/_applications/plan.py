@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import VOLATILE, Object, Resource, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.fields import without_nulls
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import VOLATILE, Object, Resource, title
+from .._api import objects
+from .fields import without_nulls
 
 # The sets of applications begin with this, and those of the collection do not.
 PREFIX = "app."

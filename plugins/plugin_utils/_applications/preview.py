@@ -8,21 +8,15 @@ import contextlib
 import json
 from collections.abc import Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import (
-    helm,
-    history,
-    hooks,
-    namespaces,
-    plan,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.history import Revision
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.hooks import INSTALL, UPGRADE, Operation
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.revising import MOST_HOOKS, Context
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import SECONDS, Capabilities
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import RESOURCES, Object, title
+from .._api.objects import Key, key
+from . import helm, history, hooks, namespaces, plan
+from .charts import Chart
+from .history import Revision
+from .hooks import INSTALL, UPGRADE, Operation
+from .revising import MOST_HOOKS, Context
+from .sources import SECONDS, Capabilities
 
 # The label of a revision that has installed an application that was already running.
 ADOPTION = "plainkube.io/adoption"

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.owners import claims_by_owner
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import RESOURCES, Object, title
+from .._api import objects
+from .._api.object_set import POLL_SECONDS
+from .._api.owners import claims_by_owner
+from . import plan
+from .cluster import Cluster
 
 FINALIZER_SECONDS = 300
 

@@ -7,14 +7,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields, namespaces, plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object, title
+from .._api import objects
+from .._api.object_set import POLL_SECONDS
+from . import fields, namespaces, plan
+from .cluster import Cluster
 
 VIOLATES = "violates PodSecurity"
 EVERY_NODE = {"kubernetes.io/os": "linux"}

@@ -7,14 +7,8 @@ from __future__ import annotations
 import json
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    Object,
-    Resource,
-    path_of,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import FIELD_MANAGER
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object, Resource, path_of
+from .._api.objects import FIELD_MANAGER
 
 RECORD: Object = {
     "apiVersion": "v1",

@@ -8,28 +8,19 @@ import contextlib
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import (
-    drift,
-    fields,
-    helm,
-    history,
-    plan,
-    pruning,
-    readiness,
-    revising,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.history import Revision
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.preview import Preview
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.record import Unfinished
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.revising import MOST_HOOKS, Context
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import SECONDS, Capabilities
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import Object, title
+from .._api import objects
+from .._api.object_set import POLL_SECONDS
+from .._api.objects import Key, key
+from . import drift, fields, helm, history, plan, pruning, readiness, revising
+from .charts import Chart
+from .history import Revision
+from .preview import Preview
+from .record import Unfinished
+from .revising import MOST_HOOKS, Context
+from .sources import SECONDS, Capabilities
 
 
 class ReleaseContext(NamedTuple):

@@ -8,27 +8,16 @@ import contextlib
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import Document
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.manifests import (
-    documents_in,
-    line_named,
-    objects_in,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import key, resources_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import helm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.charts import Chart
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.revising import summary
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import (
-    SECONDS,
-    Application,
-    Capabilities,
-    Files,
-    about,
-    is_installed,
-)
+from ...module_utils._base import commands
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.user_files import Document
+from ...module_utils._kubernetes.api import Object, title
+from .._api.manifests import documents_in, line_named, objects_in
+from .._api.objects import key, resources_of
+from . import helm
+from .charts import Chart
+from .revising import summary
+from .sources import SECONDS, Application, Capabilities, Files, about, is_installed
 
 SUFFIXES = (".json", ".yaml", ".yml")
 

@@ -8,16 +8,16 @@ from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import helm, history, hooks, plan, pruning
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.history import Revision
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.owners import Owners
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.record import Record
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import SECONDS
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import Object, title
+from .._api import objects
+from .._api.objects import Key, key
+from . import helm, history, hooks, plan, pruning
+from .cluster import Cluster
+from .history import Revision
+from .owners import Owners
+from .record import Record
+from .sources import SECONDS
 
 # Helm's timeout is for each hook.
 MOST_HOOKS = 20

@@ -10,8 +10,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ...module_utils._base import commands
+from ...module_utils._base.errors import PlainkubeError
 
 Application = Mapping[str, Any]
 # To download or to render.

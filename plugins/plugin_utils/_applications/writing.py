@@ -13,14 +13,8 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    Api,
-    ApiError,
-    Conflict,
-    Object,
-    request_of,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import fields
+from ...module_utils._kubernetes.api import Api, ApiError, Conflict, Object, request_of
+from . import fields
 
 INVALID = (400, 422)
 # Items of a list with the same key, and a default that a new value excludes.

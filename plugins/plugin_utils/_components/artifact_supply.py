@@ -11,24 +11,15 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    describe,
-    fault_of,
-    load,
-    resolve,
-    with_checksums,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import DownloadError, fetch_text
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import (
-    NoChecksumError,
-    no_checksum,
-    supply,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
+
+from ...module_utils._artifacts.artifacts import refuse
+from ...module_utils._artifacts.catalogue import describe, fault_of, load, resolve, with_checksums
+from ...module_utils._artifacts.download import DownloadError, fetch_text
+from ...module_utils._artifacts.proxies import NONE, Proxy
+from ...module_utils._artifacts.sources import NoChecksumError, no_checksum, supply
+from ...module_utils._artifacts.versions import shipped_catalogue
+from ...module_utils._base.errors import PlainkubeError
+from .._run import facts_cache
 
 display = Display()
 CHECKSUMS_AT_ONCE = 8

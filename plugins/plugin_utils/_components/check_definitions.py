@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.checks import CheckError, pick, require_valid
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ...module_utils._checks.checks import CheckError, pick, require_valid
+from .._run.rendering import Renderer
+from . import records
 
 VARIABLE = "cluster_checks"
 

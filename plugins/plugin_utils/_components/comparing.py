@@ -9,36 +9,25 @@ from dataclasses import asdict
 from functools import cached_property, partial
 from typing import Any, NamedTuple, cast
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import refuse
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import describe, fault_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
-    Query,
-    covers,
-    query_of,
-    unwanted_files,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.host_facts import gather
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts, Places
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import failures_and_warnings
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import completed
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, host_states, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_change import (
-    ComponentChange,
-    Subject,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, idle_plays
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import (
-    argument_or_variable,
-    validated,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import render
+from ...module_utils._artifacts.artifacts import refuse
+from ...module_utils._artifacts.catalogue import describe, fault_of
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._changes.component import Query, covers, query_of, unwanted_files
+from ...module_utils._changes.host_facts import gather
+from ...module_utils._changes.messages import Facts, Places
+from ...module_utils._checks.health import failures_and_warnings
+from ...module_utils._components.states import optional
+from ...module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
+from ...module_utils._host.files import completed
+from ...module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
+from .._run import facts_cache, idle_plays
+from .._run.changing_action import ChangingAction
+from .._run.rendering import Renderer
+from .._run.task_arguments import argument_or_variable, validated
+from .._run.templates import render
+from . import artifact_supply, host_states, records
+from .check_definitions import named_definitions
+from .component_change import ComponentChange, Subject
 
 # Of the module component.
 ARGUMENTS = {

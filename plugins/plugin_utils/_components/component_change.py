@@ -10,7 +10,7 @@ from functools import partial
 from itertools import filterfalse
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import (
+from ...module_utils._artifacts.artifacts import (
     ROOT,
     ArtifactsError,
     compare,
@@ -20,14 +20,14 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artif
     title,
     wanted_links,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import file_changes, unit_plans
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import files
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import Leaf
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Plan, make_diff, wanted_units
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import shipped
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.leaf_certificates import LeafCertificates
+from ...module_utils._artifacts.catalogue import ARCHITECTURES
+from ...module_utils._changes.component import file_changes, unit_plans
+from ...module_utils._changes.messages import Facts
+from ...module_utils._host import files
+from ...module_utils._host.certificates import Leaf
+from ...module_utils._host.units import Plan, make_diff, wanted_units
+from .._pki.leaf_certificates import LeafCertificates
+from . import shipped
 
 
 class Subject(NamedTuple):

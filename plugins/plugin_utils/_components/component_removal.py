@@ -7,17 +7,17 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, wanted_links
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import describe, entries
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.messages import Removal, Traces
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_components import paths_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates_io import PENDING_SUFFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import DIRECTORY, path_of_template
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import OWN_FILES, full_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
+from ...module_utils._artifacts.artifacts import ROOT, wanted_links
+from ...module_utils._artifacts.catalogue import describe, entries
+from ...module_utils._artifacts.versions import shipped_catalogue
+from ...module_utils._changes.messages import Removal, Traces
+from ...module_utils._changes.optional_components import paths_of
+from ...module_utils._components.records import listed, records
+from ...module_utils._components.states import optional
+from ...module_utils._host.certificates_io import PENDING_SUFFIX
+from ...module_utils._host.files import DIRECTORY, path_of_template
+from ...module_utils._host.units import OWN_FILES, full_name
+from .._run.host_programs import files_of
 
 Record = Mapping[str, Any]
 REASON = "its component is turned off"

@@ -10,10 +10,11 @@ from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import guard
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
+
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import attempts
+from ...module_utils._host import guard
+from .._run.host_calls import HostError
 
 PAUSE_SECONDS = 3
 # The time that a host gets for its rollback.

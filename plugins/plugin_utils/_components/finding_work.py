@@ -8,18 +8,14 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import LEAVING
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, site_tasks
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import (
-    ARGUMENTS,
-    UNCHANGED,
-    Comparer,
-    is_wanted,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
+
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._components.states import LEAVING
+from .._run.host_calls import HostError
+from .._run.rendering import Renderer
+from .._run.task_arguments import validated
+from . import host_states, site_tasks
+from .comparing import ARGUMENTS, UNCHANGED, Comparer, is_wanted
 
 COMPONENT = "plainkube.cluster.component"
 

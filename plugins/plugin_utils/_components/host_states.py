@@ -6,18 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import object_sets, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import (
-    ABSENT,
-    ASKED,
-    KEPT,
-    WANTED,
-    Presence,
-    optional,
-    state_when_off,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import is_on
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ...module_utils._components.records import object_sets, records
+from ...module_utils._components.states import ABSENT, ASKED, KEPT, WANTED, Presence, optional, state_when_off
+from .._run.rendering import Renderer
+from .records import is_on
 
 Found = Mapping[str, Presence]
 

@@ -9,12 +9,13 @@ from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import registries
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.image_pulls import Image, try_images
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ...module_utils._contract import registries
+from ...module_utils._preflight.image_pulls import Image, try_images
+from .._run import facts_cache
+from .._run.base_action import BaseAction
+from .._run.rendering import Renderer
+from . import artifact_supply, records
 
 
 def problems(action: BaseAction, task_vars: dict[str, Any], renderer: Renderer) -> dict[str, str]:

@@ -15,17 +15,18 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from ansible_collections.plainkube.cluster.plugins.module_utils._components import hooks
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import site_tasks
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.site_roles import NODE_ROLES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import PACKAGE, sources_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.own_templates import environment, loaded
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import OWN_LOOKUPS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import function_named
+
+from ...module_utils._artifacts.versions import shipped_catalogue
+from ...module_utils._components import hooks
+from ...module_utils._components.records import ROLES, listed, records
+from .._run.host_calls import PACKAGE, sources_of
+from .._run.host_programs import files_of
+from .._run.own_templates import environment, loaded
+from .._run.rendering import OWN_LOOKUPS
+from .._run.steps import function_named
+from . import site_tasks
+from .records import of_all_roles
+from .site_roles import NODE_ROLES
 
 COLLECTION = "plainkube.cluster"
 # Those that every host uses, as templates name them: Ansible stores what it finds by that name.

@@ -10,13 +10,14 @@ from itertools import dropwhile, takewhile
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states, site_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import selection
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import role_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ...module_utils._components.records import records, role_names
+from ...module_utils._old_names.variables import new_name
+from .._inputs import selection
+from .._inputs.answers import role_of
+from .._run.rendering import Renderer
+from . import host_states, site_roles
+from .records import of_all_roles
 
 # The upgrade includes these while it runs, so its playbook does not show them.
 OF_UPGRADE = ("control_plane", "kube_proxy", "node", "verify")

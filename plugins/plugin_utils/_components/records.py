@@ -12,20 +12,16 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import (
-    LISTS,
-    Query,
-    query_of,
-    with_inputs,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import function_at
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, listed, purposes
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import numbers
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import names_for
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import expanded
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.own_templates import loaded
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._changes.component import LISTS, Query, query_of, with_inputs
+from ...module_utils._components.hooks import function_at
+from ...module_utils._components.records import ROLES, listed, purposes
+from ...module_utils._packages.minimum_versions import numbers
+from ...module_utils._packages.package_database import names_for
+from .._run.host_programs import expanded
+from .._run.own_templates import loaded
+from .._run.rendering import Renderer
 
 FILE = "component.yml"
 

@@ -14,31 +14,14 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import TEMPORARY_SUFFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    HostIdentity,
-    cluster_of,
-    format_faults,
-    listed,
-    node_name,
-    read_host,
-    shown,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
-    ARRIVING,
-    DIRECTORIES,
-    FILES,
-    LAST,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    CLUSTER_NAME,
-    CLUSTER_RECORD,
-    StateDirectory,
-    authority_certificate,
-)
+
+from ...module_utils._base.atomic_files import TEMPORARY_SUFFIX
+from ...module_utils._components.records import ROLES
+from ...module_utils._host.identity import AUTHORITIES
+from .._pki import x509
+from .._pki.cluster_identity import HostIdentity, cluster_of, format_faults, listed, node_name, read_host, shown
+from .._pki.sealed_state import ARRIVING, DIRECTORIES, FILES, LAST
+from .._pki.state_directory import CLUSTER_NAME, CLUSTER_RECORD, StateDirectory, authority_certificate
 
 NO_OVERRIDE = "Correct the inventory or plainkube_state_dir, or power the host off and remove it as a lost one."
 

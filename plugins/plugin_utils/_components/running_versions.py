@@ -12,14 +12,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import can_be_added, release_line
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
-    component_versions,
-    kubernetes_versions,
-    newest_version,
-    version_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import releases
+from ...module_utils._artifacts.catalogue import can_be_added, release_line
+from ...module_utils._artifacts.versions import component_versions, kubernetes_versions, newest_version, version_faults
+from ...module_utils._lifecycle import releases
 
 Facts = Mapping[str, Any]
 Catalogue = dict[str, Any]

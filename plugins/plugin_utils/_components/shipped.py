@@ -8,12 +8,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.component import FileChange
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import DIRECTORY, PROGRAMS, path_of_template
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
 from jinja2 import Environment, TemplateSyntaxError, nodes
+
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._changes.component import FileChange
+from ...module_utils._components.records import listed
+from ...module_utils._host.files import DIRECTORY, PROGRAMS, path_of_template
+from .records import of_all_roles
 
 
 def is_fixed(template: str) -> bool:

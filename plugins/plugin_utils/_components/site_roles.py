@@ -8,10 +8,10 @@ import functools
 import re
 from collections.abc import Collection, Iterable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, has_keys, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles, role_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.own_templates import loaded
+from ...module_utils._components.records import ROLES, has_keys, records
+from ...module_utils._components.states import optional
+from .._run.own_templates import loaded
+from .records import of_all_roles, role_of
 
 SITE = ROLES.parent / "playbooks" / "site.yml"
 KIND = re.compile(r"_plainkube_(\w+)")

@@ -11,11 +11,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.site_roles import KIND, SITE
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.own_templates import loaded
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._components.records import ROLES
+from .._run.own_templates import loaded
+from .._run.rendering import Renderer
+from .site_roles import KIND, SITE
 
 Task = Mapping[str, Any]
 SELECTING_LOOKUP = "plainkube.cluster._with_work"

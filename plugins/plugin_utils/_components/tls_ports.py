@@ -7,11 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import listed, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.host_states import is_wanted
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import role_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+from ...module_utils._components.host_ports import LOOPBACK
+from ...module_utils._components.records import listed, records
+from .._run.rendering import Renderer
+from .host_states import is_wanted
+from .records import role_of
 
 
 class TlsPort(NamedTuple):

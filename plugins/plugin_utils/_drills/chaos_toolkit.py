@@ -8,7 +8,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import Experiment
+from .experiments import Experiment
 
 # Chaos Toolkit ignores the exit code of an action. So a failed drill leaves a file, which the steady state forbids.
 SCRIPT = 'ansible-playbook "$@" || { touch "$0"; exit 1; }'

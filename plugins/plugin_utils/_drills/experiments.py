@@ -9,11 +9,11 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import checked, with_lines
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import OF_UNITS, DrillError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA, document
+from ...module_utils._base import user_files
+from ...module_utils._base.file_nodes import FileFault
+from ...module_utils._contract.json_schema import checked, with_lines
+from ...module_utils._drills.drill_host import OF_UNITS, DrillError
+from .._run.data_files import DATA, document
 
 Experiment = Mapping[str, Any]
 ACTIONS = (*OF_UNITS, "drop", "drain")

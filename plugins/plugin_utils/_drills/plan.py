@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import SERVERS
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import CA, OF_UNITS, DrillError
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.experiments import Experiment
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.sources import kubelet_port
+from ...module_utils._contract.registries import SERVERS
+from ...module_utils._drills.drill_host import CA, OF_UNITS, DrillError
+from ...module_utils._lifecycle import drain
+from ...module_utils._lifecycle.obstacles import Object
+from .._expiry.sources import kubelet_port
+from .experiments import Experiment
 
 SECONDS = range(10, 901)
 PROBE_SECONDS = 2

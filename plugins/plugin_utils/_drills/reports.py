@@ -9,11 +9,12 @@ from datetime import UTC, datetime
 from typing import Any
 
 import jinja2
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import verdict
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.plan import description
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills.verdict import Plan, Timeline
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
+
+from ...module_utils._host.certificates import moment
+from .._run.data_files import DATA
+from . import verdict
+from .plan import description
+from .verdict import Plan, Timeline
 
 STAGES = {"began": "fault begins", "ending": "rollback begins", "ended": "rollback is done"}
 LIMITS = ("longest_outage", "failed_percent")

@@ -13,9 +13,9 @@ import tarfile
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of, paragraph
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import Rank
+from ...module_utils._base.errors import printable, shortened
+from ...module_utils._base.plain_text import number_of, paragraph
+from .findings import Rank
 
 Section = dict[str, Any]
 # No host can have this name.

@@ -9,10 +9,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from enum import IntEnum
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import Verdict
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import listing
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._explain.node import Verdict
+from ...module_utils._kubernetes.api import Object
+from .._expiry import listing
 
 FULL, NEARLY_FULL = 98, 90
 # The share of the last five minutes in which all tasks have waited for memory or the disk.

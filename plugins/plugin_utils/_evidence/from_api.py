@@ -11,10 +11,11 @@ from itertools import islice
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import REMOVED, suspects, without
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import is_unready
+
+from ...module_utils._evidence.parts import Collector
+from ...module_utils._evidence.redaction import REMOVED, suspects, without
+from ...module_utils._kubernetes.api import Api, Object
+from .findings import is_unready
 
 OBJECTS = 20000
 METADATA = """metadata.{name,namespace,creationTimestamp,deletionTimestamp,finalizers}

@@ -11,15 +11,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
-    BASE64,
-    SECRET_NAME,
-    credentials_in,
-    with_lines,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import role_of
+
+from ...module_utils._components.records import role_names
+from ...module_utils._evidence.redaction import BASE64, SECRET_NAME, credentials_in, with_lines
+from ...module_utils._old_names.variables import new_name
+from .._inputs.answers import role_of
 
 LOGIN = re.compile(r"ansible_\w*pass(word|phrase)?")
 # The URL of a webhook for alerts is its password.

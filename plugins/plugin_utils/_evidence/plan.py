@@ -9,10 +9,11 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import path_of_template
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ...module_utils._components.records import ports
+from ...module_utils._host.files import path_of_template
+from .._components import records
+from .._run.rendering import Renderer
 
 # Without content, which can be a key.
 FILE_KEYS = ("path", "template", "state", "secret", "entry_point", "when")

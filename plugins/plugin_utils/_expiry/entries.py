@@ -9,18 +9,14 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import in_file, in_text
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import AUTHORITIES, SIGNER
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    ADMIN_KUBECONFIG,
-    FORMER,
-    StateDirectory,
-    authority_certificate,
-)
 from cryptography.x509 import Certificate, DNSName, ExtensionNotFound, SubjectAlternativeName
+
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._host.certificate_survey import in_file, in_text
+from ...module_utils._host.certificates import moment
+from ...module_utils._lifecycle.rotation import AUTHORITIES, SIGNER
+from .._pki import x509
+from .._pki.state_directory import ADMIN_KUBECONFIG, FORMER, StateDirectory, authority_certificate
 
 Entry = dict[str, Any]
 # What the functions of certificate_survey return.

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import quote
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, ApiError, Unreachable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import API, Entry, of_base64, unknown
+from ...module_utils._kubernetes.api import Api, ApiError, Unreachable
+from .entries import API, Entry, of_base64, unknown
 
 Object = Mapping[str, Any]
 COLLECTIONS = {

@@ -9,14 +9,12 @@ from datetime import datetime, timedelta
 from fnmatch import fnmatchcase
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.edge import CERTIFICATES as EDGE_CERTIFICATES
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import (
-    TRUSTED_CLIENTS as TRUSTED_ON_HOSTS,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import FILE, STATE, Entry
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import FORMER, TRUSTED_CLIENTS
+from ...module_utils._base.clock_skew import not_valid_yet
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._contract.edge import CERTIFICATES as EDGE_CERTIFICATES
+from ...module_utils._host.identity import TRUSTED_CLIENTS as TRUSTED_ON_HOSTS
+from .._pki.state_directory import FORMER, TRUSTED_CLIENTS
+from .entries import FILE, STATE, Entry
 
 Line = dict[str, Any]
 OK, RENEWS, UNUSED, IGNORED, EXPIRES, EXPIRED, FUTURE, UNKNOWN = (

@@ -8,16 +8,10 @@ import textwrap
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import API, PORT, STATE, TEXT
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.listing import (
-    FAILING,
-    IGNORED,
-    RENEWS,
-    UNUSED,
-    Line,
-)
+from ...module_utils._base.errors import printable, shortened
+from ...module_utils._base.plain_text import number_of
+from .entries import API, PORT, STATE, TEXT
+from .listing import FAILING, IGNORED, RENEWS, UNUSED, Line
 
 # Ansible indents the table by eight, and the terminal has 120 columns.
 WIDTH = 112

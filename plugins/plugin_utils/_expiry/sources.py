@@ -8,13 +8,13 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import NONE, Proxy
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import at
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import records
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import MIRRORS, REGISTRIES, SERVERS
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificate_survey import in_file, in_text
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.tls_ports import TlsPort
+from ...module_utils._artifacts.proxies import NONE, Proxy
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.plain_text import at
+from ...module_utils._components.records import records
+from ...module_utils._contract.registries import MIRRORS, REGISTRIES, SERVERS
+from ...module_utils._host.certificate_survey import in_file, in_text
+from .._components.tls_ports import TlsPort
 
 # Returns a variable of the host, or the default that follows its name.
 Variable = Callable[..., Any]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA, document
+from .._run.data_files import DATA, document
 
 
 def shipped_rules() -> list[dict[str, Any]]:

@@ -9,8 +9,8 @@ from abc import abstractmethod
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiModuleAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import old_names
+from .._api.api_action import ApiModuleAction
+from .._inputs import old_names
 
 
 class ShippedDataAction(ApiModuleAction):

@@ -12,8 +12,9 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import FALSE, TRUE
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
+
+from ...module_utils._contract.booleans import FALSE, TRUE
+from ...module_utils._contract.faults import PREFIX
 
 # AWX marks all text that users have typed.
 UNSAFE = "!unsafe"

@@ -18,15 +18,16 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.parsing.splitter import parse_kv
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import MONITORING, group_variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import narrowing, near_misses, selection, uses
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.narrowing import Playbook, Run, Verdict
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.near_misses import Inputs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import variable_files
+
+from ...module_utils._components.records import ROLES, role_names
+from ...module_utils._contract.faults import PREFIX
+from ...module_utils._contract.groups import MONITORING, group_variables
+from ...module_utils._old_names.variables import new_name
+from . import narrowing, near_misses, selection, uses
+from .narrowing import Playbook, Run, Verdict
+from .near_misses import Inputs
+from .role_inputs import RoleInputs
+from .spellings import variable_files
 
 # Where Ansible puts the words of -e that are not name=value.
 LEFT_OVER = "_raw_params"

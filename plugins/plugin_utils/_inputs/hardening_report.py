@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of, paragraph
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import SAKES, shipped
+from ...module_utils._base.errors import printable
+from ...module_utils._base.plain_text import number_of, paragraph
+from ...module_utils._hardening.controls import turned_on
+from .hardening_data import SAKES, shipped
 
 TURNED_OFF, FINDINGS = "Turned off by host_hardening_skip", "Needs your attention"
 

@@ -13,22 +13,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    PREFIX,
-    Fault,
-    Variables,
-    each,
-    shown,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import (
-    secret_variables,
-    type_faults,
-    without_secret,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import RANGE, syntax
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable import Unwritable, one_line
+
+from ...module_utils._components.records import ROLES
+from ...module_utils._contract.faults import PREFIX, Fault, Variables, each, shown
+from ...module_utils._contract.specification import secret_variables, type_faults, without_secret
+from ...module_utils._old_names.variables import new_name
+from .._text.unwritable import Unwritable, one_line
+from .syntaxes import RANGE, syntax
 
 DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
 # The inputs under these headings have no syntax.

@@ -18,10 +18,11 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import FALSE, TRUE, is_true
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import near_misses
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.near_misses import Inputs, letters
+
+from ...module_utils._contract.booleans import FALSE, TRUE, is_true
+from ...module_utils._old_names.variables import new_name
+from . import near_misses
+from .near_misses import Inputs, letters
 
 DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "narrowing.yml"
 LIMIT = "--limit"

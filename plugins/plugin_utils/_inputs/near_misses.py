@@ -9,8 +9,8 @@ import re
 from collections.abc import Collection, Mapping
 from difflib import SequenceMatcher
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.foreign import KUBESPRAY
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import successors
+from ...module_utils._contract.foreign import KUBESPRAY
+from ...module_utils._old_names.variables import successors
 
 # Of Ansible and AWX, and our own internals.
 FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_", "_")

@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
+
+from ...module_utils._old_names.notice import notice
 
 # Options that name a file which the module reads.
 INPUT_FILES = ("baseline", "tenants_file", "kubeconfig", "ca_cert", "client_cert", "client_key")

@@ -7,9 +7,10 @@ from __future__ import annotations
 from typing import Any
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import new_name
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import role_of
+
+from ...module_utils._components.records import ROLES, role_names
+from ...module_utils._old_names.variables import new_name
+from .answers import role_of
 
 
 class RoleInputs:

@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ...module_utils._base.errors import PlainkubeError
 
 # Type of an input -> type of the question in AWX, where it is not a single line of text.
 QUESTIONS = {"bool": "multiplechoice", "int": "integer", "float": "float", "list": "textarea", "dict": "textarea"}

@@ -10,21 +10,16 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 import tomllib
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import keepable
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract import names
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import (
-    WRONG_LABEL_KEY,
-    WRONG_LABEL_VALUE,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import switches
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    QuantityError,
-    parse_quantity,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.calendars import is_calendar
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_text import FLAG_NAME
+
+from ...module_utils._components.host_kinds import GROUPS
+from ...module_utils._components.states import keepable
+from ...module_utils._contract import names
+from ...module_utils._contract.values import WRONG_LABEL_KEY, WRONG_LABEL_VALUE
+from ...module_utils._hardening.controls import switches
+from ...module_utils._kubernetes.quantities import QuantityError, parse_quantity
+from .._text.systemd_text import FLAG_NAME
+from .calendars import is_calendar
+from .hardening_data import shipped
 
 DECIMAL = r"([0-9]+\.?[0-9]*|\.[0-9]+)"
 PERCENT = r"0*(100(\.0*)?|[0-9]{1,2}(\.[0-9]*)?|\.[0-9]+)%"

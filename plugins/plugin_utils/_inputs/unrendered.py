@@ -9,7 +9,8 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, together
+
+from ...module_utils._contract.faults import Fault, together
 
 # By host and variable.
 Errors = Mapping[tuple[str, str], AnsibleError]

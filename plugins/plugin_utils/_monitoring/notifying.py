@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring.alerts import inhibitions
+from .alerts import inhibitions
 
 # The name of the alert, of its group and of its receiver.
 HEARTBEAT = "PlainkubeHeartbeat"

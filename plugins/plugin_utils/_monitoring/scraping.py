@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.proxies import Proxy
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import https_urls
+from ...module_utils._artifacts.proxies import Proxy
+from ...module_utils._contract.topology import https_urls
 
 # An entry of a record with DEFAULTS, and with the hosts of its component under "hosts".
 Endpoint = Mapping[str, Any]

@@ -9,11 +9,12 @@ from typing import Any
 
 import yaml
 from ansible.template import trust_as_template
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import REGISTRIES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import Role, of_all_roles
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.sources import registries
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, scraping
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ...module_utils._contract.registries import REGISTRIES
+from .._components.records import Role, of_all_roles
+from .._expiry.sources import registries
+from .._run.rendering import Renderer
+from . import alerts, scraping
 
 Host = Mapping[str, str]
 

@@ -17,14 +17,13 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import commands
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_DIRECTORY
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, one_document
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
+from cryptography.hazmat.primitives.asymmetric import rsa
+
+from ...module_utils._base import commands
+from ...module_utils._base.atomic_files import sync_directory, write_atomically
+from ...module_utils._base.formats import STATE_DIRECTORY
+from ...module_utils._base.user_files import FileError, one_document
+from ...module_utils._host.certificates import (
     INTERRUPTED,
     CertificateError,
     Leaf,
@@ -33,11 +32,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
     moment,
     validity,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import kubeconfig
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.parent import forget_request, signed_by_parent
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+from ...module_utils._kubernetes import kubeconfig
+from .._text import yaml_text
+from . import x509
+from .cluster_identity import Comparison
+from .parent import forget_request, signed_by_parent
+from .state_directory import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     FORMAT,
@@ -49,8 +49,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     authority_key,
     files_of,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import yaml_text
-from cryptography.hazmat.primitives.asymmetric import rsa
 
 MISSING = "missing"
 OPEN_TO_OTHERS = "accessible to other users"

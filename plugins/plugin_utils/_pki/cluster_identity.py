@@ -13,24 +13,16 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import HOST_FILES
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import (
-    AUTHORITIES,
-    ENCRYPTION,
-    FORMAT,
-    digest,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.comparison import foreign_host_fault
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import (
-    SIGNER,
-    HostSigners,
-    Report,
-    compare_signers,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+from cryptography.x509 import Certificate
+
+from ...module_utils._base.formats import HOST_FILES
+from ...module_utils._contract.groups import GROUP_VARIABLES
+from ...module_utils._host.certificates import CertificateError
+from ...module_utils._host.identity import AUTHORITIES, ENCRYPTION, FORMAT, digest
+from ...module_utils._record.comparison import foreign_host_fault
+from . import x509
+from .host_signers import SIGNER, HostSigners, Report, compare_signers
+from .state_directory import (
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     SERVICE_ACCOUNT_KEY,
@@ -38,7 +30,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     authority_certificate,
     authority_key,
 )
-from cryptography.x509 import Certificate
 
 SHOWN_DIGITS = 16
 USES = {SERVICE_ACCOUNT_KEY: "the tokens of all pods", ENCRYPTION_KEY: "all Secrets"}

@@ -13,21 +13,14 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import Key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
-    AuthoritySpec,
-    Outcome,
-    StateMaker,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import HostIdentity
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    StateDirectory,
-    authority_certificate,
-    authority_of,
-)
 from cryptography.x509 import Certificate
+
+from ...module_utils._host.certificates import CertificateError, moment
+from ...module_utils._lifecycle.rotation import Key
+from . import x509
+from .authorities import AuthoritySpec, Outcome, StateMaker
+from .cluster_identity import HostIdentity
+from .state_directory import StateDirectory, authority_certificate, authority_of
 
 KEPT_SUFFIX = ".expired"
 RENEWED = "had expired, and was renewed with the same key"

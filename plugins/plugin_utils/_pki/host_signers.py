@@ -14,15 +14,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
-    CertificateError,
-    moment,
-    time_reason,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import PROOF, PROOF_LINE
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.x509 import Certificate
+
+from ...module_utils._base.clock_skew import not_valid_yet
+from ...module_utils._host.certificates import CertificateError, moment, time_reason
+from ...module_utils._host.identity import PROOF, PROOF_LINE
+from . import x509
+from .state_directory import (
     ACCEPTED_SIGNERS,
     FORMER,
     TRUSTED_CLIENTS,
@@ -30,8 +29,6 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
     authority_certificate,
     authority_key,
 )
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509 import Certificate
 
 SIGNER = "signer"
 # The CA of all clients except kubelets.

@@ -8,9 +8,11 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+from cryptography.x509 import Certificate
+
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._host.certificates import moment
+from ...module_utils._lifecycle.rotation import (
     AUTHORITIES,
     ENCRYPTION,
     KEYS,
@@ -20,21 +22,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     Key,
     RotationError,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import parent, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
-    AuthoritySpec,
-    new_authority,
-    new_encryption_key,
-    new_service_account_key,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import RETIRED_SUFFIX, place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import USAGES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    FORMER,
-    StateDirectory,
-    files_of,
-)
-from cryptography.x509 import Certificate
+from . import parent, x509
+from .authorities import AuthoritySpec, new_authority, new_encryption_key, new_service_account_key
+from .host_signers import RETIRED_SUFFIX, place_of
+from .signer import USAGES
+from .state_directory import FORMER, StateDirectory, files_of
 
 
 def present_keys(directory: StateDirectory, kinds: Collection[str]) -> dict[str, Key]:

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from datetime import datetime, timezone
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer, is_locked_out
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
+from . import x509
+from .host_signers import has_wrong_signer, is_locked_out
+from .state_directory import StateDirectory
 
 
 def locked_out(pem: str, state_dir: str) -> bool:

@@ -9,7 +9,9 @@ from dataclasses import asdict, replace
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
+from cryptography.x509 import Certificate
+
+from ...module_utils._host.certificates import (
     ISSUER_DIFFERS,
     LONGER_THAN_ASKED,
     NEARLY_OVER,
@@ -25,12 +27,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
     signed_by_a_namesake,
     validity,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    StateDirectory,
-    authority_certificate,
-)
-from cryptography.x509 import Certificate
+from . import x509
+from .state_directory import StateDirectory, authority_certificate
 
 
 def present_from(answer: Mapping[str, Any], authority: x509.Authority | None) -> Present:

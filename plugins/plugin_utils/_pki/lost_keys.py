@@ -7,8 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+from cryptography.x509 import Certificate
+
+from ...module_utils._host import identity
+from ...module_utils._lifecycle.rotation import (
     AUTHORITIES,
     ENCRYPTION,
     SERVICE_ACCOUNT,
@@ -17,20 +19,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     Key,
     RotationError,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    SHOWN_DIGITS,
-    HostIdentity,
-    cluster_of,
-    listed,
-    shown,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    CLUSTER_NAME,
-    StateDirectory,
-    authority_key,
-)
-from cryptography.x509 import Certificate
+from . import x509
+from .cluster_identity import SHOWN_DIGITS, HostIdentity, cluster_of, listed, shown
+from .state_directory import CLUSTER_NAME, StateDirectory, authority_key
 
 # Only control-plane hosts are asked. Whoever has root on one is an administrator of the cluster anyway.
 BUNDLES = {

@@ -6,12 +6,13 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError, moment
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from cryptography.x509 import Certificate
+
+from ...module_utils._base import pem
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._host.certificates import CertificateError, moment
+from . import x509
+from .state_directory import StateDirectory
 
 KEY = "secrets/parent-request.key"
 # The user handles these two, so they are not a part of the sealed state.

@@ -19,30 +19,16 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    TEMPORARY_SUFFIX,
-    sync_directory,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import (
-    SEALED_STATE,
-    STATE_DIRECTORY,
-    version_in,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import AUTHORITIES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import generations_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    ADMIN_KUBECONFIG,
-    CLUSTER_NAME,
-    FORMAT,
-    GENERATIONS,
-    StateDirectory,
-    authority_key,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
+
+from ...module_utils._base.atomic_files import TEMPORARY_SUFFIX, sync_directory, write_atomically
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.formats import SEALED_STATE, STATE_DIRECTORY, version_in
+from ...module_utils._host.certificates import CertificateError
+from ...module_utils._host.identity import AUTHORITIES
+from ...module_utils._lifecycle.rotation import generations_of
+from .._run import jobs
+from . import x509
+from .state_directory import ADMIN_KUBECONFIG, CLUSTER_NAME, FORMAT, GENERATIONS, StateDirectory, authority_key
 
 # A copy contains these files of the directory, and everything in these subdirectories.
 FILES = (CLUSTER_NAME, ADMIN_KUBECONFIG)

@@ -8,25 +8,15 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError, read_bytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import (
-    INVENTORY,
-    Fault,
-    Variables,
-    Words,
-    each,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import CA, CERTIFICATE, KEY
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import (
-    UNREADABLE,
-    common_name,
-    load_certificates,
-    public_digest,
-)
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
+
+from ...module_utils._base import pem
+from ...module_utils._base.user_files import FileError, read_bytes
+from ...module_utils._contract.faults import INVENTORY, Fault, Variables, Words, each
+from ...module_utils._contract.log_server import CA, CERTIFICATE, KEY
+from ...module_utils._host.certificates import moment
+from .x509 import UNREADABLE, common_name, load_certificates, public_digest
 
 
 def of_ingress(shared: Variables, now: datetime) -> Iterable[Fault]:

@@ -13,37 +13,14 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
-    INTERRUPTED,
-    CertificateError,
-    moment,
-    time_reason,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
-    MISSING,
-    PENDING_SUFFIX,
-    TAKEN_BACK,
-    AuthoritySpec,
-    Outcome,
-    StateMaker,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import HostIdentity
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import (
-    CLIENTS,
-    RETIRED_SUFFIX,
-    HostSigners,
-    key_of,
-    place_of,
-    with_proofs,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    FORMER,
-    TRUSTED_CLIENTS,
-    authority_certificate,
-    authority_key,
-)
 from cryptography.x509 import Certificate
+
+from ...module_utils._host.certificates import INTERRUPTED, CertificateError, moment, time_reason
+from . import x509
+from .authorities import MISSING, PENDING_SUFFIX, TAKEN_BACK, AuthoritySpec, Outcome, StateMaker
+from .cluster_identity import HostIdentity
+from .host_signers import CLIENTS, RETIRED_SUFFIX, HostSigners, key_of, place_of, with_proofs
+from .state_directory import FORMER, TRUSTED_CLIENTS, authority_certificate, authority_key
 
 USAGES = ("client",)
 # The contract limits kubelets' client certificates to 90 days.

@@ -11,24 +11,13 @@ import stat
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import (
-    locked_within,
-    write_atomically,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import STATE_DIRECTORY, version_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CertificateError
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
-    Generations,
-    Key,
-    generations_of,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.x509 import (
-    Authority,
-    load_certificates,
-    load_key,
-    public_digest,
-)
 from cryptography.x509 import Certificate
+
+from ...module_utils._base.atomic_files import locked_within, write_atomically
+from ...module_utils._base.formats import STATE_DIRECTORY, version_in
+from ...module_utils._host.certificates import CertificateError
+from ...module_utils._lifecycle.rotation import Generations, Key, generations_of
+from .x509 import Authority, load_certificates, load_key, public_digest
 
 CLUSTER_NAME = "cluster-name"
 CLUSTER_RECORD = "cluster.json"

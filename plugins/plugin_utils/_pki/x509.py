@@ -12,21 +12,15 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
 from typing import TypeVar
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import (
-    BACKDATE,
-    CertificateError,
-    Issued,
-    Leaf,
-    moment,
-    validity,
-)
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.asymmetric.types import CertificatePublicKeyTypes
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
+
+from ...module_utils._base.clock_skew import not_valid_yet
+from ...module_utils._host.certificates import BACKDATE, CertificateError, Issued, Leaf, moment, validity
 
 USAGES = {"server": ExtendedKeyUsageOID.SERVER_AUTH, "client": ExtendedKeyUsageOID.CLIENT_AUTH}
 # The exceptions of the parsers for damaged or unexpected files.

@@ -12,12 +12,12 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import Grant
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import read_bytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import user_kubeconfig
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import document
+from ...module_utils._access.grants import Grant
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.user_files import read_bytes
+from ...module_utils._kubernetes import user_kubeconfig
+from .._text.yaml_text import document
 
 # kubectl drops comments when it changes a file, which then is the user's.
 HEADER = "# Managed by plainkube.cluster, role grant_access. Cluster {cluster}, grant {grant}, server {server}\n"

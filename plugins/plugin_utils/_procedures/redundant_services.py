@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, redundancy
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
+from ...module_utils._kubernetes.api import RESOURCES, Api
+from ...module_utils._lifecycle import drain_io, redundancy
+from .task import Task
 
 
 def observe(

@@ -11,35 +11,19 @@ from functools import partial
 from itertools import islice
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access import grants
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import object_sets, records
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    Object,
-    path_of,
-    problem_lines,
-    request_of,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
-    SERVICE_ACCOUNT,
-    Rotation,
-    RotationError,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    TRUSTED_CLIENTS,
-    StateDirectory,
-)
+from ...module_utils._access import grants
+from ...module_utils._base.errors import shortened
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._components.records import object_sets, records
+from ...module_utils._host.certificates import moment
+from ...module_utils._kubernetes.api import RESOURCES, Api, ApiError, Object, path_of, problem_lines, request_of, title
+from ...module_utils._kubernetes.kinds import list_kind
+from ...module_utils._kubernetes.selectors import selects
+from ...module_utils._lifecycle import dependents
+from ...module_utils._lifecycle.rotation import SERVICE_ACCOUNT, Rotation, RotationError
+from .._api import objects
+from .._pki import x509
+from .._pki.state_directory import TRUSTED_CLIENTS, StateDirectory
 
 FIELD_MANAGER = "plainkube-rotation"
 RESTARTED_FOR = "plainkube.io/restarted-for-"

@@ -10,16 +10,17 @@ from functools import partial
 from typing import Any
 
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.api_action import ApiAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.control_plane_hosts import Login
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.changing_action import ChangingAction
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
+
+from ...module_utils._base.errors import PlainkubeError, printable
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._base.present import present
+from ...module_utils._kubernetes.api import Api
+from .._api.api_action import ApiAction
+from .._api.cluster_api import connect
+from .._api.control_plane_hosts import Login
+from .._run.base_action import Faults
+from .._run.changing_action import ChangingAction
+from .._run.orphans import end_if_orphaned
 
 
 class ProcedureAction(ApiAction, ChangingAction):

@@ -9,33 +9,21 @@ from dataclasses import asdict, replace
 from typing import Any
 
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import with_missing_hosts
-from ansible_collections.plainkube.cluster.plugins.module_utils._record import comparison, founding
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.comparison import (
-    Seen,
-    Verdict,
-    wanted_by,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import PROTECTION
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import (
-    DamagedRecord,
-    RecordedHost,
-    host_of,
-    parse,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.record_io import KEPT_SETTINGS, RECORD
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    node_name,
-    other_cluster,
-    read_host,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import state_copy
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.collection import release
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Rendered
+
+from ...module_utils._base.errors import printable
+from ...module_utils._contract.facts import with_missing_hosts
+from ...module_utils._record import comparison, founding
+from ...module_utils._record.comparison import Seen, Verdict, wanted_by
+from ...module_utils._record.options import PROTECTION
+from ...module_utils._record.record import DamagedRecord, RecordedHost, host_of, parse
+from ...module_utils._record.record_io import KEPT_SETTINGS, RECORD
+from .._pki.cluster_identity import node_name, other_cluster, read_host
+from .._pki.state_directory import StateDirectory
+from .._run import facts_cache
+from .._run.base_action import Faults
+from .._run.collection import release
+from .._run.rendering import Rendered
+from . import state_copy
 
 display = Display()
 Facts = Mapping[str, Any]

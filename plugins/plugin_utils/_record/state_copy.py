@@ -16,15 +16,11 @@ from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.founding import Keys
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import DamagedRecord, Record, parse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import read_kubeconfig
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    ADMIN_KUBECONFIG,
-    CLUSTER_RECORD,
-    StateDirectory,
-)
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._record.founding import Keys
+from ...module_utils._record.record import DamagedRecord, Record, parse
+from .._pki.authorities import read_kubeconfig
+from .._pki.state_directory import ADMIN_KUBECONFIG, CLUSTER_RECORD, StateDirectory
 
 PROBE_SECONDS = 3.0
 

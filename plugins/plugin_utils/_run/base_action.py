@@ -13,12 +13,13 @@ from typing import Any
 
 from ansible.errors import AnsibleAction, AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.booleans import is_true
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import DUE_AT, OVERDUE_AT
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import idle_plays
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError, packed, sources_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned, end_with_playbook
+
+from ...module_utils._base.errors import PlainkubeError, printable
+from ...module_utils._contract.booleans import is_true
+from ...module_utils._host.certificates import DUE_AT, OVERDUE_AT
+from . import idle_plays
+from .host_calls import HostError, packed, sources_of
+from .orphans import end_if_orphaned, end_with_playbook
 
 
 class Faults(AnsibleAction):

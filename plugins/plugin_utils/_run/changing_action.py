@@ -8,9 +8,10 @@ from functools import partial
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import acquire
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import BaseAction
+
+from ...module_utils._host.run_lock import acquire
+from . import this_run
+from .base_action import BaseAction
 
 
 class ChangingAction(BaseAction):

@@ -7,7 +7,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
+
+from ...module_utils._components.records import ROLES
 
 
 def release() -> str:

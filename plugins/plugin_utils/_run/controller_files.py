@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import read_bytes
+from ...module_utils._base.user_files import read_bytes
 
 
 def content_of(loader: Any, path: str, source: str) -> bytes | str:

@@ -13,7 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import shared_files
+
+from . import shared_files
 
 # Other tasks may change the host, so the cache is only valid for a short time: enough for a play with several roles.
 SECONDS = 300

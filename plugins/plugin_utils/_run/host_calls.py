@@ -10,16 +10,17 @@ import re
 import zlib
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, partial
+from importlib.util import resolve_name
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.hooks import COLLECTION
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._components.hooks import COLLECTION
 
 PACKAGE = f"{COLLECTION}.plugins.module_utils"
 DIRECTORY = Path(__file__).parents[2] / "module_utils"
 # Parsing the files would take longer than the call. A test compares the result with that of Python's parser.
-IMPORT = re.compile(rf"from ({re.escape(PACKAGE)}\.[\w.]+) import (\([^)]*\)|.*)")
+IMPORT = re.compile(rf"from ((?:{re.escape(PACKAGE)})?\.[\w.]*) import (\([^)]*\)|.*)")
 
 
 class HostError(PlainkubeError):
@@ -62,11 +63,12 @@ def _pack(text: str) -> str:
 def _source(name: str) -> tuple[str, tuple[str, ...]]:
     """Return the packed text of a module, and the modules that it imports. Packages are empty."""
     text = _file(name).read_text(encoding="utf-8") if _is_module(name) else ""
-    return _pack(text), tuple(_imported(text))
+    return _pack(text), tuple(_imported(text, name.rpartition(".")[0]))
 
 
-def _imported(source: str) -> Iterator[str]:
-    for origin, names in IMPORT.findall(source):
+def _imported(source: str, package: str) -> Iterator[str]:
+    for written, names in IMPORT.findall(source):
+        origin = resolve_name(written, package)
         if _is_module(origin):
             yield origin
         else:

@@ -9,10 +9,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS, FilesError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import PACKAGE, imported_by
+from ...module_utils._base.text_files import HEADER
+from ...module_utils._components.records import ROLES
+from ...module_utils._host.files import PROGRAMS, FilesError
+from .host_calls import PACKAGE, imported_by
 
 COLLECTION = ROLES.parent
 LIBRARY = "plugins/module_utils/"

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.facts_cache import place_of
+from .facts_cache import place_of
 
 # Among the idle plays of a host that has passed its checks.
 HEALTH = "health checks"

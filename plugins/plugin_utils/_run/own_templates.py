@@ -19,8 +19,9 @@ import jinja2
 from ansible import constants as C
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import filter_loader, test_loader
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from jinja2.nativetypes import NativeEnvironment
+
+from ...module_utils._components.records import ROLES
 
 # Jinja has filters with these names too, but they give other results.
 REPLACED_BY_ANSIBLE = ("groupby", "random", "unique")

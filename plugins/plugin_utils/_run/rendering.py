@@ -15,8 +15,9 @@ from typing import Any
 
 from ansible.plugins.loader import lookup_loader
 from ansible.template import is_trusted_as_template, trust_as_template
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import own_templates
+
+from ...module_utils._base.errors import PlainkubeError
+from . import own_templates
 
 # The variables that all roles have from the role cluster.
 COMMON = ("cluster_", "__cluster_")

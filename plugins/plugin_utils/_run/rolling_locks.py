@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ...module_utils._base.errors import PlainkubeError
 
 # Seconds between two checks whether it is a host's turn.
 PAUSE = 0.25

@@ -10,7 +10,7 @@ from inspect import signature
 from types import UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ...module_utils._base.errors import PlainkubeError
 
 PACKAGE = "ansible_collections.plainkube.cluster.plugins.plugin_utils._steps"
 Result = dict[str, Any]

@@ -9,7 +9,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+
+from ...module_utils._base.errors import PlainkubeError
 
 
 def validated(arguments: Mapping[str, Any], specification: dict[str, Any], **rules: Any) -> dict[str, Any]:

@@ -11,9 +11,10 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.text.converters import to_text
 from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import FilesError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.own_templates import is_own_file
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
+
+from ...module_utils._host.files import FilesError
+from .own_templates import is_own_file
+from .rendering import Renderer
 
 
 def rendered(action: ActionBase, template: str, renderer: Renderer) -> str:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.atomic_files import write_atomically
 
 
 def _note(directory: str, kind: str, host: str) -> Path:

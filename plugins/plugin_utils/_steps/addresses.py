@@ -7,13 +7,13 @@ from __future__ import annotations
 import time
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.shared_addresses import VARIABLES
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import shared_addresses
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.redundancy import address_refusals
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._contract.shared_addresses import VARIABLES
+from ...module_utils._host import shared_addresses
+from ...module_utils._kubernetes.api import Object
+from ...module_utils._lifecycle.redundancy import address_refusals
+from .._procedures.task import Task
+from .._run.steps import Result
 
 # As roles/load_balancer/files writes them.
 MANAGER, CONDITION, ADDRESS_CONDITION = "plainkube-node-pool", "plainkube.io/LoadBalanced", "plainkube.io/Address-"

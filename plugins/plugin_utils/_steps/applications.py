@@ -9,19 +9,18 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import Outcome
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications import rendering
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import Cluster
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.deployment import (
-    Deployment,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.sources import Files, about
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.controller_files import content_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import record
+
+from ...module_utils._kubernetes.api import title
+from .._api.cluster_api import connect
+from .._api.object_set import Outcome
+from .._applications import rendering
+from .._applications.cluster import Cluster
+from .._applications.deployment import Deployment
+from .._applications.sources import Files, about
+from .._procedures.task import Task
+from .._run.controller_files import content_of
+from .._run.steps import PathName, Result
+from .._twin import record
 
 DEFAULTS = {"namespace": "default", "deadline": 300}
 TYPES: dict[str, Callable[[Any], Any]] = {

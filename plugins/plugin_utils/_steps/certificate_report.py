@@ -9,13 +9,13 @@ from datetime import UTC, datetime
 from json import dumps
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import listing, reports
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry.entries import HOST, Entry, unknown
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.errors import printable
+from ...module_utils._host.certificates import moment
+from .._expiry import listing, reports
+from .._expiry.entries import HOST, Entry, unknown
+from .._procedures.task import Task
+from .._run.steps import PathName, Registered, Result
 
 # Like the reports of audits, the JSON is for its owner. An exporter reads the metrics as another user.
 MODES = {"json": 0o600, "metrics": 0o644}

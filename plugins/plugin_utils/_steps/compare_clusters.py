@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.comparison import describe, differences
+from ...module_utils._base.errors import printable
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._base.present import present
+from .._api.cluster_api import connect
+from .._procedures.task import Task
+from .._run.base_action import Faults
+from .._run.steps import PathName, Result
+from .._twin.comparison import describe, differences
 
 
 def run(task: Task, *, kubeconfigs: list[PathName], ignore: list[str], strict: bool) -> Result:

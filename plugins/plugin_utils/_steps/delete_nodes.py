@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, path_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import argument_or_variable
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object, path_of
+from ...module_utils._lifecycle import drain_io
+from .._api.cluster_api import connect
+from .._procedures.task import Task, say
+from .._run.steps import Result
+from .._run.task_arguments import argument_or_variable
 
 DETACH_SECONDS = 120
 # A kubelet reports every ten seconds, and Kubernetes gives it up after fifty.

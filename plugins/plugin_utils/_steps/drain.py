@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._lifecycle import drain_io
+from .._procedures.task import Task, say
+from .._run.steps import Result
 
 
 def run(

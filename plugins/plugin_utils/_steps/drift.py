@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.facts_cache import place_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.run_summary import DIFFERENCES
+from ...module_utils._base.errors import PlainkubeError
+from .._procedures.task import Task
+from .._run.facts_cache import place_of
+from .._run.steps import Result
+from .._text.run_summary import DIFFERENCES
 
 
 def run(task: Task) -> Result:

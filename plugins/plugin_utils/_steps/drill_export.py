@@ -7,12 +7,12 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import text_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import DrillError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import chaos_toolkit, experiments
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Result
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.text_files import text_of
+from ...module_utils._drills.drill_host import DrillError
+from .._drills import chaos_toolkit, experiments
+from .._procedures.task import Task
+from .._run.steps import PathName, Result
 
 
 def run(task: Task, *, name: str, directory: PathName) -> Result:

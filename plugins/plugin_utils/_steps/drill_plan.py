@@ -9,15 +9,15 @@ from collections import Counter
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain, drain_io, obstacles, redundancy
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import how_to_confirm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import experiments, plan
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
+from ...module_utils._base.errors import printable
+from ...module_utils._components.records import ports
+from ...module_utils._kubernetes.api import RESOURCES
+from ...module_utils._lifecycle import drain, drain_io, obstacles, redundancy
+from .._components.reset_permission import how_to_confirm
+from .._drills import experiments, plan
+from .._procedures import redundant_services
+from .._procedures.task import Task, refuse
+from .._run.steps import PathName, Registered, Result
 
 
 def run(

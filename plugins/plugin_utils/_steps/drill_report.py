@@ -10,11 +10,11 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import reports, verdict
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.errors import printable
+from .._drills import reports, verdict
+from .._procedures.task import Task
+from .._run.steps import PathName, Registered, Result
 
 
 def run(

@@ -14,18 +14,19 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills import injection, probing
-from ansible_collections.plainkube.cluster.plugins.module_utils._drills.drill_host import PROGRAM, REASON, DrillError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, workloads_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import verdict
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_programs import files_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+from ...module_utils._base.errors import PlainkubeError, printable, shortened
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._checks.health import report
+from ...module_utils._drills import injection, probing
+from ...module_utils._drills.drill_host import PROGRAM, REASON, DrillError
+from ...module_utils._host.files import PROGRAMS
+from ...module_utils._lifecycle import drain_io, workloads_io
+from .._components.check_definitions import named_definitions
+from .._drills import verdict
+from .._procedures.task import Task, say
+from .._run.host_programs import files_of
+from .._run.steps import Registered, Result
 
 PAUSE_SECONDS = 1.5
 STEADY_SECONDS = 30

@@ -8,14 +8,11 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Literal
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.snapshots_io import prove_with_manifest
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.source_choice import (
-    choose_backup,
-    choose_file,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+from ...module_utils._base.errors import PlainkubeError, printable
+from ...module_utils._etcd_backup.snapshots_io import prove_with_manifest
+from ...module_utils._etcd_restore.source_choice import choose_backup, choose_file
+from .._procedures.task import Task
+from .._run.steps import Registered, Result
 
 
 def run(

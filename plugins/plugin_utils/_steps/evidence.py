@@ -19,37 +19,28 @@ from urllib.parse import quote
 
 from ansible import constants as C
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import optional_components
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import KEPT
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.host_evidence import collect
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.parts import Collector
-from ansible_collections.plainkube.cluster.plugins.module_utils._evidence.redaction import (
-    redacted,
-    without,
-    without_requests,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import verdict
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import component_removal, host_states
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence import (
-    archive,
-    findings,
-    from_api,
-    known_secrets,
-    plan,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.archive import CLUSTER, Section
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._evidence.findings import Finding, Rank
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._expiry import entries, listing, reports
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.collection import release
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._changes import optional_components
+from ...module_utils._components.states import KEPT
+from ...module_utils._evidence.host_evidence import collect
+from ...module_utils._evidence.parts import Collector
+from ...module_utils._evidence.redaction import redacted, without, without_requests
+from ...module_utils._explain.node import verdict
+from .._api.cluster_api import connect
+from .._components import component_removal, host_states
+from .._components.check_definitions import named_definitions
+from .._evidence import archive, findings, from_api, known_secrets, plan
+from .._evidence.archive import CLUSTER, Section
+from .._evidence.findings import Finding, Rank
+from .._expiry import entries, listing, reports
+from .._procedures.task import Task
+from .._run import jobs
+from .._run.collection import release
+from .._run.no_log import without_logging
+from .._run.rendering import Renderer
+from .._run.steps import Registered, Result
 
 CERTIFICATE_DAYS = 14
 

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_components import find
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import sshd_config
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_removal import traces
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._changes.optional_components import find
+from ...module_utils._host import sshd_config
+from .._components.component_removal import traces
+from .._procedures.task import Task
+from .._run.steps import Result
 
 
 def run(task: Task) -> Result:

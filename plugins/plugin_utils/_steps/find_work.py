@@ -7,15 +7,16 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.comparing import Comparer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.finding_work import reasons_by_play
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache, idle_plays
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+from ...module_utils._base.errors import PlainkubeError
+from .._components import records
+from .._components.check_definitions import named_definitions
+from .._components.comparing import Comparer
+from .._components.finding_work import reasons_by_play
+from .._procedures.task import Task
+from .._run import facts_cache, idle_plays
+from .._run.rendering import Renderer
+from .._run.steps import Result
 
 
 def run(task: Task, *, complete: bool, found: dict[str, Any]) -> Result:

@@ -9,16 +9,16 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access import grants, grants_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import Grant, Terms
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.grant_file import GrantFile
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._access import grants, grants_io
+from ...module_utils._access.grants import Grant, Terms
+from ...module_utils._base.errors import printable
+from ...module_utils._base.present import present
+from ...module_utils._kubernetes.api import Api, title
+from .._api.cluster_api import connect
+from .._procedures.grant_file import GrantFile
+from .._procedures.task import Task, refuse
+from .._run import jobs
+from .._run.steps import Result
 
 
 def run(

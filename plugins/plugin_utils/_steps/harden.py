@@ -9,18 +9,19 @@ from functools import partial
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening import hardening
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.controls import turned_on
-from ansible_collections.plainkube.cluster.plugins.module_utils._hardening.host_survey import COMPONENT, survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import install
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.package_database import FAMILIES
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.confirmation import confirm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.hardening_data import shipped
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_locks import parallel_rolling_lock
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+from ...module_utils._hardening import hardening
+from ...module_utils._hardening.controls import turned_on
+from ...module_utils._hardening.host_survey import COMPONENT, survey
+from ...module_utils._packages.installing import install
+from ...module_utils._packages.package_database import FAMILIES
+from .._components.confirmation import confirm
+from .._inputs.hardening_data import shipped
+from .._procedures.task import Task
+from .._run import facts_cache
+from .._run.base_action import Faults
+from .._run.rolling_locks import parallel_rolling_lock
+from .._run.steps import Result
 
 
 def run(

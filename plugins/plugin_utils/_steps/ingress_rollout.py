@@ -6,16 +6,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import drain_io, redundancy
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import rendered
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object
+from ...module_utils._lifecycle import drain_io, redundancy
+from .._api import objects
+from .._api.cluster_api import connect
+from .._components import records
+from .._procedures.task import Task
+from .._run.rendering import Renderer
+from .._run.steps import Result
+from .._run.templates import rendered
 
 
 def run(

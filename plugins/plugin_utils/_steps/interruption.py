@@ -9,21 +9,17 @@ from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import report
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import address_units
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
-    drain_io,
-    host_services,
-    redundancy,
-    workloads_io,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, say
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._checks.health import report
+from ...module_utils._components.records import address_units
+from ...module_utils._kubernetes.api import Api
+from ...module_utils._lifecycle import drain_io, host_services, redundancy, workloads_io
+from .._components.check_definitions import named_definitions
+from .._procedures import redundant_services
+from .._procedures.task import Task, say
+from .._run.host_calls import HostError
+from .._run.steps import Registered, Result
 
 # site.yml, with which a removal ends, fits these workloads to the hosts that remain.
 OWN_NAMESPACES = ("kube-system", "plainkube-*")

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from .._procedures.task import Task
+from .._run import jobs
+from .._run.steps import Result
 
 
 def run(task: Task, *, inputs: list[str]) -> Result:

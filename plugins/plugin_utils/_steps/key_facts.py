@@ -8,22 +8,22 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_cluster
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import presented_keys
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import BOTH
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import tls_ports
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import lost_keys, x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.host_signers import has_wrong_signer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.rotation_api import going_key_ids
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._base.present import present
+from ...module_utils._base.waiting import attempts
+from ...module_utils._components.records import ports
+from ...module_utils._etcd.secret_keys import in_cluster
+from ...module_utils._lifecycle import presented_keys
+from ...module_utils._lifecycle.rotation import BOTH
+from .._components import tls_ports
+from .._pki import lost_keys, x509
+from .._pki.host_signers import has_wrong_signer
+from .._pki.state_directory import StateDirectory
+from .._procedures.rotation_api import going_key_ids
+from .._procedures.task import Task
+from .._run.base_action import Faults
+from .._run.no_log import without_logging
+from .._run.rendering import Renderer
+from .._run.steps import Result
 
 PAUSE_SECONDS = 3
 

@@ -6,17 +6,11 @@ from __future__ import annotations
 
 from typing import Any, Literal
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
-    drain,
-    drain_io,
-    maintenance,
-    obstacles,
-    redundancy,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+from ...module_utils._kubernetes.api import RESOURCES
+from ...module_utils._lifecycle import drain, drain_io, maintenance, obstacles, redundancy
+from .._procedures import redundant_services
+from .._procedures.task import Task, refuse
+from .._run.steps import Registered, Result
 
 KURED = "kured reboots the nodes of this cluster, and would not wait for this run. Remove its DaemonSet first."
 

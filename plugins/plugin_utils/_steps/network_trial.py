@@ -8,13 +8,13 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import trial, trial_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._preflight import trial, trial_io
+from .._procedures.task import Task
+from .._run import facts_cache
+from .._run.base_action import Faults
+from .._run.steps import Registered, Result
 
 
 def _probes(task: Task) -> list[trial.Probe]:

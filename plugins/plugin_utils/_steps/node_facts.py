@@ -6,11 +6,11 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.health import failures_and_warnings
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_io import facts
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._checks.health import failures_and_warnings
+from ...module_utils._explain.node_io import facts
+from .._components.check_definitions import named_definitions
+from .._procedures.task import Task
+from .._run.steps import Result
 
 # A pod that has just started has no rules yet.
 CHECK_SECONDS = 3

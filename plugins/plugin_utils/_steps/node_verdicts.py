@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node import report, verdict
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.node_io import in_time
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import PathName, Registered, Result
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.present import present
+from ...module_utils._explain.node import report, verdict
+from ...module_utils._explain.node_io import in_time
+from .._api.cluster_api import connect
+from .._procedures.task import Task
+from .._run.steps import PathName, Registered, Result
 
 # The client alone would wait for minutes for an API server whose etcd has no quorum.
 API_SECONDS = 15

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.notice import notice
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._old_names import variables
+from ...module_utils._old_names.notice import notice
+from .._procedures.task import Task
+from .._run.base_action import Faults
+from .._run.steps import Result
 
 
 def run(task: Task, *, old: str | None = None, new: str | None = None, inputs_of: str | None = None) -> Result:

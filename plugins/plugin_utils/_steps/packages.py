@@ -9,18 +9,18 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes import prefetch
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import install
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.minimum_versions import REMEDY, too_old
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import fetched_by_host
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import oldest_packages
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._artifacts.artifacts import ROOT
+from ...module_utils._artifacts.catalogue import ARCHITECTURES
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._changes import prefetch
+from ...module_utils._packages.installing import install
+from ...module_utils._packages.minimum_versions import REMEDY, too_old
+from .._components.artifact_supply import fetched_by_host
+from .._components.records import oldest_packages
+from .._procedures.task import Task
+from .._run import facts_cache
+from .._run.rendering import Renderer
+from .._run.steps import Result
 
 
 def run(

@@ -10,20 +10,18 @@ from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._record import founding, record_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import DamagedRecord, Record, parse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    StateDirectory,
-    authority_certificate,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import state_copy
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._record.run import Run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Rendered
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+from ...module_utils._components.records import ports
+from ...module_utils._record import founding, record_io
+from ...module_utils._record.record import DamagedRecord, Record, parse
+from .._pki.state_directory import StateDirectory, authority_certificate
+from .._procedures.task import Task
+from .._record import state_copy
+from .._record.run import Run
+from .._run.base_action import Faults
+from .._run.host_calls import HostError
+from .._run.rendering import Rendered
+from .._run.steps import Registered, Result
 
 
 def inspection(kinds: list[str]) -> partial[dict[str, Any]]:

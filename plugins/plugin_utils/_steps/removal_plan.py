@@ -6,23 +6,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
-    drain,
-    drain_io,
-    host_removal,
-    obstacles,
-    redundancy,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import (
-    host_to_reset,
-    how_to_confirm,
-    identity_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+from ...module_utils._kubernetes.api import RESOURCES, Api
+from ...module_utils._lifecycle import drain, drain_io, host_removal, obstacles, redundancy
+from .._components.reset_permission import host_to_reset, how_to_confirm, identity_faults
+from .._pki.state_directory import StateDirectory
+from .._procedures import redundant_services
+from .._procedures.task import Task, refuse
+from .._run.steps import Registered, Result
 
 
 def run(

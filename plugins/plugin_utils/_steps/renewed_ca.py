@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from datetime import datetime, timezone
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import BACKDATE, moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import rotation_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._host.certificates import BACKDATE, moment
+from ...module_utils._lifecycle import dependents
+from .._pki import expired
+from .._pki.state_directory import StateDirectory
+from .._procedures import rotation_api
+from .._procedures.task import Task
+from .._run.steps import Result
 
 DEADLINE = 180
 # Its own annotation, because a rotation that is paused also restarts these pods.

@@ -7,26 +7,16 @@ from __future__ import annotations
 from collections.abc import Collection
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._changes.optional_components import find
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import (
-    authority_files,
-    cleanups,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.identity import of_this_host
-from ansible_collections.plainkube.cluster.plugins.module_utils._record import record_io
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.component_removal import (
-    traces,
-    traces_of_other_kinds,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import (
-    HostIdentity,
-    format_faults,
-    read_host,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._changes.optional_components import find
+from ...module_utils._components.records import authority_files, cleanups
+from ...module_utils._host.identity import of_this_host
+from ...module_utils._record import record_io
+from .._components.component_removal import traces, traces_of_other_kinds
+from .._pki import x509
+from .._pki.cluster_identity import HostIdentity, format_faults, read_host
+from .._pki.state_directory import StateDirectory
+from .._procedures.task import Task
+from .._run.steps import Result
 
 
 def doubt(directory: StateDirectory, host: HostIdentity, components: Collection[str]) -> str:

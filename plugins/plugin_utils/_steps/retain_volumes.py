@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.cluster_api import connect
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import FIELD_MANAGER
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._kubernetes.api import RESOURCES, Api
+from .._api.cluster_api import connect
+from .._api.objects import FIELD_MANAGER
+from .._procedures.task import Task
+from .._run.steps import Result
 
 POLICY = "persistentVolumeReclaimPolicy"
 

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta, timezone
 from typing import Annotated
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
+from ...module_utils._base.plain_text import duration
+from ...module_utils._host.certificates import moment
+from ...module_utils._lifecycle.rotation import (
     AUTHORITIES,
     ENCRYPTION,
     END,
@@ -20,12 +20,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotat
     stages_done,
     stages_left,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import expired, lost_keys
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+from .._pki import expired, lost_keys
+from .._pki.cluster_identity import hosts_from
+from .._pki.sealed_state import passphrases_of, refuse_to_lose
+from .._pki.state_directory import StateDirectory
+from .._procedures.task import Task, refuse
+from .._run.steps import Registered, Result
 
 
 def request_refusals(

@@ -11,27 +11,21 @@ from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import moment
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import dependents
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import (
-    BOTH,
-    ENCRYPTION,
-    SERVICE_ACCOUNT,
-    Generations,
-    Rotation,
-    RotationError,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import key_store, lost_keys
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import specs_from
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import hosts_from
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import rotation_api
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.orphans import end_if_orphaned
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+
+from ...module_utils._base.errors import printable
+from ...module_utils._host.certificates import moment
+from ...module_utils._kubernetes.api import Api
+from ...module_utils._lifecycle import dependents
+from ...module_utils._lifecycle.rotation import BOTH, ENCRYPTION, SERVICE_ACCOUNT, Generations, Rotation, RotationError
+from .._pki import key_store, lost_keys
+from .._pki.authorities import specs_from
+from .._pki.cluster_identity import hosts_from
+from .._pki.state_directory import StateDirectory
+from .._procedures import rotation_api
+from .._procedures.task import Task
+from .._run.base_action import Faults
+from .._run.orphans import end_if_orphaned
+from .._run.steps import Registered, Result
 
 DEADLINE = 180
 # client-go reads its token again once a minute.

@@ -7,10 +7,11 @@ from __future__ import annotations
 from functools import partial
 
 from ansible import constants as C
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.run_lock import acquire, read_lock
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import this_run
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+from ...module_utils._host.run_lock import acquire, read_lock
+from .._procedures.task import Task
+from .._run import this_run
+from .._run.steps import Result
 
 
 def read(task: Task) -> Result:

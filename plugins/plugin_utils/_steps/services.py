@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import address_units, lasting_units
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_services
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._components.records import address_units, lasting_units
+from ...module_utils._lifecycle import host_services
+from .._procedures.task import Task
+from .._run.steps import Result
 
 
 def in_check_mode(task: Task) -> Result:

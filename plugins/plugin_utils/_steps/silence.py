@@ -7,12 +7,13 @@ from __future__ import annotations
 from functools import partial
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import LOOPBACK
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ports
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences import silence
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+
+from ...module_utils._components.host_ports import LOOPBACK
+from ...module_utils._components.records import ports
+from ...module_utils._lifecycle.silences import silence
+from .._procedures.task import Task
+from .._run.host_calls import HostError
+from .._run.steps import Result
 
 # For the work after the drain, such as updates and a reboot.
 WORK_SECONDS = 1800

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload import summary
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import host_list
+from ...module_utils._checks.workload import summary
+from .._procedures.task import Task
+from .._run.steps import Registered, Result
+from .._text.host_groups import host_list
 
 
 def run(task: Task, *, health: Registered) -> Result:

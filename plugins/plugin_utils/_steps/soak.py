@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from functools import partial
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.host_checks import soak
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.check_definitions import named_definitions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._lifecycle.host_checks import soak
+from .._components.check_definitions import named_definitions
+from .._procedures.task import Task
+from .._run.steps import Result
 
 
 def run(task: Task, *, units: list[str], checks: list[str], seconds: int, deadline: int = 120) -> Result:

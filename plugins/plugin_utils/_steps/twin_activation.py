@@ -6,14 +6,14 @@ from __future__ import annotations
 
 from collections import Counter
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import is_ready
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.reset_permission import how_to_confirm
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import plan, procedures, record
+from ...module_utils._base.plain_text import number_of
+from ...module_utils._kubernetes.api import RESOURCES
+from ...module_utils._lifecycle.obstacles import is_ready
+from .._components.reset_permission import how_to_confirm
+from .._procedures.task import Task, refuse
+from .._run.base_action import Faults
+from .._run.steps import Result
+from .._twin import plan, procedures, record
 
 
 def run(task: Task, *, cluster_name: str, confirm: str, accept_incomplete: bool, deadline: int) -> Result:

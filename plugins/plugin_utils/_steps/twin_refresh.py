@@ -9,24 +9,20 @@ from collections import Counter
 from functools import partial
 from typing import Any, Literal
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError, printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import duration, number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import SNAPSHOT_ID
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
-from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
-    CLUSTER_NAME,
-    ENCRYPTION_KEY,
-    StateDirectory,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.no_log import without_logging
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.task_arguments import validated
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import outlook, plan, portable, procedures, record
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
+from ...module_utils._base.errors import PlainkubeError, printable
+from ...module_utils._base.plain_text import duration, number_of
+from ...module_utils._etcd_backup.stored import SNAPSHOT_ID
+from ...module_utils._kubernetes.api import RESOURCES, Api
+from ...module_utils._kubernetes.listing import Listing
+from ...module_utils._twin import source_backups
+from .._pki.state_directory import CLUSTER_NAME, ENCRYPTION_KEY, StateDirectory
+from .._procedures.task import Task, refuse
+from .._run.base_action import Faults
+from .._run.no_log import without_logging
+from .._run.steps import Result
+from .._run.task_arguments import validated
+from .._twin import outlook, plan, portable, procedures, record
+from .._twin.record import Record
 
 # They are not task arguments, since callbacks could show them.
 SECRETS = {

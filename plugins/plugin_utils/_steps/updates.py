@@ -7,12 +7,12 @@ from __future__ import annotations
 from functools import partial
 from typing import Any, Literal
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import lasting_units
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_services
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.host_checks import reboot_due
-from ansible_collections.plainkube.cluster.plugins.module_utils._packages.installing import pending_updates, update
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
+from ...module_utils._components.records import lasting_units
+from ...module_utils._lifecycle import host_services
+from ...module_utils._lifecycle.host_checks import reboot_due
+from ...module_utils._packages.installing import pending_updates, update
+from .._procedures.task import Task
+from .._run.steps import Result
 
 
 def run(task: Task, *, state: Literal["listed", "installed"]) -> Result:

@@ -8,28 +8,19 @@ import json
 from functools import partial
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts import ROOT, compare
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.artifacts_io import unavailable
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
-    ARCHITECTURES,
-    describe,
-    resolve,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.installed_artifacts import inspect
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_checks
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import (
-    Release,
-    minor,
-    minors_between,
-    release_of,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import artifact_supply, records
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.templates import rendered
+from ...module_utils._artifacts.artifacts import ROOT, compare
+from ...module_utils._artifacts.artifacts_io import unavailable
+from ...module_utils._artifacts.catalogue import ARCHITECTURES, describe, resolve
+from ...module_utils._artifacts.installed_artifacts import inspect
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._lifecycle import host_checks
+from ...module_utils._lifecycle.releases import Release, minor, minors_between, release_of
+from .._components import artifact_supply, records
+from .._procedures.task import Task
+from .._run import facts_cache
+from .._run.rendering import Renderer
+from .._run.steps import Registered, Result
+from .._run.templates import rendered
 
 CONTROL_PLANE = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 NODE = ("kubelet", "kube-proxy")

@@ -6,23 +6,17 @@ from __future__ import annotations
 
 from typing import Annotated, Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.deprecations import deprecated_requests
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import (
-    drain,
-    drain_io,
-    obstacles,
-    redundancy,
-    upgrade,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.releases import minor, newest, release_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.artifact_supply import catalogue_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures import redundant_services
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task, refuse
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import jobs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Registered, Result
+from ...module_utils._artifacts.versions import kubernetes_versions
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import Api
+from ...module_utils._kubernetes.deprecations import deprecated_requests
+from ...module_utils._lifecycle import drain, drain_io, obstacles, redundancy, upgrade
+from ...module_utils._lifecycle.releases import minor, newest, release_of
+from .._components.artifact_supply import catalogue_of
+from .._procedures import redundant_services
+from .._procedures.task import Task, refuse
+from .._run import jobs
+from .._run.steps import Registered, Result
 
 # Besides three times the database: the snapshot, its restored copy, and the one before.
 SPARE_MIB = 1024

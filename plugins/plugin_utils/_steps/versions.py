@@ -7,11 +7,12 @@ from __future__ import annotations
 from functools import partial
 
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.module_utils._host import installed_versions
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.task import Task
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import HostError
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import Result
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.record import inspection
+
+from ...module_utils._host import installed_versions
+from .._procedures.task import Task
+from .._run.host_calls import HostError
+from .._run.steps import Result
+from .record import inspection
 
 
 def read(task: Task, *, host: str, kinds: list[str]) -> Result:

@@ -11,7 +11,7 @@ import re
 import shlex
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable import Unwritable, one_line
+from .unwritable import Unwritable, one_line
 
 
 def shell(value: Any, what: str) -> str:

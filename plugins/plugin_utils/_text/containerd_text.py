@@ -8,7 +8,8 @@ from collections.abc import Mapping
 from typing import Any
 
 import tomllib
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import HEADER
+
+from ...module_utils._base.text_files import HEADER
 
 
 def drop_ins(given: Mapping[Any, str]) -> list[dict[str, Any]]:

@@ -7,15 +7,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
-    columns,
-    duration,
-    number_of,
-    paragraph,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import PLACES
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.firewall_view import TABLE
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.host_views import SOMEBODY_ELSE, place_of
+from ...module_utils._base.plain_text import columns, duration, number_of, paragraph
+from ...module_utils._components.host_kinds import PLACES
+from ...module_utils._explain.firewall_view import TABLE
+from ...module_utils._explain.host_views import SOMEBODY_ELSE, place_of
 
 DROPS_SHOWN = 15
 

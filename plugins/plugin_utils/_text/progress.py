@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import host_list
+from .host_groups import host_list
 
 SILENCE_SECONDS = 5
 REPEAT_SECONDS = 60

@@ -10,14 +10,9 @@ from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
-    WIDTH,
-    columns,
-    number_of,
-    paragraph,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._host.files import PROGRAMS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.host_groups import by_cause, host_list
+from ...module_utils._base.plain_text import WIDTH, columns, number_of, paragraph
+from ...module_utils._host.files import PROGRAMS
+from .host_groups import by_cause, host_list
 
 # Actions on processes, the most important first.
 DONE = {"restart": "restarted", "reload": "reloaded", "stop": "stopped", "start": "started"}

@@ -7,20 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import (
-    at,
-    columns,
-    duration,
-    number_of,
-    paragraph,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.proxy_rules import SOURCES, Verdict
-from ansible_collections.plainkube.cluster.plugins.module_utils._explain.service_paths import (
-    Entry,
-    View,
-    pod_words,
-    state_of,
-)
+from ...module_utils._base.plain_text import at, columns, duration, number_of, paragraph
+from ...module_utils._explain.proxy_rules import SOURCES, Verdict
+from ...module_utils._explain.service_paths import Entry, View, pod_words, state_of
 
 Result = Mapping[str, Any]
 

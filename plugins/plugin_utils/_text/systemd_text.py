@@ -9,11 +9,7 @@ import shlex
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.unwritable import (
-    Unwritable,
-    one_line,
-    rest_of_line,
-)
+from .unwritable import Unwritable, one_line, rest_of_line
 
 NEXT_WORD = " \\\n  "
 EXTRA_ARGUMENTS = "EXTRA_ARGUMENTS"

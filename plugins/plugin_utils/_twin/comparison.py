@@ -9,17 +9,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    Object,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.obstacles import is_ready
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import LAST_APPLIED, Key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, portable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.writer import listing
+from ...module_utils._kubernetes.api import RESOURCES, Api, ApiError, Object, title
+from ...module_utils._lifecycle.obstacles import is_ready
+from .._api.objects import LAST_APPLIED, Key
+from . import holding, portable
+from .writer import listing
 
 # The role control_plane writes there what the API does not show.
 SETTINGS = RESOURCES["ConfigMap"].path("kube-system", "plainkube-settings")

@@ -11,16 +11,9 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import (
-    NAMESPACE,
-    defined_by,
-    digest,
-    is_a,
-    is_workload,
-    labels,
-)
+from ...module_utils._kubernetes.api import Object, title
+from .._api.objects import Key, key
+from .portable import NAMESPACE, defined_by, digest, is_a, is_workload, labels
 
 HELD = "plainkube.io/held"
 # The annotation that has the conversion webhook of a definition.

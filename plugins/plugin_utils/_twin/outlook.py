@@ -7,16 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, title
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import (
-    lasting_taints,
-    selects,
-    selects_node,
-    tolerates,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, portable, webhooks
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object, title
+from ...module_utils._kubernetes.selectors import lasting_taints, selects, selects_node, tolerates
+from .._api import objects
+from .._api.objects import Key
+from . import holding, portable, webhooks
 
 DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class"
 NO_PROVISIONER = "kubernetes.io/no-provisioner"

@@ -8,18 +8,13 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.owners import claims_by_owner
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, portable, record
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import (
-    COPY,
-    MANAGER,
-    cleaned,
-    without_managers,
-)
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
+from ...module_utils._kubernetes.api import Object, title
+from .._api import objects
+from .._api.objects import Key, key
+from .._api.owners import claims_by_owner
+from . import holding, portable, record
+from .portable import COPY, MANAGER, cleaned, without_managers
+from .record import Record
 
 HOME: Object = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": portable.NAMESPACE}}
 # The cluster has objects of its own in them.

@@ -10,12 +10,12 @@ import json
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access import grants
-from ansible_collections.plainkube.cluster.plugins.module_utils._checks.workload import PROOF_NAME, PROOF_NAMESPACE
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object, title
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.scratch_namespace import MARK
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import Key, key
+from ...module_utils._access import grants
+from ...module_utils._checks.workload import PROOF_NAME, PROOF_NAMESPACE
+from ...module_utils._kubernetes.api import Object, title
+from ...module_utils._kubernetes.scratch_namespace import MARK
+from .._api import objects
+from .._api.objects import Key, key
 
 # The label of what a refresh has written, with the object's digest, and the field manager that writes it.
 COPY = objects.TWIN_COPY

@@ -8,21 +8,15 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    Object,
-    path_of,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import list_kind
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import POLL_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, plan, portable, record, webhooks
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.record import Record
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.writer import Writer, listing
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object, path_of, title
+from ...module_utils._kubernetes.kinds import list_kind
+from ...module_utils._kubernetes.listing import Listing
+from .._api import objects
+from .._api.object_set import POLL_SECONDS
+from . import holding, plan, portable, record, webhooks
+from .record import Record
+from .writer import Writer, listing
 
 
 def refresh(

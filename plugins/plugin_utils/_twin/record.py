@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass, field, fields
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object, path_of
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.objects import key
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import MANAGER, RECORD
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._kubernetes.api import RESOURCES, Api, Object, path_of
+from .._api.objects import key
+from .portable import MANAGER, RECORD
 
 # A refresh is running, or has not copied everything.
 INCOMPLETE = "incomplete"

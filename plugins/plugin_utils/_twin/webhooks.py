@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Object
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import is_a, labels
+from ...module_utils._kubernetes.api import Object
+from .._api import objects
+from . import holding
+from .portable import is_a, labels
 
 # Its namespace and its name.
 Service = tuple[str, str]

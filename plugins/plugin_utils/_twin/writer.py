@@ -6,23 +6,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    Api,
-    ApiError,
-    Object,
-    Request,
-    Unreachable,
-    title,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.kinds import Discovery
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.listing import Listing, everything
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ESTABLISHED_SECONDS
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import holding, plan, portable
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.portable import COPY, MANAGER
+from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.present import present
+from ...module_utils._base.waiting import wait_for
+from ...module_utils._kubernetes.api import Api, ApiError, Object, Request, Unreachable, title
+from ...module_utils._kubernetes.kinds import Discovery
+from ...module_utils._kubernetes.listing import Listing, everything
+from .._api import objects
+from .._api.object_set import ESTABLISHED_SECONDS
+from . import holding, plan, portable
+from .portable import COPY, MANAGER
 
 # Controllers write new objects too, so an update can be out of date.
 TRIES = 8

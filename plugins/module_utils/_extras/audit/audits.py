@@ -10,24 +10,13 @@ from datetime import date, datetime
 from fnmatch import fnmatchcase
 from typing import Any, Callable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.exemptions import (
-    Exemption,
-    Waiver,
-    exemptions_in,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import (
-    Expression,
-    ExpressionError,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.predicates import PREDICATES
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import (
-    CLUSTER_WIDE,
-    WORKLOADS,
-    Object,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import SEVERITIES, Rule
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import SUBJECT_KINDS, kinds_meant
+from .errors import AuditError
+from .exemptions import Exemption, Waiver, exemptions_in
+from .expressions import Expression, ExpressionError
+from .predicates import PREDICATES
+from .reductions import CLUSTER_WIDE, WORKLOADS, Object
+from .rules import SEVERITIES, Rule
+from .subjects import SUBJECT_KINDS, kinds_meant
 
 NEVER = "never"
 STATES = ("new", "known", "exempt")

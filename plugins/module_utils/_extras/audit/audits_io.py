@@ -12,34 +12,20 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
-    FileError,
-    one_document,
-    read_bytes,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import reports as audit_reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.baselines import require_known_format
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifest_shapes import TEXT, faults_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import CLUSTER_WIDE, Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import Rule, all_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.sarif import sarif_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import (
-    HELM_LABELS,
-    Cluster,
-    kinds_meant,
-    kinds_to_read,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    Forbidden,
-    problem_lines,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.deprecations import deprecated_requests
+from ..._base.atomic_files import write_atomically
+from ..._base.errors import PlainkubeError
+from ..._base.user_files import FileError, one_document, read_bytes
+from ..._kubernetes.api import RESOURCES, Api, Forbidden, problem_lines
+from ..._kubernetes.deprecations import deprecated_requests
+from . import reports as audit_reports
+from .baselines import require_known_format
+from .errors import AuditError
+from .manifest_shapes import TEXT, faults_in
+from .reductions import CLUSTER_WIDE, Object
+from .rules import Rule, all_facts
+from .sarif import sarif_of
+from .scopes import Scope
+from .subjects import HELM_LABELS, Cluster, kinds_meant, kinds_to_read
 
 METRICS = "/metrics"
 # Reports list a cluster's weaknesses, so only their owner may read them.

@@ -8,12 +8,12 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import BASELINE
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import Audit, Finding, object_name
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import Rule
+from ..._base.formats import BASELINE
+from ..._base.plain_text import number_of
+from .audits import Audit, Finding, object_name
+from .errors import AuditError
+from .reductions import Object
+from .rules import Rule
 
 # The last edition of the built-in rules that applies in full to audits without a baseline.
 EDITION_WITHOUT_BASELINE = 2

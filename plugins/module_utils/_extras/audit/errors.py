@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ..._base.errors import PlainkubeError
 
 
 class AuditError(PlainkubeError):

@@ -11,14 +11,10 @@ from datetime import date
 from fnmatch import fnmatchcase
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import plural
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope, patterns_in
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import (
-    GROUPS,
-    SUBJECT_KINDS,
-    kinds_meant,
-)
+from .errors import AuditError
+from .reductions import plural
+from .scopes import Scope, patterns_in
+from .subjects import GROUPS, SUBJECT_KINDS, kinds_meant
 
 EXEMPTION_PREFIX = "audit.plainkube.io/"
 EXEMPTION_WANTED = "'until YYYY-MM-DD: the reason'"

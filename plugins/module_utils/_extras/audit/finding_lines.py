@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable, shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import place_words
+from ..._base.errors import printable, shortened
+from .audits import place_words
 
 LISTED = 50
 LONGEST = 600

@@ -13,11 +13,11 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.exemptions import EXEMPTION_PREFIX
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import WORKLOADS
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import Rule
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import kinds_meant
+from .errors import AuditError
+from .exemptions import EXEMPTION_PREFIX
+from .reductions import WORKLOADS
+from .rules import Rule
+from .subjects import kinds_meant
 
 Object = dict[str, Any]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, Generic, TypeVar
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
+from ..._kubernetes.selectors import selects
 
 Item = TypeVar("Item")
 

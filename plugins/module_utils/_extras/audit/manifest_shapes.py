@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import Key
+from ..._base.file_nodes import Key
 
 
 class Value(NamedTuple):

@@ -10,24 +10,14 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FAULTS_SHOWN
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
-    Document,
-    FileError,
-    decoded,
-    documents,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import Finding
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifest_defaults import apply_defaults
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifest_shapes import (
-    METADATA,
-    SHAPES,
-    faults_in,
-    without_nulls,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import LAST_APPLIED, Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Resource
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
+from ..._base.file_nodes import FAULTS_SHOWN
+from ..._base.user_files import Document, FileError, decoded, documents
+from ..._kubernetes.api import RESOURCES, Resource
+from ..._kubernetes.metadata import controller_of
+from .audits import Finding
+from .manifest_defaults import apply_defaults
+from .manifest_shapes import METADATA, SHAPES, faults_in, without_nulls
+from .reductions import LAST_APPLIED, Object
 
 # Kind, namespace and name.
 Key = tuple[str, str, str]

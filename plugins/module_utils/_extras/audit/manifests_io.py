@@ -9,11 +9,11 @@ from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FAULTS_SHOWN
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import read_bytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifest_shapes import NAMESPACE
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifests import Manifests
+from ..._base.file_nodes import FAULTS_SHOWN
+from ..._base.user_files import read_bytes
+from .errors import AuditError
+from .manifest_shapes import NAMESPACE
+from .manifests import Manifests
 
 # Documented by the fragment audit_manifests.
 ARGUMENTS: dict[str, dict[str, Any]] = {

@@ -14,20 +14,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import WORKLOADS
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rule_settings import (
-    AT_LEAST_ONE,
-    COUNT,
-    HOURS,
-    MAPPING,
-    PATHS,
-    RBAC_WORDS,
-    TEXTS,
-    WORDS,
-    Setting,
-    some_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import pods_of
+from ..._kubernetes.selectors import pods_of
+from .reductions import WORKLOADS
+from .rule_settings import AT_LEAST_ONE, COUNT, HOURS, MAPPING, PATHS, RBAC_WORDS, TEXTS, WORDS, Setting, some_of
 
 Object = dict[str, Any]
 Settings = Mapping[str, Any]

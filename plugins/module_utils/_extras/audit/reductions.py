@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import lasting_taints, selects
+from ..._kubernetes.metadata import controller_of
+from ..._kubernetes.selectors import lasting_taints, selects
 
 Object = dict[str, Any]
 # Kinds that create pods. "Pod" stands for pods without one of the other owners. Pods of an unknown controller are

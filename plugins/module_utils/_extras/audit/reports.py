@@ -11,20 +11,11 @@ from functools import lru_cache
 from typing import Any
 from xml.etree import ElementTree
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import printable
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.report_text import xml_text
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import (
-    Audit,
-    Finding,
-    as_data,
-    breaches,
-    object_name,
-    place_words,
-    skipped_words,
-    summary_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import plural
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import SEVERITIES, Rule
+from ..._base.errors import printable
+from ..._base.report_text import xml_text
+from .audits import Audit, Finding, as_data, breaches, object_name, place_words, skipped_words, summary_of
+from .reductions import plural
+from .rules import SEVERITIES, Rule
 
 try:
     import jinja2

@@ -9,20 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import (
-    Expression,
-    ExpressionError,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.predicates import PREDICATES
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rule_settings import like
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import (
-    FACTS,
-    GROUPS,
-    SUBJECT_KINDS,
-    kinds_meant,
-)
+from .errors import AuditError
+from .expressions import Expression, ExpressionError
+from .predicates import PREDICATES
+from .reductions import Object
+from .rule_settings import like
+from .subjects import FACTS, GROUPS, SUBJECT_KINDS, kinds_meant
 
 # From most to least urgent.
 SEVERITIES = ("critical", "high", "medium", "low")

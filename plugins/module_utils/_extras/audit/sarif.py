@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import object_name, skipped_words
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import Object
+from .audits import object_name, skipped_words
+from .reductions import Object
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 LEVELS = {"critical": "error", "high": "error", "medium": "warning", "low": "note"}

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import CLUSTER_WIDE
+from .errors import AuditError
+from .reductions import CLUSTER_WIDE
 
 # The characters of a namespace's name, and those of shell patterns.
 PATTERN = re.compile(r"([a-z0-9*?-]|\[[^\]]+\])+")

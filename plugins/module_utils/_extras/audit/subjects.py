@@ -12,8 +12,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.label_index import LabelIndex
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import (
+from ..._kubernetes.metadata import controller_of
+from .label_index import LabelIndex
+from .reductions import (
     WORKLOADS,
     Object,
     containers_of,
@@ -25,8 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.re
     reduced_node,
     spreads_pods,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
+from .scopes import Scope
 
 Key = tuple[str, str, str]
 

@@ -8,28 +8,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import (
-    NEEDS_CLUSTER,
-    Audit,
-    Skipped,
-    evaluate,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.exemptions import Waiver
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.expressions import Expression
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifests import Manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.reductions import Object
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import Rule
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.subjects import (
-    FACTS,
-    MADE_UP,
-    READ_ORDER,
-    Cluster,
-    Pods,
-    kinds_meant,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import controller_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import selects
+from ..._kubernetes.metadata import controller_of
+from ..._kubernetes.selectors import selects
+from .audits import NEEDS_CLUSTER, Audit, Skipped, evaluate
+from .exemptions import Waiver
+from .expressions import Expression
+from .manifests import Manifests
+from .reductions import Object
+from .rules import Rule
+from .scopes import Scope
+from .subjects import FACTS, MADE_UP, READ_ORDER, Cluster, Pods, kinds_meant
 
 # In a cluster, the audit sees these through their pods.
 BY_THEIR_PODS = ("ReplicaSet", "ReplicationController")

@@ -9,16 +9,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View, problems
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore import LOG_BYTES, megabytes
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.store_mirror import (
-    NAMED_AT_MOST,
-    Leaf,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import (
-    REQUEST_BYTES,
-    ROOM_BYTES,
-)
+from ..._etcd.cluster import View, problems
+from ..._etcd_restore.restore import LOG_BYTES, megabytes
+from .store_mirror import NAMED_AT_MOST, Leaf
+from .write_requests import REQUEST_BYTES, ROOM_BYTES
 
 REPLACEMENT = "\ufffd"
 # The database is larger than its keys and values: it also has metadata for each key, and free pages.

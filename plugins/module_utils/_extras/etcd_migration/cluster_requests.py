@@ -6,21 +6,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import data_agree, problems
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, KeysV2, as_int, encode
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import transfer as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.states import MigrationError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.store_mirror import Change
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import (
-    OPERATIONS_AT_MOST,
-    REQUEST_BYTES,
-    untouched,
-)
+from ..._base.errors import EtcdError
+from ..._base.waiting import attempts
+from ..._etcd.bbolt import open_database
+from ..._etcd.client import Connection
+from ..._etcd.cluster import data_agree, problems
+from ..._etcd.cluster_io import survey
+from ..._etcd.gateway import Gateway, KeysV2, as_int, encode
+from . import transfer as io
+from .states import MigrationError
+from .store_mirror import Change
+from .write_requests import OPERATIONS_AT_MOST, REQUEST_BYTES, untouched
 
 PAUSE_SECONDS = 0.02
 

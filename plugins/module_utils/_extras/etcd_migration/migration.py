@@ -20,63 +20,27 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import sync_directory
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.commands import search_path
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import (
-    Connection,
-    Etcdctl,
-    Refused,
-    last_words,
-    program_path,
-    run_command,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster import View, problems
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster_io import survey
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, KeysV2, as_int
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import (
-    restore,
-    restore_io,
-    restore_journal,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import Layout
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.scratch_server import ScratchServer
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import states
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import transfer as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import v2_files as files
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.census import (
-    COPIES_ON_DISK,
-    Census,
-    Rules,
-    census_faults,
-    room_faults,
-    source_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.cluster_requests import (
-    PAUSE_SECONDS,
-    v2_indexes,
-    v3_keys,
-    wait_until_healthy,
-    wait_until_served,
-    write_last,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.states import (
-    Entry,
-    MigrationError,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.store_mirror import (
-    Change,
-    Leaf,
-    Mirror,
-    base_of,
-    bucket,
-    compare,
-    moved,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import size_of
+from ..._base.atomic_files import sync_directory
+from ..._base.commands import search_path
+from ..._base.errors import EtcdError
+from ..._base.present import present
+from ..._base.waiting import wait_for
+from ..._etcd.client import Connection, Etcdctl, Refused, last_words, program_path, run_command
+from ..._etcd.cluster import View, problems
+from ..._etcd.cluster_io import survey
+from ..._etcd.gateway import Gateway, KeysV2, as_int
+from ..._etcd.proofs import SnapshotProof
+from ..._etcd_restore import restore, restore_io, restore_journal
+from ..._etcd_restore.restore_journal import Layout
+from ..._etcd_restore.scratch_server import ScratchServer
+from . import states
+from . import transfer as io
+from . import v2_files as files
+from .census import COPIES_ON_DISK, Census, Rules, census_faults, room_faults, source_faults
+from .cluster_requests import PAUSE_SECONDS, v2_indexes, v3_keys, wait_until_healthy, wait_until_served, write_last
+from .states import Entry, MigrationError
+from .store_mirror import Change, Leaf, Mirror, base_of, bucket, compare, moved
+from .write_requests import size_of
 
 COMMAND_SECONDS = 90.0
 SAVE_SECONDS = 600.0

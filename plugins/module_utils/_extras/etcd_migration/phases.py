@@ -10,24 +10,15 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.proofs import SnapshotProof
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import restore_io
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import SWAPPED
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import states
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import transfer as io
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.migration import (
-    LocalMember,
-    Migration,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.states import (
-    Entry,
-    MigrationError,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.store_mirror import (
-    Mirror,
-    base_of,
-)
+from ..._base.errors import PlainkubeError
+from ..._etcd.proofs import SnapshotProof
+from ..._etcd_restore import restore_io
+from ..._etcd_restore.restore_journal import SWAPPED
+from . import states
+from . import transfer as io
+from .migration import LocalMember, Migration
+from .states import Entry, MigrationError
+from .store_mirror import Mirror, base_of
 
 
 def new_id() -> str:

@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import MIGRATION_JOURNAL
+from ..._base.errors import EtcdError
+from ..._base.formats import MIGRATION_JOURNAL
 
 
 class MigrationError(EtcdError):

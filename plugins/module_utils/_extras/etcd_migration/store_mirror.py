@@ -17,10 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.v2_files import (
-    hidden,
-    hidden_roots,
-)
+from .v2_files import hidden, hidden_roots
 
 REMOVALS = frozenset({"delete", "expire", "compareAndDelete"})
 EXPIRATION = "expire"

@@ -20,36 +20,20 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import write_atomically
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import MIGRATION_JOURNAL
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.present import present
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import TOMBSTONE_BYTES, open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.client import Connection, HistoryLost
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.gateway import Gateway, KeysV2, decode, encode
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import parse_key_value
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import states
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration import v2_files as files
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.census import Rules
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.states import (
-    Entry,
-    MigrationError,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.store_mirror import (
-    Change,
-    Leaf,
-    Mirror,
-    compare,
-    digest,
-    directories,
-    leaves,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.write_requests import (
-    REQUEST_BYTES,
-    batches,
-    encoded,
-    transaction,
-)
+from ..._base.atomic_files import write_atomically
+from ..._base.errors import EtcdError
+from ..._base.formats import MIGRATION_JOURNAL
+from ..._base.present import present
+from ..._etcd.bbolt import TOMBSTONE_BYTES, open_database
+from ..._etcd.client import Connection, HistoryLost
+from ..._etcd.gateway import Gateway, KeysV2, decode, encode
+from ..._etcd.pages import parse_key_value
+from . import states
+from . import v2_files as files
+from .census import Rules
+from .states import Entry, MigrationError
+from .store_mirror import Change, Leaf, Mirror, compare, digest, directories, leaves
+from .write_requests import REQUEST_BYTES, batches, encoded, transaction
 
 # For reading one directory of the old store, and for writing one batch to the copy.
 READ_SECONDS = 120.0

@@ -14,8 +14,8 @@ import struct
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import EtcdError
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.pages import protobuf_fields, protobuf_places
+from ..._base.errors import EtcdError
+from ..._etcd.pages import protobuf_fields, protobuf_places
 
 # Client data is below this path; next to it, the cluster keeps its members in the same store.
 KEYS_ROOT = "/1"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import binascii
 from collections.abc import Iterable, Iterator, Mapping
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.etcd_migration.store_mirror import Change
+from .store_mirror import Change
 
 # etcd's default limit of operations in one transaction.
 OPERATIONS_AT_MOST = 128

@@ -11,7 +11,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
+from .objects import (
     F5,
     NGINX,
     SHORT_BOOLEANS,
@@ -26,17 +26,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
     once,
     place,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_patterns import (
-    TooCostlyError,
-    compiled,
-    examples,
-    not_in_go,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.snippets import (
-    SnippetFault,
-    faults_in,
-    unknown_variables,
-)
+from .path_patterns import TooCostlyError, compiled, examples, not_in_go
+from .snippets import SnippetFault, faults_in, unknown_variables
 
 # What Traefik's provider for ingress-nginx accepts in a path whose type is not ImplementationSpecific.
 STRICT_PATH = re.compile(r"/[A-Za-z0-9._\-/]*")

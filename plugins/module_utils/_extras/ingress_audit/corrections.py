@@ -15,29 +15,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.annotation_checks import (
-    meanings,
-    redirected_first,
-    switches_misread,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
-    NGINX,
-    TO_F5,
-    CheckContext,
-    Ingress,
-    Object,
-    controller_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.routes import Site
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.shared_hosts import (
-    host_taken,
-    neighbours,
-    plain_http_served,
-    redirects_lost,
-    session_cookie_shared,
-    site_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
+from ..._kubernetes.metadata import CLASS_ANNOTATION
+from .annotation_checks import meanings, redirected_first, switches_misread
+from .objects import NGINX, TO_F5, CheckContext, Ingress, Object, controller_of
+from .routes import Site
+from .shared_hosts import host_taken, neighbours, plain_http_served, redirects_lost, session_cookie_shared, site_of
 
 try:
     import yaml

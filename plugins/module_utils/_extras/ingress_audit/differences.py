@@ -11,20 +11,8 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_patterns import (
-    TooCostlyError,
-    examples,
-    not_in_go,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.routes import (
-    IngressNginx,
-    Key,
-    Path,
-    Site,
-    Traefik,
-    rule_of,
-    wildcard_of,
-)
+from .path_patterns import TooCostlyError, examples, not_in_go
+from .routes import IngressNginx, Key, Path, Site, Traefik, rule_of, wildcard_of
 
 # A host that no Ingress names, and a label that represents everything that a wildcard matches.
 UNKNOWN_HOST = "any.host.invalid"

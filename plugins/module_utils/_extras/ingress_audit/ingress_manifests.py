@@ -7,26 +7,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import NEEDS_CLUSTER
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.manifests import Manifests
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses import (
-    CERTIFICATE_RULES,
-    service_kept,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses_io import (
-    CERTIFICATES,
-    CONTROLLER_KINDS,
-    certificate_in,
-    key_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
-    INGRESS_NGINX,
-    Found,
-    Object,
-    default_classes,
-    instance_in,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
+from ..._kubernetes.metadata import CLASS_ANNOTATION
+from ..audit.audits import NEEDS_CLUSTER
+from ..audit.manifests import Manifests
+from .ingresses import CERTIFICATE_RULES, service_kept
+from .ingresses_io import CERTIFICATES, CONTROLLER_KINDS, certificate_in, key_of
+from .objects import INGRESS_NGINX, Found, Object, default_classes, instance_in
 
 KINDS = ("Ingress", "IngressClass", "Service", "Secret", "ConfigMap", "Namespace", *CONTROLLER_KINDS)
 # Applications rarely bring their class. These are the names that the controllers' own charts give it.

@@ -16,23 +16,15 @@ from fnmatch import fnmatchcase
 from types import MappingProxyType
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.clock_skew import not_valid_yet
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit import reports
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits import (
-    Audit,
-    Finding,
-    Skipped,
-    breaches,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.rules import SEVERITIES, Rule
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit import annotation_checks
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.corrections import (
-    changes_for,
-    command_for,
-    diff_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
+from ..._base.clock_skew import not_valid_yet
+from ..._kubernetes.metadata import CLASS_ANNOTATION
+from ..audit import reports
+from ..audit.audits import Audit, Finding, Skipped, breaches
+from ..audit.errors import AuditError
+from ..audit.rules import SEVERITIES, Rule
+from . import annotation_checks
+from .corrections import changes_for, command_for, diff_of
+from .objects import (
     CHECKS,
     INGRESS_NGINX,
     TO_TRAEFIK,
@@ -49,11 +41,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
     once,
     place,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_types import path_findings
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.shared_hosts import (
-    answered_otherwise,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
+from .path_types import path_findings
+from .shared_hosts import answered_otherwise
 
 # From worst to best: the outcome of migrating an Ingress unchanged.
 CHANGE, CHECK, READY = "change", "check", "ready"

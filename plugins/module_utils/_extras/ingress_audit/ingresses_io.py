@@ -10,12 +10,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.errors import AuditError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.scopes import Scope, is_pattern
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit import ingresses, objects
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Forbidden
+from ..._base import pem
+from ..._base.user_files import FileError
+from ..._kubernetes.api import RESOURCES, Api, Forbidden
+from ..audit.errors import AuditError
+from ..audit.scopes import Scope, is_pattern
+from . import ingresses, objects
 
 try:
     from cryptography import x509

@@ -11,9 +11,9 @@ from datetime import datetime, timedelta
 from functools import cached_property, wraps
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.differences import Difference
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.routes import in_order
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import CLASS_ANNOTATION
+from ..._kubernetes.metadata import CLASS_ANNOTATION
+from .differences import Difference
+from .routes import in_order
 
 Object = dict[str, Any]
 Key = tuple[str, str]

@@ -15,31 +15,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.differences import (
-    answer_words,
-    requests,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
-    TRAEFIK,
-    CheckContext,
-    Ingress,
-    check,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_patterns import (
-    ByStart,
-    TooCostlyError,
-    compiled,
-    not_in_go,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.routes import (
-    Key,
-    Path,
-    Site,
-    quoted,
-    rule_of,
-    wildcard_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.metadata import is_strict
+from ..._kubernetes.metadata import is_strict
+from .differences import answer_words, requests
+from .objects import TRAEFIK, CheckContext, Ingress, check
+from .path_patterns import ByStart, TooCostlyError, compiled, not_in_go
+from .routes import Key, Path, Site, quoted, rule_of, wildcard_of
 
 EXACT, PREFIX, EXPRESSION = "Path", "PathPrefix", "PathRegexp"
 # The priority of the route for an Ingress that only has a default backend.

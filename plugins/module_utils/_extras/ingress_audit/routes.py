@@ -15,12 +15,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Protocol, TypeVar
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_patterns import (
-    ByStart,
-    compiled,
-    not_in_go,
-    start_of,
-)
+from .path_patterns import ByStart, compiled, not_in_go, start_of
 
 Key = tuple[str, str]
 

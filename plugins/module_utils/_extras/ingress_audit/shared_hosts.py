@@ -11,23 +11,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.annotation_checks import skipped
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.differences import (
-    Difference,
-    answer_words,
-    differences,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import (
-    TO_F5,
-    TO_TRAEFIK,
-    CheckContext,
-    Ingress,
-    Key,
-    check_for,
-    once,
-    route_name,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.routes import Path, Site
+from .annotation_checks import skipped
+from .differences import Difference, answer_words, differences
+from .objects import TO_F5, TO_TRAEFIK, CheckContext, Ingress, Key, check_for, once, route_name
+from .routes import Path, Site
 
 
 def neighbours(ingress: Ingress, host: str, given: CheckContext) -> list[Ingress]:

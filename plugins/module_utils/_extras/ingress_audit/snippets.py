@@ -12,7 +12,7 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.path_patterns import not_in_go
+from .path_patterns import not_in_go
 
 # A comment, a text in quotes, punctuation, or a word. Quotes are kept, because Traefik keeps most of them.
 TOKEN = re.compile(r"""#[^\n]*|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[;{}]|(?:\$\{\w+\}|\\.|[^\s;{}])+""", re.DOTALL)

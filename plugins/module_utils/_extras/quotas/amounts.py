@@ -9,19 +9,9 @@ from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, joined
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import (
-    ALIASES,
-    COUNTED,
-    as_request,
-    resource_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    BINARY,
-    QuantityError,
-    format_quantity,
-    parse_quantity,
-)
+from ..._base.file_nodes import FileFault, joined
+from ..._kubernetes.quantities import BINARY, QuantityError, format_quantity, parse_quantity
+from .resource_names import ALIASES, COUNTED, as_request, resource_faults
 
 Amounts = Mapping[str, Fraction]
 BYTES = re.compile(r"((requests|limits)\.)?(memory|(ephemeral-)?storage|hugepages-.*)|.*/requests\.storage")

@@ -6,17 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
-    FIELD_MANAGER,
-    TENANT_LABEL,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    Object,
-    path_of,
-)
+from ..._kubernetes.api import RESOURCES, Api, ApiError, Object, path_of
+from .tenants import FIELD_MANAGER, TENANT_LABEL
 
 NAME = "plainkube-tenants"
 ACTIONS = {"deny": ["Deny"], "warn": ["Audit", "Warn"]}

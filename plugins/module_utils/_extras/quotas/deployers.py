@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import RBAC
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
+from ..._access.grants import RBAC
+from ..._base.file_nodes import FileFault
 
 ROLE_NAME = "plainkube:deployers"
 KINDS = ("Role", "RoleBinding")

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import pods_of, selects
+from ..._kubernetes.selectors import pods_of, selects
 
 # Kinds whose pods a budget can count.
 KINDS = ("Deployment", "StatefulSet")

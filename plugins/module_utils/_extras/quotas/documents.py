@@ -7,15 +7,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import user_files
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import with_lines
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.errors import DocumentError, message
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
-    Document,
-    document_of,
-    faults_of,
-)
+from ..._base import user_files
+from ..._base.file_nodes import FileError
+from ..._contract.json_schema import with_lines
+from .errors import DocumentError, message
+from .tenants import Document, document_of, faults_of
 
 
 def load_document(tenants: Mapping[str, Any] | None, file: str | None, schema: Mapping[str, Any]) -> Document:

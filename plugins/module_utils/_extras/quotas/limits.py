@@ -8,15 +8,10 @@ from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, joined
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.amounts import (
-    Amounts,
-    amounts_of,
-    canonical,
-    unit_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import OF_CONTAINERS
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import format_quantity
+from ..._base.file_nodes import FileFault, joined
+from ..._kubernetes.quantities import format_quantity
+from .amounts import Amounts, amounts_of, canonical, unit_faults
+from .resource_names import OF_CONTAINERS
 
 LIMIT_TYPES = {"container": "Container", "pod": "Pod", "volume_claim": "PersistentVolumeClaim"}
 LIMIT_FIELDS = {

@@ -10,29 +10,12 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import (
-    Item,
-    Plan,
-    State,
-    quantities_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import (
-    ALIASES,
-    node_resource,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
-    LIMIT_RANGE_NAME,
-    Document,
-    Member,
-    wanted_share,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    add_quantities,
-    format_quantity,
-    parse_quantity,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.selectors import lasting_taints
+from ..._base.file_nodes import FileFault
+from ..._kubernetes.quantities import add_quantities, format_quantity, parse_quantity
+from ..._kubernetes.selectors import lasting_taints
+from .quotas import Item, Plan, State, quantities_of
+from .resource_names import ALIASES, node_resource
+from .tenants import LIMIT_RANGE_NAME, Document, Member, wanted_share
 
 # Resources that every container must have if a quota limits them.
 COMPUTE = ("cpu", "memory")

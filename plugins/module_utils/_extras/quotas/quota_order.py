@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import (
+from .quotas import (
     EXTRAS,
     Item,
     Plan,
@@ -19,11 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.q
     replaced_in,
     stand_in,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
-    KINDS_ANNOTATION,
-    TENANT_LABEL,
-    Object,
-)
+from .tenants import KINDS_ANNOTATION, TENANT_LABEL, Object
 
 
 @dataclass(frozen=True)

@@ -9,14 +9,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from xml.etree import ElementTree
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.report_text import csv_text, xml_text
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import (
-    Item,
-    Live,
-    Path,
-    flattened,
-    value_at,
-)
+from ..._base.report_text import csv_text, xml_text
+from .quotas import Item, Live, Path, flattened, value_at
 
 
 def rows(outcomes: Mapping[str, Sequence[Mapping[str, Any]]]) -> list[dict[str, str]]:

@@ -8,13 +8,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import ALIASES
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import TENANT_LABEL
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    format_quantity,
-    parse_quantity,
-)
+from ..._base.errors import PlainkubeError
+from ..._kubernetes.quantities import format_quantity, parse_quantity
+from .resource_names import ALIASES
+from .tenants import TENANT_LABEL
 
 LEVELS = ("ok", "notice", "warning", "full")
 UNKNOWN = "unknown"

@@ -14,19 +14,13 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any, NamedTuple
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import deployers
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.disruption_budgets import (
-    Application,
-    budgets,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import ALIASES
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenant_objects import (
-    extra_kinds,
-    namespace_object,
-    objects,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
+from ..._base.file_nodes import FileFault
+from ..._kubernetes.quantities import add_quantities, parse_quantity, same_quantity
+from . import deployers
+from .disruption_budgets import Application, budgets
+from .resource_names import ALIASES
+from .tenant_objects import extra_kinds, namespace_object, objects
+from .tenants import (
     FIELD_MANAGER,
     KINDS_ANNOTATION,
     MADE_ANNOTATION,
@@ -36,11 +30,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.t
     Object,
     Tenant,
     share,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    add_quantities,
-    parse_quantity,
-    same_quantity,
 )
 
 Path = tuple[str, ...]

@@ -8,38 +8,15 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import attempts
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import (
-    deployers,
-    quota_checks,
-    quota_order,
-    quotas,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.disruption_budgets import (
-    KINDS,
-    Application,
-    application_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quota_order import Chain, Write
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import Item, Live, Plan, State
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
-    FIELD_MANAGER,
-    POLICY_NAME,
-    Document,
-    Member,
-    Object,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
-    RESOURCES,
-    Api,
-    ApiError,
-    Forbidden,
-    Resource,
-    Unreachable,
-    problem_lines,
-)
+from ..._base.errors import PlainkubeError
+from ..._base.file_nodes import FileFault
+from ..._base.waiting import attempts
+from ..._kubernetes.api import RESOURCES, Api, ApiError, Forbidden, Resource, Unreachable, problem_lines
+from . import deployers, quota_checks, quota_order, quotas
+from .disruption_budgets import KINDS, Application, application_of
+from .quota_order import Chain, Write
+from .quotas import Item, Live, Plan, State
+from .tenants import FIELD_MANAGER, POLICY_NAME, Document, Member, Object
 
 # Objects have one or two kilobytes, so a thousand namespaces fit on one page.
 PAGE = 1500

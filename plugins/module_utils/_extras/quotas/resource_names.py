@@ -8,7 +8,7 @@ import difflib
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault
+from ..._base.file_nodes import FileFault
 
 # For a quota, cpu and requests.cpu are the same.
 ALIASES = {

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import RBAC
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import deployers
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
+from ..._access.grants import RBAC
+from . import deployers
+from .tenants import (
     KINDS_ANNOTATION,
     LIMIT_RANGE_NAME,
     MADE_ANNOTATION,

@@ -11,37 +11,18 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._access.grants import NAMESPACE as OF_GRANTS
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import shortened
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.file_nodes import FileFault, joined, path_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.formats import TENANTS
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.plain_text import number_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.json_schema import checked
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.amounts import (
-    Amounts,
-    alias_faults,
-    amounts_of,
-    canonical,
-    quota_amounts,
-    unit_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.deployers import Subject, subjects_of
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.errors import FAULTS_SHOWN
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.limits import (
-    LIMIT_FIELDS,
-    LIMIT_TYPES,
-    limits_of,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.resource_names import (
-    ALIASES,
-    overcommit_faults,
-    reserve_faults,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.quantities import (
-    LARGEST,
-    format_quantity,
-    parse_quantity,
-)
+from ..._access.grants import NAMESPACE as OF_GRANTS
+from ..._base.errors import shortened
+from ..._base.file_nodes import FileFault, joined, path_of
+from ..._base.formats import TENANTS
+from ..._base.plain_text import number_of
+from ..._contract.json_schema import checked
+from ..._kubernetes.quantities import LARGEST, format_quantity, parse_quantity
+from .amounts import Amounts, alias_faults, amounts_of, canonical, quota_amounts, unit_faults
+from .deployers import Subject, subjects_of
+from .errors import FAULTS_SHOWN
+from .limits import LIMIT_FIELDS, LIMIT_TYPES, limits_of
+from .resource_names import ALIASES, overcommit_faults, reserve_faults
 
 Object = dict[str, Any]
 

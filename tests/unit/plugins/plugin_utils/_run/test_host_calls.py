@@ -11,6 +11,7 @@ import sys
 import zlib
 from functools import cache
 from importlib import import_module
+from importlib.util import resolve_name
 from inspect import getsource
 
 import pytest
@@ -35,8 +36,8 @@ def imports_of(name: str) -> frozenset[str]:
         if isinstance(node, ast.Import):
             found |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom):
-            assert not node.level, f"{name}: relative imports do not work on hosts"
-            found |= {node.module or "", *(f"{node.module}.{alias.name}" for alias in node.names)}
+            origin = resolve_name("." * node.level + (node.module or ""), name.rpartition(".")[0])
+            found |= {origin, *(f"{origin}.{alias.name}" for alias in node.names)}
     return frozenset(found.intersection(MODULES))
 
 
