@@ -12,7 +12,9 @@ groups:
   hardening: [roles/host_hardening, roles/host_firewall, playbooks/harden_hosts.yml, plugins/*harden*, plugins/*firewall*]
   hosts: [roles/host, roles/preflight, plugins/*preflight*, plugins/module_utils/_host, plugins/*/_packages]
   keys: [roles/authorities, plugins/*/_pki, plugins/*/authorities.py, plugins/*/certificates*, plugins/lookup/_keys.py]
-  life: [tests/faults/life*.py, tests/faults/limits.py, tests/faults/all_options.py, tests/faults/sick.py, tests/faults/drift.py, tests/faults/inventories/faults-life]
+  life:
+    [tests/faults/life*.py, tests/faults/limits.py, tests/faults/all_options.py, tests/faults/sick.py,
+     tests/faults/drift.py, tests/faults/inventories/faults-life]
   network: [roles/network*, roles/kube_proxy, roles/kube_router, roles/*dns*]
   nodes: [roles/node, roles/node_base, roles/container_runtime]
   procedures: [plugins/*/_lifecycle, plugins/*/_steps/drain.py, plugins/*/_steps/interruption.py, tests/faults/procedures.py]
@@ -51,7 +53,8 @@ files:
   # Its subjects reach from wrong inputs to restores.
   test_long_integration.py: [product, tests/integration]
   test_machine_1_kernel.py: [roles/log_shipping, roles/host, roles/node_base]
-  test_machine_2_maintenance.py: [procedures, roles/maintain, playbooks/maintain_hosts.yml, plugins/*maintenance*, plugins/*/updates.py, plugins/*/packages*, plugins/*/_packages]
+  test_machine_2_maintenance.py:
+    [procedures, roles/maintain, playbooks/maintain_hosts.yml, plugins/*maintenance*, plugins/*/updates.py, plugins/*/packages*, plugins/*/_packages]
   test_machine_3_hardening.py: [hardening, roles/host]
   test_monitoring.py: [versions, roles/*monitoring, roles/kube_metrics, roles/*rules.yml.j2, plugins/*monitoring*, plugins/*metrics*, plugins/data/alerts]
   test_new_component.py: [transaction, playbooks/site.yml, roles/cluster, plugins/data/component.schema.json]

@@ -13,7 +13,7 @@ from ..._etcd.client import Connection
 from ..._etcd.cluster import data_agree, problems
 from ..._etcd.cluster_io import survey
 from ..._etcd.gateway import Gateway, KeysV2, as_int, encode
-from . import transfer as io
+from . import transfer
 from .states import MigrationError
 from .store_mirror import Change
 from .write_requests import OPERATIONS_AT_MOST, REQUEST_BYTES, untouched
@@ -27,7 +27,7 @@ def v2_indexes(connection: Connection, endpoints: Iterable[str], index: int) -> 
     for endpoint in endpoints:
         keys = KeysV2(connection, endpoint)
         for _last in attempts(connection.timeout, PAUSE_SECONDS):
-            found[endpoint] = keys.get(io.ABSENT_KEY, quorum=False)[1]
+            found[endpoint] = keys.get(transfer.ABSENT_KEY, quorum=False)[1]
             if found[endpoint] >= index:
                 break
         keys.close()
@@ -52,7 +52,7 @@ def wait_until_served(connection: Connection, seconds: float) -> None:
     for _last in attempts(seconds, PAUSE_SECONDS):
         for keys in asked:
             try:
-                keys.get(io.ABSENT_KEY, quorum=True)
+                keys.get(transfer.ABSENT_KEY, quorum=True)
                 return
             except EtcdError as error:
                 reason = str(error)
@@ -85,20 +85,20 @@ def write_last(connection: Connection, changes: list[Change], snapshot: str, bum
     with open_database(snapshot, complete=False) as database:
         restored = database.revision + bump
     gateway = Gateway(connection, connection.endpoints[-1])
-    written = as_int(io.count_all(gateway)["header"]["revision"]) > restored
-    known = io.snapshot_marks(snapshot) if written else {}
+    written = as_int(transfer.count_all(gateway)["header"]["revision"]) > restored
+    known = transfer.snapshot_marks(snapshot) if written else {}
 
     def condition(change: Change) -> bytes:
         existed = change.key.encode("utf-8", "surrogatepass") in known
         return untouched(change, restored, existed) if written else b""
 
     operations = 1 if written else OPERATIONS_AT_MOST
-    writer = io.Writer(connection, connection.endpoints[0], operations, REQUEST_BYTES, condition)
+    writer = transfer.Writer(connection, connection.endpoints[0], operations, REQUEST_BYTES, condition)
     try:
         writer.write(changes)
         writer.flush()
         if not written:
-            io.read_back(gateway, changes)
+            transfer.read_back(gateway, changes)
     finally:
         writer.end()
         gateway.close()

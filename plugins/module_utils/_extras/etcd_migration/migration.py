@@ -33,8 +33,7 @@ from ..._etcd.proofs import SnapshotProof
 from ..._etcd_restore import restore, restore_io, restore_journal
 from ..._etcd_restore.restore_journal import Layout
 from ..._etcd_restore.scratch_server import ScratchServer
-from . import states
-from . import transfer as io
+from . import states, transfer
 from . import v2_files as files
 from .census import COPIES_ON_DISK, Census, Rules, census_faults, room_faults, source_faults
 from .cluster_requests import PAUSE_SECONDS, v2_indexes, v3_keys, wait_until_healthy, wait_until_served, write_last
@@ -87,14 +86,14 @@ class Migration:
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.connection = settings.connection
-        self.workspace = io.Workspace(settings.work_dir)
+        self.workspace = transfer.Workspace(settings.work_dir)
         self.entry = Entry("", "")
         self.census = Census()
-        self._source: io.Source | None = None
+        self._source: transfer.Source | None = None
         self.mirror = Mirror(settings.rules.profile)
         # Each reader keeps its own position: these look for writes after the freeze, the other for hidden keys.
-        self.logs: dict[str, io.Log] = {}
-        self.hidden_log: io.Log | None = None
+        self.logs: dict[str, transfer.Log] = {}
+        self.hidden_log: transfer.Log | None = None
         self.hidden: set[str] = set()
         # All members of the cluster, by name.
         self.peer_urls: dict[str, list[str]] = {}
@@ -180,9 +179,9 @@ class Migration:
         member = self.member_here()
         if member and self.settings.rules.hidden_keys != "leave":
             if self.hidden_log is None:
-                self.hidden |= io.hidden_in_snapshot(member.data_dir)
-                self.hidden_log = io.Log(member.data_dir)
-            self.hidden |= io.hidden_in_log(self.hidden_log)
+                self.hidden |= transfer.hidden_in_snapshot(member.data_dir)
+                self.hidden_log = transfer.Log(member.data_dir)
+            self.hidden |= transfer.hidden_in_log(self.hidden_log)
             self.hidden |= self.mirror.hidden
         return self.hidden if member else None
 
@@ -191,9 +190,9 @@ class Migration:
         there = (member for member in self.settings.members if Path(member.data_dir, "member").is_dir())
         return next(there, None)
 
-    def log_of(self, member: LocalMember) -> io.Log:
+    def log_of(self, member: LocalMember) -> transfer.Log:
         """Return the reader of a member's log, which keeps its position."""
-        return self.logs.setdefault(member.name, io.Log(member.data_dir))
+        return self.logs.setdefault(member.name, transfer.Log(member.data_dir))
 
     def examine(self) -> list[str]:
         """Return what prevents a migration, as far as it is known before anything is read. Raises EtcdError."""
@@ -204,7 +203,7 @@ class Migration:
         # Everything that a member answers is already in its own log, so read from the member whose log is read too.
         here = self.member_here()
         own = [seen.endpoint for seen in view.members if here and seen.name == here.name and seen.endpoint in healthy]
-        self._source = io.Source(self.connection, (own or healthy)[0], lambda: self.find_hidden() or set())
+        self._source = transfer.Source(self.connection, (own or healthy)[0], lambda: self.find_hidden() or set())
         self.peer_urls = {seen.name: list(seen.member.peer_urls) for seen in view.members if seen.member}
         index = self.source.index()
         indexes, found = v2_indexes(self.connection, healthy, index), v3_keys(self.connection, healthy)
@@ -258,7 +257,7 @@ class Migration:
         return faults
 
     @property
-    def source(self) -> io.Source:
+    def source(self) -> transfer.Source:
         """Return the old store, once a member to read from has been chosen."""
         return present(self._source)
 
@@ -285,9 +284,13 @@ class Migration:
         rules, workspace = self.settings.rules, self.workspace
         workspace.clear()
         Path(workspace.scratch).mkdir(mode=0o700)
-        with ScratchServer(workspace.scratch, self.connection, self.settings.etcd, io.scratch_flags(rules)) as scratch:
+        with ScratchServer(
+            workspace.scratch, self.connection, self.settings.etcd, transfer.scratch_flags(rules)
+        ) as scratch:
             self.lap("scratch")
-            writer = io.Writer(scratch.connection, scratch.endpoint, io.SCRATCH_OPERATIONS, rules.max_request_bytes)
+            writer = transfer.Writer(
+                scratch.connection, scratch.endpoint, transfer.SCRATCH_OPERATIONS, rules.max_request_bytes
+            )
 
             def send() -> None:
                 writer.write(self.mirror.changes(self.mirror.take(), time.time()))
@@ -306,7 +309,7 @@ class Migration:
                     before = writer.written
                     send()
                     writer.flush()
-                    if writer.written - before < io.SCRATCH_OPERATIONS and not self.mirror.unseen:
+                    if writer.written - before < transfer.SCRATCH_OPERATIONS and not self.mirror.unseen:
                         break
             except EtcdError as error:
                 if isinstance(error, Refused) and "space" in error.reason:
@@ -341,7 +344,7 @@ class Migration:
 
     def compare_copy(self) -> None:
         """Compare the snapshot with what was copied, every key and value. Raises EtcdError."""
-        found = base_of(io.snapshot_marks(self.workspace.snapshot), self.settings.rules.profile)
+        found = base_of(transfer.snapshot_marks(self.workspace.snapshot), self.settings.rules.profile)
         difference = compare(self.mirror.base, found)
         if difference:
             raise MigrationError(f"the snapshot differs from the data that was copied: {difference}")
@@ -507,8 +510,8 @@ class Migration:
         self.lap("last_changes")
         gateway = Gateway(self.connection, self.connection.endpoints[-1])
         try:
-            io.try_writing(gateway, self.entry.id)
-            answer = io.count_all(gateway)
+            transfer.try_writing(gateway, self.entry.id)
+            answer = transfer.count_all(gateway)
         finally:
             gateway.close()
         revision, count = as_int(answer["header"]["revision"]), as_int(answer.get("count"))

@@ -14,8 +14,7 @@ from ..._base.errors import PlainkubeError
 from ..._etcd.proofs import SnapshotProof
 from ..._etcd_restore import restore_io
 from ..._etcd_restore.restore_journal import SWAPPED
-from . import states
-from . import transfer as io
+from . import states, transfer
 from .migration import LocalMember, Migration
 from .states import Entry, MigrationError
 from .store_mirror import Mirror, base_of
@@ -141,7 +140,7 @@ def freeze(migration: Migration) -> None:
     if faults:
         raise MigrationError("; ".join(faults))
     profile = migration.settings.rules.profile
-    migration.mirror = Mirror(profile, base_of(io.snapshot_marks(migration.workspace.snapshot), profile))
+    migration.mirror = Mirror(profile, base_of(transfer.snapshot_marks(migration.workspace.snapshot), profile))
     migration.scan_again()
     try:
         migration.freeze()
