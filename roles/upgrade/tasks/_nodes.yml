@@ -53,7 +53,8 @@
         reason: upgrade to {{ __upgrade_plan.target }}
         discard: "{{ plainkube_drain_discard }}"
         seconds: "{{ plainkube_drain_seconds }}"
-      run_once: true
+      # After a failed task with run_once, Ansible would only run the section always for the first host.
+      when: inventory_hostname == __upgrade_batch[0]
 
     - name: Run the new node, or go back
       block:

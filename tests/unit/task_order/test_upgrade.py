@@ -160,7 +160,7 @@ def test_shared_addresses_are_away_while_their_node_is_drained(play):
     run.calls.only("* w").require_order("addresses:move_away", "drain", "uncordon", "addresses:come_back")
 
 
-@pytest.mark.parametrize("step", ["addresses:move_away w", "role:node w"])
+@pytest.mark.parametrize("step", ["addresses:move_away w", "drain w", "role:node w"])
 def test_shared_addresses_come_back_to_the_whole_batch_after_a_failure(play, step):
     releases = {name: FINALIZED[name] for name in "awx"}
     run = run_upgrade(play, releases, {step: FAILED}, batch_size=2, __cluster_found={"shared-addresses": {}})
