@@ -64,11 +64,6 @@ class Task:
         """The ID of this run."""
         return str(self.action.run_of(self.variables)["id"])
 
-    @property
-    def accepted(self) -> list[str]:
-        """The risks that the operator takes."""
-        return list(self.variable("plainkube_accept_risks"))
-
     def login(self) -> Login:
         """Return the control-plane hosts, for a tunnel to the API."""
         return self.action.login(self.variables)

@@ -115,7 +115,6 @@ def test_steps_get_their_inputs_as_arguments():
         texts = {node.value for node in nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)}
         if found := {text for text in texts if text in variables or re.fullmatch(r"plainkube_\w*", text)}:
             named[path.stem] = found
-        assert "task.accepted" not in path.read_text()
     assert named == NAMED_BY_STEPS
 
 
