@@ -42,6 +42,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 from api_servers import ApiServer  # noqa: E402
 from bench import BIN, RECAP, write_inventory  # noqa: E402
 
+# Each checkout has its own idea of what voids a smoke test.
+DIGEST = f"import json, sys, {workload.__name__} as own; print(own.cluster_digest(json.load(sys.stdin)))"
 CONTROL_PLANE = 3
 WORKERS_BEFORE = 2
 FEWEST_HOSTS, USUAL_HOSTS, MOST_HOSTS = CONTROL_PLANE + WORKERS_BEFORE + 1, 83, 1000
@@ -53,7 +55,8 @@ CASES = {
     "five_hosts": ("few",),
     "workers_added": ("many",),
     "nothing_to_do": ("many",),
-    "kubelet_setting": ("many", "-e", '{"node_maximum_pods": 99}'),
+    # A restart voids the last smoke test.
+    "kubelet_setting": ("many", "-e", '{"node_maximum_pods": 99, "verify_workload": false}'),
 }
 CONVERGED = ("five_hosts", "nothing_to_do")
 SCREEN_LINES = 24
@@ -99,7 +102,7 @@ def empty_hosts(folder: Path, workers: int) -> None:
         (folder / f"{address}.json").write_text(json.dumps({"name": name, "address": address}))
 
 
-def register_nodes(server: ApiServer, workers: int) -> None:
+def register_nodes(checkout: Path, server: ApiServer, workers: int) -> None:
     """Register the nodes as kubelets do, and record that their smoke test has passed."""
     now = datetime.now(timezone.utc)
     moment = now.strftime("%Y-%m-%dT%H:%M:%SZ")
@@ -113,7 +116,9 @@ def register_nodes(server: ApiServer, workers: int) -> None:
         server.set_status(node, status)
     nodes = list(server.api().list(RESOURCES["Node"].path()))
     metadata = {"name": workload.PROOF_NAME, "namespace": workload.PROOF_NAMESPACE}
-    data = workload.proof(workload.cluster_digest(nodes), len(nodes), now)
+    variables = {**compare.environment(checkout), "PYTHONPATH": str(checkout / "collections")}
+    digest = subprocess.check_output([BIN / "python", "-c", DIGEST], input=json.dumps(nodes), env=variables, text=True)
+    data = workload.proof(digest.strip(), len(nodes), now)
     server.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
 
 
@@ -179,7 +184,7 @@ def small_cluster(checkout: Path, workers: int, cleanup: ExitStack) -> Cluster:
     inventory(folder / "many", folder / "state", workers)
     cluster = Cluster(checkout, folder, ApiServer(folder / "api"))
     cleanup.callback(cluster.server.stop)
-    register_nodes(cluster.server, workers)
+    register_nodes(checkout, cluster.server, workers)
     print(f"{checkout}: {CONTROL_PLANE + WORKERS_BEFORE} hosts are installed", flush=True)
     run(cluster, "few")
     if checkout == CHECKOUT:
