@@ -65,6 +65,8 @@ def inventory(folder: Path, size: int, **variables: Any) -> Path:
         "control_plane": {"hosts": dict.fromkeys(control_plane)},
         "workers": {"hosts": {name: {"ansible_host": f"10.89.90.{10 + int(name[4:])}"} for name in names}},
     }
+    if "plainkube_ingress_address" in variables:
+        groups["ingress"] = {"hosts": dict.fromkeys(names[:2])}
     return write_inventory(folder, f"bench-{size}", groups, **variables)
 
 
