@@ -130,6 +130,21 @@ def play(servers: EtcdServers, quota: int) -> tuple[int, str]:
     return done.returncode, " ".join((done.stdout + done.stderr).split())
 
 
+def fill_with_live_data(servers: EtcdServers, quota: int) -> None:
+    """Raise the alarm. At first, a full file also has free pages, and how many depends on the timing of commits."""
+    member = servers.member(0)
+    for turn in range(10):
+        with pytest.raises(OSError):
+            for number in range(2000):
+                servers.put(f"runaway/{turn}/{number:04}", b"x" * 40_000)
+        wait_until(lambda: "NOSPACE" in str(member.status()), "the alarm is on")
+        assert not run(servers, min_size=0, min_fragmentation=0)["compacted"]
+        if min(sizes(servers).values()) > 0.95 * quota:
+            return
+        member.etcdctl("alarm", "disarm")
+    pytest.fail("defragmenting has always made room")
+
+
 @pytest.mark.parametrize("version", [V3_4, V3_5_OLD, V3_7])
 def test_the_playbook_makes_a_full_etcd_writable_or_fails(version: str, tmp_path: Path) -> None:
     quota = 12_000_000
@@ -138,12 +153,8 @@ def test_the_playbook_makes_a_full_etcd_writable_or_fails(version: str, tmp_path
         old = servers.put("kept", "old")
         servers.put("kept", "new")
         assert not run(servers, compact_if_full=True)["compacted"]
-        with pytest.raises(OSError):
-            for number in range(2000):
-                servers.put(f"runaway/{number:04}", b"x" * 40_000)
-        wait_until(lambda: "NOSPACE" in str(member.status()), "the alarm is on")
+        fill_with_live_data(servers, quota)
         assert run(servers, check=True, compact_if_full=True)["compacted"]
-        assert not run(servers, min_size=0, min_fragmentation=0)["compacted"]
         assert "old" in member.etcdctl("get", "kept", f"--rev={old}").stdout
 
         code, said = play(servers, quota)
