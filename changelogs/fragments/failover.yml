@@ -16,3 +16,6 @@ bugfixes:
     Custom resources - The proxy to etcd limited a cluster to about 1,930 served versions of CRDs. It now allows a third of
     ``control_plane_open_files``, which is about 21,000. New alerts warn about this limit, open files, the edge's connections and the table of
     tracked connections: `limits <docs/sizing.md#limits>`__.
+  - >-
+    Restore - If a backup was older than the pods of the ingress, all hosts replaced them at once, and after a key rotation they started
+    with the former CA. Ingress hosts now take turns, and the dry run names the pods that stop: `restore <docs/restore.md>`__.

@@ -23,6 +23,7 @@ class Choice:
     notes: tuple[str, ...]
     id: str = ""
     holders: tuple[str, ...] = ()
+    time: str = ""
 
 
 def best_backup(answers: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
@@ -67,7 +68,7 @@ def choose_backup(answers: Mapping[str, Mapping[str, Any]], cluster_ids: Sequenc
         f"{', '.join(holders)}. Its content is verified when it is fetched, before anything stops.",
         f"To restore exactly this one: -e etcd_restore_from=repository -e etcd_restore_snapshot={best['id'][:8]}",
     ]
-    return Choice(tuple(notes), best["id"], holders)
+    return Choice(tuple(notes), best["id"], holders, best["time"])
 
 
 def choose_file(path: str, answers: Mapping[str, Mapping[str, Any]], cluster_ids: Sequence[str]) -> Choice:
@@ -82,7 +83,7 @@ def choose_file(path: str, answers: Mapping[str, Mapping[str, Any]], cluster_ids
         f"This restores {path}, {time}: revision {said['revision']}, {said['key_count']} keys, verified.",
         f"To restore exactly this content: -e etcd_restore_checked_id={said['sha256']}",
     )
-    return Choice(notes, said["sha256"])
+    return Choice(notes, said["sha256"], time=said["taken_at"])
 
 
 def require_cluster(what: str, cluster_id: str, wanted: Sequence[str]) -> None:

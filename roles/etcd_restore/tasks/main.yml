@@ -83,6 +83,17 @@
     deadline: "{{ etcd_restore_deadline }}"
   when: cluster_is_control_plane
 
+- name: Let the ingress hosts start their restored pods, one at a time
+  plainkube.cluster._step:
+    do: restored_ingress.resume
+    node: "{{ __etcd_restore_node.name }}"
+    requests: "{{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests(__etcd_restore_node, plainkube_ingress) }}"
+    state_dir: "{{ plainkube_state_dir }}"
+  loop: "{{ __etcd_restore_ingress_hosts }}"
+  loop_control: {loop_var: __etcd_restore_node, label: "{{ __etcd_restore_node.name }}"}
+  delegate_to: "{{ __etcd_restore_node.name }}"
+  run_once: true
+
 - name: Delete the Node objects of lost hosts
   plainkube.cluster._step:
     do: delete_nodes

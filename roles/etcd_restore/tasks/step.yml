@@ -67,6 +67,17 @@
     - __etcd_restore_next.state == 'staged'
     - cluster_is_etcd
 
+- name: Hold the kubelets of the ingress hosts, so that their pods keep serving
+  plainkube.cluster._step:
+    do: restored_ingress.hold
+    node: "{{ __etcd_restore_node.name }}"
+    program: "{{ lookup('ansible.builtin.file', role_path ~ '/files/renew_lease.py') }}"
+    url: "{{ cluster_facts.api_endpoint }}"
+  loop: "{{ __etcd_restore_ingress_hosts if __etcd_restore_starts_api else [] }}"
+  loop_control: {loop_var: __etcd_restore_node, label: "{{ __etcd_restore_node.name }}"}
+  delegate_to: "{{ __etcd_restore_node.name }}"
+  run_once: true
+
 - name: "Restore etcd: {{ __etcd_restore_next.title }}"
   plainkube.cluster.etcd_restore:
     state: "{{ __etcd_restore_next.state }}"

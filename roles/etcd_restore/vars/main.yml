@@ -46,3 +46,9 @@ __etcd_restore_cluster_ids: >-
 
 # Of this run alone: another one may want another snapshot, and one that was killed has left its own.
 __etcd_restore_copy: "{{ etcd_restore_folder }}/{{ __etcd_restore_next.token }}.db"
+
+# Three hosts of each ingress instance take turns. More would not be done before the holds end by themselves.
+__etcd_restore_ingress_hosts: >-
+  {{ cluster_facts.ingress_instances | map(attribute='hosts') | select | map('batch', 3) | map('first') | flatten | unique }}
+# With restored data, and not after a rollback.
+__etcd_restore_starts_api: "{{ __etcd_restore_next.state == 'started' and __etcd_restore_next.writers and not __etcd_restore_next.memory.run.faults }}"

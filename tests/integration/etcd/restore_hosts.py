@@ -85,7 +85,10 @@ class RestoreHosts:
             "plainkube_state_dir": str(self.folder / "state"),
             "cluster_is_etcd": True,
             "cluster_is_control_plane": True,
-            "cluster_facts": {"topology": {"etcd": hosts, "control_plane": hosts, "nodes": hosts}},
+            "cluster_facts": {
+                "topology": {"etcd": hosts, "control_plane": hosts, "nodes": hosts},
+                "ingress_instances": [],
+            },
             "cluster_checks": {
                 name: {"type": "unit", "name": f"{name}.service"} for name in (unit[:-8] for unit in WRITERS)
             },

@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract.leavin
 from simulation.lifecycle_world import OLD
 from sound_inventory import SOUND
 
-GROUPS = {"etcd": "abc", "control_plane": "abc", "workers": "wxy", "monitoring": "m", "edge": "ef"}
+GROUPS = {"etcd": "abc", "control_plane": "abc", "workers": "ijwxy", "ingress": "ij", "monitoring": "m", "edge": "ef"}
 VARIABLES = {
     "plainkube_cluster_name": "lab",
     "plainkube_monitoring": True,

@@ -42,7 +42,7 @@ def build(collection: Path) -> None:
         (collection / name).parent.mkdir(parents=True, exist_ok=True)
         (collection / name).write_text(text, "utf-8")
     # Argument specs are left out, because they take long to load.
-    for pattern in ("meta", "plugins/*", "plugins/action/*.py", "roles/*/defaults", "roles/*/vars"):
+    for pattern in ("meta", "plugins/*", "plugins/action/*.py", "roles/*/defaults", "roles/*/vars", "roles/*/files"):
         for path in ROOT.glob(pattern):
             if not (link := collection / path.relative_to(ROOT)).exists():
                 link.symlink_to(path)

@@ -55,7 +55,7 @@ def whole(play, tmp_path_factory):
     """The restore of a file, in a cluster whose keys were rotated."""
     state = State(tmp_path_factory.mktemp("restore") / "state").converge().rotate()
     wish = {"etcd_restore_snapshot": str(FILE), "etcd_restore_lost_nodes": ["gone"]}
-    return Restore(play, Cluster("a", "a"), "w", plainkube_state_dir=str(state.path), **wish)
+    return Restore(play, Cluster("a", "a"), "ij", plainkube_state_dir=str(state.path), **wish)
 
 
 def test_the_simulation_takes_the_same_steps(whole, monkeypatch):
@@ -88,12 +88,18 @@ def test_the_control_plane_is_ready_before_lost_nodes_are_deleted(whole):
     assert whole.calls.values("delete_nodes", "names") == [["gone"]]
 
 
+def test_ingress_hosts_are_held_from_before_the_api_starts_until_their_turn(whole):
+    assert whole.calls.hosts("restored_ingress:hold") == whole.calls.hosts("restored_ingress:resume") == "ij"
+    order = ("restored_ingress:hold", "etcd_restore:started", "units", "restored_ingress:resume", "delete_nodes")
+    whole.calls.after("etcd_restore:checked").require_order(*order)
+
+
 def test_every_node_forgets_its_cache_before_a_new_smoke_test(whole):
     whole.calls.require_order("units", "systemd_service:restarted", "role:verify")
-    for host in "aw":
+    for host in "aij":
         restarted = whole.calls.values(f"systemd_service:restarted {host}", "name")
         assert {"kubelet.service", "kube-proxy.service"} <= set(restarted)
-    assert whole.calls.values("role:verify", "verify_maximum_age_hours") == [0, 0]
+    assert whole.calls.values("role:verify", "verify_maximum_age_hours") == [0, 0, 0]
 
 
 def test_nothing_stops_and_no_copy_stays_if_a_member_s_data_does_not_reach_every_host(play, tmp_path):
