@@ -436,21 +436,21 @@ variables:
   - uri
 
 # Equivalents in F5's NGINX Ingress Controller, which ignores annotations of ingress-nginx. {} is the value, {service} the Service of the Ingress.
-# Source: internal/configs/annotations.go of release 5.5.
+# {burst} is five times the value, as in ingress-nginx. A row that has only annotations is offered as a correction, which
+# tests/faults/nginx_corrections.py sends through the controller.
 f5:
   app-root: 'nginx.org/app-root: "{}"'
   affinity: 'nginx.org/sticky-cookie-services: "serviceName={service} INGRESSCOOKIE path=/"'
-  auth-realm: 'nginx.org/basic-auth-realm: "{}"'
+  auth-realm: 'nginx.org/basic-auth-realm: "{}", next to nginx.org/basic-auth-secret'
   auth-secret: 'nginx.org/basic-auth-secret: "{}", and change the type of the Secret to nginx.org/htpasswd'
   backend-protocol: 'nginx.org/ssl-services or nginx.org/grpc-services: "{service}"'
   client-body-buffer-size: 'nginx.org/client-body-buffer-size: "{}"'
-  custom-http-errors: 'nginx.org/custom-http-errors: "{}", with spec.defaultBackend'
-  force-ssl-redirect: 'nginx.org/redirect-to-https: "{}"'
-  limit-rps: 'nginx.org/limit-req-rate: "{}r/s" with nginx.org/limit-req-key: "${binary_remote_addr}"'
-  limit-rpm: 'nginx.org/limit-req-rate: "{}r/m" with nginx.org/limit-req-key: "${binary_remote_addr}"'
+  force-ssl-redirect: spec.tls, which redirects by default. nginx.org/redirect-to-https only works behind a proxy that sets X-Forwarded-Proto
+  limit-rps: 'nginx.org/limit-req-rate: "{}r/s" with nginx.org/limit-req-burst: "{burst}" with nginx.org/limit-req-no-delay: "true"'
+  limit-rpm: 'nginx.org/limit-req-rate: "{}r/m" with nginx.org/limit-req-burst: "{burst}" with nginx.org/limit-req-no-delay: "true"'
   proxy-body-size: 'nginx.org/client-max-body-size: "{}"'
   proxy-buffer-size: 'nginx.org/proxy-buffer-size: "{}"'
-  proxy-buffering: 'nginx.org/proxy-buffering: "{}"'
+  proxy-buffering: 'nginx.org/proxy-buffering: "true"'
   proxy-busy-buffers-size: 'nginx.org/proxy-busy-buffers-size: "{}"'
   proxy-connect-timeout: 'nginx.org/proxy-connect-timeout: "{}s"'
   proxy-max-temp-file-size: 'nginx.org/proxy-max-temp-file-size: "{}"'
@@ -461,7 +461,7 @@ f5:
   proxy-redirect-from: 'nginx.org/proxy-redirect-from: "{}"'
   proxy-redirect-to: 'nginx.org/proxy-redirect-to: "{}"'
   proxy-send-timeout: 'nginx.org/proxy-send-timeout: "{}s"'
-  rewrite-target: 'nginx.org/rewrite-target: "{}"'
+  rewrite-target: 'nginx.org/rewrite-target: "{}" with nginx.org/path-regex: "case_insensitive"'
   ssl-ciphers: 'nginx.org/ssl-ciphers: "{}"'
   ssl-prefer-server-ciphers: 'nginx.org/ssl-prefer-server-ciphers: "{}"'
   ssl-redirect: 'nginx.org/ssl-redirect: "{}"'

@@ -94,8 +94,14 @@ def meaning_for_f5(name: str, ingress: Ingress, annotations: Mapping[str, Any]) 
     if not value or value.lower() in row.get("idle", ()) or (row["traefik"] == "unneeded" and not own):
         return Meaning("unneeded")
     service = next((backend["name"] for backend in ingress.backends()), "")
-    words = own.replace("{service}", service).replace("{}", value) or "F5's controller has no equivalent"
+    words = filled(own, service, value) or "F5's controller has no equivalent"
     return Meaning("ignored", words, row.get("protects", False))
+
+
+def filled(text: str, service: str, value: str) -> str:
+    """Return a text of the table for F5's controller without its placeholders."""
+    burst = str(5 * int(value)) if re.fullmatch(r"[0-9]{1,9}", value) else ""
+    return text.replace("{service}", service).replace("{burst}", burst).replace("{}", value)
 
 
 def fits(when: Mapping[str, Any], ingress: Ingress, annotations: Mapping[str, Any]) -> bool:

@@ -16,7 +16,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..._kubernetes.metadata import CLASS_ANNOTATION
-from .annotation_checks import meanings, redirected_first, switches_misread
+from .annotation_checks import filled, meanings, redirected_first, switches_misread
+from .f5_limits import works_with_f5
 from .objects import NGINX, TO_F5, CheckContext, Ingress, Object, controller_of
 from .routes import Site
 from .shared_hosts import host_taken, neighbours, plain_http_served, redirects_lost, session_cookie_shared, site_of
@@ -140,11 +141,12 @@ def for_f5(ingress: Ingress, given: CheckContext) -> list[Object]:
             access.setdefault(POLICIES[asked], []).extend(listed)
         else:
             own = _own_annotations(given.annotations["f5"].get(asked, ""), ingress, ingress.nginx[asked].strip())
-            if not own:
+            # Such as two rate limits.
+            if not own or any(annotations.get(key, value) != value for key, value in own.items()):
                 return []
             annotations.update(own)
     # A Policy can either allow or deny.
-    if not class_name or len(access) > 1:
+    if not class_name or len(access) > 1 or not works_with_f5(ingress, annotations):
         return []
     things = []
     if access:
@@ -166,11 +168,7 @@ def _own_annotations(row: str, ingress: Ingress, value: str) -> dict[str, str]:
     own = [OWN_ANNOTATION.fullmatch(part) for part in row.split(" with ")]
     if not all(own) or ("{service}" in row and len(services) != 1):
         return {}
-    return {
-        match[1]: match[2].replace("{service}", min(services, default="")).replace("{}", value)
-        for match in own
-        if match
-    }
+    return {match[1]: filled(match[2], min(services, default=""), value) for match in own if match}
 
 
 # --- Traefik ----------------------------------------------------------------------------------------------------------

@@ -127,7 +127,8 @@ def test_f5_s_controller_gets_an_ingress_of_its_own() -> None:
         "name": "shop-f5",
         "namespace": "team",
         "annotations": {
-            "nginx.org/limit-req-key": "${binary_remote_addr}",
+            "nginx.org/limit-req-burst": "25",
+            "nginx.org/limit-req-no-delay": "true",
             "nginx.org/limit-req-rate": "5r/s",
             "nginx.org/policies": policy["metadata"]["name"],
             "nginx.org/proxy-read-timeout": "90s",
@@ -139,8 +140,28 @@ def test_f5_s_controller_gets_an_ingress_of_its_own() -> None:
 
 def test_a_value_becomes_no_second_annotation_of_f5_s_controller() -> None:
     value = '90" with nginx.org/server-snippets: "return 200;'
-    (command,) = rows(ingress(nginx={"proxy-read-timeout": value}), destination="nginx")["shop"]["corrections"]
-    assert applied(command)["metadata"]["annotations"] == {"nginx.org/proxy-read-timeout": f"{value}s"}
+    (command,) = rows(ingress(nginx={"proxy-next-upstream": value}), destination="nginx")["shop"]["corrections"]
+    assert applied(command)["metadata"]["annotations"] == {"nginx.org/proxy-next-upstream": value}
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"nginx": {"force-ssl-redirect": "true"}},
+        {"nginx": {"custom-http-errors": "404"}},
+        {"nginx": {"auth-realm": "staff"}},
+        {"nginx": {"app-root": "/app/"}},
+        {"nginx": {"proxy-read-timeout": "90s"}},
+        {"nginx": {"proxy-redirect-from": "http://inside/"}},
+        {"nginx": {"limit-rps": "5", "limit-rpm": "100"}},
+        {"nginx": {"rewrite-target": "https://example.org/"}},
+        {"nginx": {"rewrite-target": "/"}, "path": "/a", "path_type": "Exact"},
+        {"host": ""},
+    ],
+    ids=str,
+)
+def test_f5_s_controller_gets_none_that_it_would_drop_or_serve_wrongly(options) -> None:
+    assert rows(ingress(**options), destination="nginx")["shop"]["corrections"] == []
 
 
 @pytest.mark.parametrize("name", ["auth-tls-secret", "auth-url", "satisfy", "configuration-snippet"])
