@@ -21,7 +21,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: More than 5% of the requests through the ingress to {{ $labels.service }} fail.
-          description: Its users get error pages, with a status from 500 to 599.
+          description: Its users get error pages, with a status from 500 to 599. This alert needs Traefik, because NGINX has no such metric.
           action: >-
             The name consists of the namespace, the Service and its port. The ingress pods log each request with its status. For
             502, 503 and 504, see "Troubleshooting" in docs/ingress.md. Others come from the application: read its log.

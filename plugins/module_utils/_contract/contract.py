@@ -193,7 +193,7 @@ def edge_faults(inventory: Inventory, hosts: Mapping[str, Variables], shared: Va
         for words in (*edge.overlap_faults(complete), *edge.empty_faults(complete, topology_of_hosts)):
             yield Fault(host, variable, *words)
         controller, instances = shared.get("plainkube_ingress"), shared.get("plainkube_ingress_instances")
-        if controller in ingress.PING_PATHS and instances is not None:
+        if controller in ingress.CONTROLLERS and instances is not None:
             there = ingress.with_defaults(controller, instances)
             of_edge = [
                 str(variables["plainkube_address"])

@@ -46,11 +46,9 @@ def completed(service: Service, api_port: int, controller: str = ingress.TRAEFIK
     port = service.get("port") or (api_port if is_api else 0)
     namespace, _separator, name = str(service.get("service") or "").partition("/")
     pings = backends in OF_INGRESS
-    # Controllers from elsewhere are expected to answer as Traefik does, unless the service sets check_path.
-    ping_path = ingress.PING_PATHS.get(controller, ingress.PING_PATHS[ingress.TRAEFIK])
     # At another port or path, a controller from elsewhere may answer.
-    is_own_traefik = (
-        pings and controller == ingress.TRAEFIK and not (service.get("check_port") or service.get("check_path"))
+    is_own = (
+        pings and controller in ingress.CONTROLLERS and not (service.get("check_port") or service.get("check_path"))
     )
     address = service.get("address") or EVERY_ADDRESS[0]
     return {
@@ -79,10 +77,10 @@ def completed(service: Service, api_port: int, controller: str = ingress.TRAEFIK
         "proxy_protocol": bool(service.get("proxy_protocol")),
         "trusted_forwarders": list(service.get("trusted_forwarders") or []),
         "check_port": service.get("check_port") or (ingress.PING_PORT if pings else 0),
-        "check_path": service.get("check_path") or (API_CHECK if is_api else ping_path if pings else ""),
-        # While hosts change over to another ingress controller, some have no such path, and answer 404.
+        "check_path": service.get("check_path") or (API_CHECK if is_api else ingress.PING_PATH if pings else ""),
+        # A controller from elsewhere may have no such path.
         "check_status": "200,404" if pings and not service.get("check_path") else "200",
-        "_sentinel": {"host": ingress.SENTINEL_HOST, "path": ingress.SENTINEL_PATH} if is_own_traefik else {},
+        "_sentinel": {"host": ingress.SENTINEL_HOST, "path": ingress.SENTINEL_PATH} if is_own else {},
         "balance": service.get("balance") or "leastconn",
     }
 

@@ -18,8 +18,11 @@ TRAEFIK, F5_NGINX = "traefik", "nginx"
 HTTP_PORT = 80
 HTTPS_PORT = 443
 PING_PORT = 8082
-# The path on the ping port that answers 200 while an instance can take requests.
-PING_PATHS = {TRAEFIK: "/ping", F5_NGINX: "/nginx-ready"}
+CONTROLLERS = (TRAEFIK, F5_NGINX)
+# The path on the ping port that answers 200 until a pod begins to shut down.
+PING_PATH = "/ping"
+# NGINX answers this one with 200 if both the ping and the sentinel pass. The pods of release 1.1 know no other.
+NGINX_PATH = "/nginx-ready"
 PORTS = {"http_port": HTTP_PORT, "https_port": HTTPS_PORT, "ping_port": PING_PORT}
 # Every instance answers on this host name alone whether its routes are loaded.
 SENTINEL_HOST = "ready.ingress.plainkube.internal"
@@ -87,23 +90,31 @@ def resolved(
 
 
 def requests(instances: Sequence[Instance], host: Host, controller: str = TRAEFIK) -> list[dict[str, Any]]:
-    """Return the requests that check a host's instances: they are alive, and serve their routes over HTTP and HTTPS.
-
-    NGINX becomes ready only after it has loaded its routes, so one request checks both.
-    """
+    """Return the requests that check a host's instances: they are alive, and serve their routes."""
     found: list[dict[str, Any]] = []
     for instance in instances:
         if host["name"] not in instance["host_names"]:
             continue
-        found.append({"url": _url("http", host, instance["ping_port"], PING_PATHS[controller]), "status": 200})
-        if controller != TRAEFIK:
+        if controller == F5_NGINX:
+            found.append({"url": _url("http", host, instance["ping_port"], NGINX_PATH), "status": 200})
             continue
         sentinel = {"status": 302, "host": SENTINEL_HOST}
         found += [
+            {"url": _url("http", host, instance["ping_port"], PING_PATH), "status": 200},
             {"url": _url("http", host, instance["http_port"], SENTINEL_PATH), **sentinel},
             {"url": _url("https", host, instance["https_port"], SENTINEL_PATH), **sentinel},
         ]
     return found
+
+
+def address_check(instances: Sequence[Instance], address: str) -> str:
+    """Return the arguments of address-check for the ingress. Both controllers pass it, so it holds during a switch."""
+    if not instances:
+        return ""
+    ping, public = instances[0]["ping_port"], instances[0]["http_port"]
+    # Then NGINX expects that protocol from every client of the public port.
+    sentinel = ping if instances[0]["proxy_protocol"] else public
+    return f"http://{address}:{ping}{PING_PATH} http://{address}:{sentinel}{SENTINEL_PATH} {SENTINEL_HOST}"
 
 
 def _url(scheme: str, host: Host, port: int, path: str) -> str:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fails if applying the objects of an ingress controller would replace the pod of its last working host."""
+"""Fails if applying the objects of an ingress controller would stop its last working host, or take another's class."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ def run(
     task: Task,
     *,
     controller: str,
+    class_controller: str,
     instances: list[dict[str, Any]],
     replaces: str,
     namespace: str,
@@ -37,6 +38,7 @@ def run(
         nodes, refusals = drain_io.read_nodes(api), []
         for instance in instances:
             name = instance["name"]
+            refusals += _class_refusals(api, instance["class"], class_controller)
             working = found[name].working if name in live else {host for one in former for host in one.working}
             lines = redundancy.rollout_refusals(instance["host_names"], working, nodes, accept_risks)
             if lines and (name not in live or _replaces_pods(task, api, controller, live[name])):
@@ -44,6 +46,17 @@ def run(
     if refusals:
         raise PlainkubeError(" ".join(refusals))
     return {"changed": False}
+
+
+def _class_refusals(api: Api, name: str, class_controller: str) -> list[str]:
+    live = api.get(RESOURCES["IngressClass"].path("", name))
+    if not live or live["spec"]["controller"] == class_controller:
+        return []
+    return [
+        f"The IngressClass {name} belongs to the controller {live['spec']['controller']}. Set another class in "
+        "plainkube_ingress_instances. Do not delete this one: its Ingresses would go to a controller that ignores "
+        "their annotations."
+    ]
 
 
 def _replaces_pods(task: Task, api: Api, controller: str, live: Object) -> bool:

@@ -555,7 +555,7 @@ argument_specs:
             type: int
           check_path:
             description:
-              - Path that must return 200. The default for ingress hosts is C(/ping), and C(/nginx-ready) with NGINX. Other backends must accept a connection.
+              - Path that must return 200. The default for ingress hosts is C(/ping). Other backends must accept a connection.
             type: str
           balance:
             description: How haproxy selects a backend. The default is V(leastconn).

@@ -6,6 +6,7 @@
   plainkube.cluster._step:
     do: ingress_rollout
     controller: "{{ ingress_controller_name }}"
+    class_controller: "{{ __ingress_controller_class_controllers[ingress_controller_name] }}"
     instances: "{{ ingress_controller_instances }}"
     replaces: "{{ __ingress_controller_replaced }}"
     namespace: "{{ cluster_ingress_namespace }}"

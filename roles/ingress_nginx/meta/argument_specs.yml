@@ -4,9 +4,8 @@ argument_specs:
     short_description: F5's open-source NGINX Ingress Controller as a DaemonSet on the ingress hosts
     description:
       - >-
-        Applied to the API from the controller, once per cluster. The open-source build reloads NGINX when an Ingress or one of its Secrets changes, and a
-        reload can close client connections. C(docs/ingress-nginx.md) describes what the role does about that. Traefik does not need reloads.
-      - The tests apply the objects of this role to a real API server. They do not run the controller, because its image is not available there.
+        Applied to the API from the controller, once per cluster. The open-source build reloads NGINX when an Ingress or the pods of its Services change.
+        C(docs/ingress-nginx.md) describes what that means for clients. Traefik does not need reloads.
     options:
       ingress_nginx_instances:
         type: list
@@ -22,7 +21,7 @@ argument_specs:
       ingress_nginx_accept_seconds:
         type: int
         description:
-          - Seconds for which a pod that is shutting down still accepts connections.
+          - Seconds for which a pod that is shutting down still accepts connections, while its ping port returns 503.
         default: 15
       ingress_nginx_grace_seconds:
         type: int
@@ -48,8 +47,8 @@ argument_specs:
         description:
           - >-
             How long a client connection stays open after its last request, even if its worker is shutting down. Otherwise, a client can send
-            its next request on a closed connection.
-        default: 75s
+            its next request on a closed connection. Such a worker only knows the former pods, so keep this below the C(preStop) delay of your applications.
+        default: 3s
       ingress_nginx_keepalive_timeout:
         type: str
         description:
@@ -76,8 +75,10 @@ argument_specs:
           - >-
             Send to the address of a Service instead of to its pods, so that pods that come and go need no reload. An admission policy writes the annotation
             C(nginx.org/use-cluster-ip) into Ingresses of these classes that do not have it. It needs Kubernetes 1.36.
-          - Ingresses that were there before get it with their next change.
-        default: true
+          - >-
+            Ingresses that were there before get it with their next change. It does not work for a headless Service, and a pod that stops can lose
+            requests. If this is off, the role removes the annotations that the policy has written.
+        default: false
       ingress_nginx_custom_resources:
         type: bool
         description:
@@ -92,9 +93,9 @@ argument_specs:
         type: bool
         description:
           - >-
-            Test the whole configuration for each Ingress, and skip faulty Ingresses. Useful mainly with O(ingress_nginx_snippets), and slow. With 500
+            Test the whole configuration for each Ingress, and skip faulty Ingresses. Without it, one faulty Ingress can stop all others. With 500
             Ingresses, a pod needs more than a minute to start instead of two seconds.
-        default: false
+        default: true
       ingress_nginx_access_log:
         type: bool
         description:
@@ -102,7 +103,7 @@ argument_specs:
         default: true
       ingress_nginx_config:
         type: dict
-        description: Further entries of the controller's ConfigMap, or others than those that the role sets.
+        description: Further entries of the controller's ConfigMap, or others than those that the role sets. Snippets are added to those of the role.
         default: {}
       ingress_nginx_tolerations:
         type: list

@@ -15,3 +15,9 @@
     ingress_controller_instances: "{{ ingress_nginx_instances }}"
     ingress_controller_labels: "{{ __ingress_nginx_labels }}"
     ingress_controller_termination_seconds: "{{ __ingress_nginx_termination_seconds }}"
+
+- name: Remove the annotations that the admission policy has written
+  plainkube.cluster._step:
+    do: nginx_annotations
+    classes: "{{ ingress_nginx_instances | map(attribute='class') | list }}"
+  when: ingress_nginx_instances | length > 0 and not ingress_nginx_cluster_ip | bool

@@ -32,15 +32,12 @@ __ingress_nginx_folders:
   log: /var/log/nginx
 
 __ingress_nginx_termination_seconds: "{{ ingress_nginx_accept_seconds + ingress_nginx_grace_seconds + 15 }}"
-# The request ID comes from the client, or else is new. It is logged and passed to Services.
-__ingress_nginx_http_snippets: |
-  keepalive_min_timeout {{ ingress_nginx_keepalive_min_timeout }};
-  map $http_x_request_id $request_identity { default $http_x_request_id; "" $request_id; }
-# WebSockets need the upgrade header. Other requests close their connection to the Service, so that the next one can reach another pod.
-__ingress_nginx_location_snippets: |
-  proxy_set_header X-Request-ID $request_identity;
-  proxy_set_header Upgrade $http_upgrade;
-  proxy_set_header Connection $connection_upgrade;
+# Same as in module_utils/_contract/ingress_instances.py.
+__ingress_nginx_sentinel_host: ready.ingress.plainkube.internal
+# While this file exists, the ping port says that the pod is shutting down.
+__ingress_nginx_stopping: /var/lib/nginx/stopping
+# The ports in a pod. The first three are also ports of its host.
+__ingress_nginx_ports: {http: 80, https: 443, ping: 8082, status: 8080, ready: 8081, metrics: 9113, no-backend: 8181}
 __ingress_nginx_log_format: >-
   {"time":"$time_iso8601","request_id":"$request_identity","client":"$remote_addr","method":"$request_method","host":"$host","path":"$request_uri",
   "status":"$status","bytes":"$body_bytes_sent","seconds":"$request_time","namespace":"$resource_namespace","resource":"$resource_name","service":"$service",
@@ -59,8 +56,10 @@ __ingress_nginx_config:
   http2: "True"
   server-tokens: "False"
   ssl-protocols: TLSv1.2 TLSv1.3
-  http-snippets: "{{ __ingress_nginx_http_snippets }}"
-  location-snippets: "{{ __ingress_nginx_location_snippets }}"
+  # Server-sent events and other streams must not wait for a full buffer.
+  proxy-buffering: "False"
+  # For the longest host name that the API accepts.
+  server-names-hash-bucket-size: 512
   log-format-escaping: json
   log-format: "{{ __ingress_nginx_log_format }}"
   access-log-off: "{{ 'False' if ingress_nginx_access_log | bool else 'True' }}"

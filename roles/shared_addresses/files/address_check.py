@@ -6,7 +6,7 @@
 Usage: address-check --serve DIRECTORY "NAME TARGET" ...
        address-check TARGET
 
-A target is the socket of an HAProxy, or a URL that must answer 200. A second URL and a host name may follow: Traefik's
+A target is the socket of an HAProxy, or a URL that must answer 200. A second URL and a host name may follow: the
 sentinel, which answers 302 once the routes are known. The second form checks once. A keepalived with the configuration
 of release 1.1 uses it until its reload.
 """

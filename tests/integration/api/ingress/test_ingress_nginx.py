@@ -12,6 +12,7 @@ import hashlib
 import json
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from collections.abc import Iterator
@@ -20,10 +21,16 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import Api, ApiError
 from api_servers import CHECKOUT, ApiServer
+from closed_network import machine_network
+from ingress_changes import NAME, Authority, load
+from ingress_processes import program
 from mirror.fill import HOST_ARCH
+from nginx_settings import ConfiguredNginx
 from quick_python import quick_python
+from server_ports import free_port
+from traefik_process import get, until
 
 NAMESPACE = "plainkube-ingress"
 IN_NAMESPACE = f"/namespaces/{NAMESPACE}"
@@ -205,11 +212,11 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     assert {port["name"]: port.get("hostPort") for port in container["ports"]} == {
         "http": 80,
         "https": 443,
-        "ready": 8082,
+        "ping": 8082,
         "metrics": None,
     }
     # The grace period must cover both the preStop delay and connection draining.
-    assert container["lifecycle"]["preStop"] == {"sleep": {"seconds": 15}}
+    assert container["lifecycle"]["preStop"]["exec"]["command"][-1].endswith("sleep 15")
     assert pod["terminationGracePeriodSeconds"] >= 15 + 300
     for part in (container, *pod["initContainers"]):
         context = part["securityContext"]
@@ -220,15 +227,15 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     assert flags(spec)["enable-custom-resources"] == "false"
     assert flags(spec)["enable-telemetry-reporting"] == "false"
     assert "watch-namespace" not in flags(spec)
-    # This option tests the whole configuration for each Ingress: with 600, no restarted pod became ready in time.
-    assert flags(spec)["enable-config-safety"] == "false"
+    # Otherwise one faulty Ingress stops all others.
+    assert flags(spec)["enable-config-safety"] == "true"
     config = cluster.config()
     assert config["worker-shutdown-timeout"] == "1h"
     # Idle clients hold connections open and would starve other clients if the limit were low.
     assert int(config["worker-connections"]) >= 16384
     assert int(config["worker-rlimit-nofile"]) > 2 * int(config["worker-connections"])
     assert "proxy_set_header Upgrade $http_upgrade;" in config["location-snippets"]
-    assert "keepalive_min_timeout 75s;" in config["http-snippets"]
+    assert "keepalive_min_timeout 3s;" in config["http-snippets"]
     line = config["log-format"].replace("\n", "")
     assert json.loads(line)["request_id"] == "$request_identity"
     budget = cluster.get(f"/apis/policy/v1{IN_NAMESPACE}/poddisruptionbudgets/nginx")["spec"]
@@ -296,8 +303,7 @@ def test_every_input_of_an_instance_arrives(cluster: Cluster, tmp_path: Path) ->
     spec = cluster.daemon_set("shop")
     given = flags(spec)
     assert given["ingress-class"] == "shops"
-    assert given["watch-namespace"] == "shop-a,shop-b"
-    assert given["watch-secret-namespace"] == f"shop-a,shop-b,{NAMESPACE}"
+    assert given["watch-namespace"] == given["watch-secret-namespace"] == f"shop-a,shop-b,{NAMESPACE}"
     assert given["default-server-tls-secret"] == f"{NAMESPACE}/shop-certificate"
     assert given["report-ingress-status"] == "true"
     terms = spec["template"]["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
@@ -339,21 +345,86 @@ def test_labels_of_a_namespace_that_it_serves_are_somebody_else_s(cluster: Clust
 
 
 @pytest.mark.long
-def test_ingresses_of_its_classes_lead_to_the_service_s_address(cluster: Cluster) -> None:
+def test_ingresses_of_its_classes_lead_to_the_service_s_address_on_request(cluster: Cluster) -> None:
     """The API server adds the annotation that avoids reloads, unless the user has already set it."""
-    cluster.run(instance())
+    cluster.run(instance(), ingress_nginx_cluster_ip=True)
     annotation = "nginx.org/use-cluster-ip"
     # Kubernetes 1.35 and older have no such policies.
-    written = {annotation: "true"} if cluster.has_policies else {}
-    assert cluster.write_ingress("nginx", other="one")["metadata"]["annotations"] == {**written, "other": "one"}
+    written = {"other": "one", **({annotation: "true"} if cluster.has_policies else {})}
+    until(lambda: cluster.write_ingress("nginx", other="one")["metadata"]["annotations"] == written, "the policy")
     assert cluster.write_ingress("nginx", **{annotation: "false"})["metadata"]["annotations"] == {annotation: "false"}
     assert annotation not in cluster.write_ingress("elsewhere", other="one")["metadata"]["annotations"]
-    cluster.run(instance(), ingress_nginx_cluster_ip=False)
-    # The API server takes a moment to notice that a policy was deleted.
-    end = time.monotonic() + 20
-    while annotation in cluster.write_ingress("nginx", other="one")["metadata"]["annotations"]:
-        assert time.monotonic() < end, "the policy is still in force"
-        time.sleep(0.5)
+
+    cluster.write_ingress("nginx", other="one")
+    cluster.run(instance(), check=True)
+    assert cluster.get(INGRESS)["metadata"]["annotations"] == written
+    cluster.run(instance())
+    assert cluster.get(INGRESS)["metadata"]["annotations"] == {"other": "one"}
+    cluster.write_ingress("nginx", **{annotation: "true"})
+    changes_nothing(cluster.run(instance()))
+
+
+def test_a_real_nginx_with_these_settings_loses_nothing_and_tells_when_it_serves(cluster: Cluster, tmp_path) -> None:
+    ports = {name: free_port() for name in ("http", "https", "ping", "ready", "metrics")}
+    snippets = {
+        "http-snippets": "map $host $mine { default yes; }\nproxy_request_buffering off;",
+        "location-snippets": "proxy_set_header X-Mine $mine;",
+    }
+    with machine_network():
+        assert program("nginx"), "nginx is not installed, and apt-get cannot download it"
+    # NGINX's workers must be able to enter it.
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder).chmod(0o755)
+        places = {"__ingress_nginx_ports": ports, "__ingress_nginx_stopping": f"{folder}/stopping"}
+        cluster.run(instance(), ingress_nginx_config=snippets, ingress_nginx_accept_seconds=0, **places)
+        hooks = cluster.daemon_set()["template"]["spec"]["containers"][0]["lifecycle"]
+
+        def checks() -> list[int]:
+            return [get(ports["ping"], path)[0] for path in ("/ping", "/ready", "/nginx-ready")]
+
+        nginx = ConfiguredNginx(cluster.config(), ports["http"], Path(folder))
+        try:
+            with load(nginx.targets, Authority(tmp_path).file, "--slow-seconds=3") as clients:
+                time.sleep(3)
+                figures = clients.stop()
+            assert figures["failed"] == 0, figures["samples"]
+            assert [kind for kind, counts in figures["kinds"].items() if not counts["done"]] == []
+
+            assert checks() == [200, 404, 503]
+            nginx.add_sentinel()
+            until(lambda: checks() == [200, 302, 200], "the sentinel answers")
+            subprocess.run(hooks["preStop"]["exec"]["command"], check=True)
+            assert (checks(), nginx.statuses(NAME)) == ([503, 503, 503], {200})
+            subprocess.run(hooks["postStart"]["exec"]["command"], check=True)
+            until(lambda: checks() == [200, 302, 200], "a restarted container serves")
+        finally:
+            nginx.end()
+
+
+def test_an_ingress_cannot_take_the_ports_of_all(cluster: Cluster) -> None:
+    def is_refused(annotation: str, ports: str, ingress_class: str = "nginx") -> bool:
+        try:
+            cluster.write_ingress(ingress_class, **{f"nginx.org/{annotation}": ports})
+        except ApiError as error:
+            assert "cannot have the ports" in str(error)
+            return True
+        return False
+
+    cluster.run(instance())
+    until(lambda: is_refused("listen-ports-ssl", "443,80"), "the policy is in force")
+    assert [is_refused("listen-ports", ports) for ports in ("80", "80,18081", "80,8081", "09113")] == [0, 0, 1, 1]
+    assert not is_refused("listen-ports-ssl", "80", "elsewhere")
+
+
+def test_the_class_of_another_controller_is_refused_before_any_change(cluster: Cluster) -> None:
+    theirs = {"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": {"name": "taken"}}
+    cluster.server.apply({**theirs, "spec": {"controller": "k8s.io/ingress-nginx"}})
+    try:
+        said = " ".join(cluster.run(instance("taken"), fails=True).split())
+    finally:
+        cluster.api.delete(theirs)
+    assert "belongs to the controller k8s.io/ingress-nginx. Set another class" in said
+    assert cluster.names(f"/api/v1{IN_NAMESPACE}/configmaps") == []
 
 
 @pytest.mark.long

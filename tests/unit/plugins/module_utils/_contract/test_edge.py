@@ -135,13 +135,12 @@ def test_what_is_left_out_is_filled_in(service: dict[str, Any], wanted: list[Any
     assert chosen(service, *keys) == wanted
 
 
-@pytest.mark.parametrize(("controller", "path"), [("traefik", "/ping"), ("nginx", "/nginx-ready"), ("none", "/ping")])
-def test_ingress_hosts_are_asked_the_path_that_their_controller_answers(controller: str, path: str) -> None:
+@pytest.mark.parametrize("controller", ["traefik", "nginx", "none"])
+def test_ingress_hosts_get_the_same_check_with_both_controllers(controller: str) -> None:
     web, own, api = edge.services([HTTP, {**HTTP, "check_path": "/well"}, API], TOPOLOGY, 6443, controller)
-    assert (web["check_path"], own["check_path"], api["check_path"]) == (path, "/well", "/readyz")
-    # During a switch of controllers, some hosts still run the other one, which returns 404 for this path.
+    assert (web["check_path"], own["check_path"], api["check_path"]) == ("/ping", "/well", "/readyz")
     assert (web["check_status"], own["check_status"], api["check_status"]) == ("200,404", "200", "200")
-    assert [bool(one["_sentinel"]) for one in (web, own, api)] == [controller == "traefik", False, False]
+    assert [bool(one["_sentinel"]) for one in (web, own, api)] == [controller != "none", False, False]
 
 
 @pytest.mark.parametrize(
