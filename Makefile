@@ -126,7 +126,7 @@ bench-dns: dev ## Measure cluster DNS with and without the node-local cache: que
 	@$(VENV)/python tests/bench/compare.py bench_dns.py
 
 .PHONY: bench-ingress
-bench-ingress: dev ## Measure requests that are lost when an ingress changes: Traefik behind the edge, compared with nginx and haproxy
+bench-ingress: dev ## Measure requests that are lost when an ingress changes: Traefik and F5's NGINX, compared with plain nginx and haproxy
 	@$(VENV)/python tests/bench/bench_ingress.py
 
 .PHONY: bench-ingress-audit

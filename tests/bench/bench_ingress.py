@@ -24,8 +24,9 @@ from typing import Any
 CHECKOUT = Path(__file__).resolve().parents[2]
 SLOW_SECONDS = 90
 SAMPLES = 12
-sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tools")]
+sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab", "tools")]
 
+import nginx_image  # noqa: E402
 from bench import BIN, fresh_lab, play, write_inventory  # noqa: E402
 from ingress_changes import STEADY_SECONDS, Authority, change_backend, change_everything, load  # noqa: E402
 from ingress_cluster import SECURE_EDGE_PORT, Cluster, describe  # noqa: E402
@@ -97,8 +98,12 @@ def measure_cluster(chosen: Sequence[str], running: Path | None) -> Iterator[dic
         authority = Authority(Path(name))
         inventory = running or stack.enter_context(cluster_of_the_bench(Path(name), authority))
         description = describe(inventory, BIN / "ansible-playbook")
-        for key in chosen:
+        serves_nginx = False
+        for key in sorted(chosen, key=[*OWN].index):
             title, measure = OWN[key]
+            if key.startswith("f5") and not (serves_nginx := serves_nginx or switch_to_nginx(inventory, description)):
+                print(f"\n{title}: not measured. {nginx_image.MISSING}")
+                continue
             print(f"\n{title}", flush=True)
             cluster = Cluster(title, description, running is None, pre_stop=key != "traefik-no-pre-stop")
             try:
@@ -106,6 +111,14 @@ def measure_cluster(chosen: Sequence[str], running: Path | None) -> Iterator[dic
                 yield {"proxy": title, **measure(cluster, authority)}
             finally:
                 cluster.end()
+
+
+def switch_to_nginx(inventory: Path, description: dict[str, Any]) -> bool:
+    """Replace Traefik with F5's controller, and return whether its image is available."""
+    if archive := nginx_image.archive():
+        nginx_image.give(archive, inventory, [host["name"] for host in description["hosts"]["ingress"]])
+        play(inventory, "site.yml", "--extra-vars=plainkube_ingress=nginx")
+    return bool(archive)
 
 
 def measure_changes(cluster: Cluster, authority: Authority) -> dict[str, Any]:
@@ -124,10 +137,10 @@ def measure_backend(cluster: Cluster, authority: Authority) -> dict[str, Any]:
 
 
 def measure_roll(cluster: Cluster, authority: Authority, targets: Sequence[str]) -> dict[str, Any]:
-    """Roll out Traefik behind the edge. Streams have a limited lifetime here, because the rollout waits for them."""
+    """Roll out the controller behind the edge. Streams have a limited lifetime, because the rollout waits for them."""
     with load(targets, authority.file, "--slow-seconds=20", "--stream-seconds=20") as run:
         time.sleep(STEADY_SECONDS)
-        run.phase("Traefik rolled")
+        run.phase("controller rolled")
         cluster.roll_ingress()
         run.phase("steady again")
         time.sleep(STEADY_SECONDS)
@@ -145,9 +158,14 @@ OWN: dict[str, tuple[str, Callable[[Cluster, Authority], dict[str, Any]]]] = {
         lambda cluster, authority: measure_roll(cluster, authority, cluster.edge_connections),
     ),
     "traefik-no-pre-stop": ("Traefik, backend without preStop", measure_backend),
+    "f5": ("F5's NGINX, all changes", measure_changes),
+    "f5-rolled": (
+        "F5's NGINX rolled, edge of kind http",
+        lambda cluster, authority: measure_roll(cluster, authority, cluster.edge_requests),
+    ),
 }
 # Measurements that must not lose any request.
-LOSSLESS = {OWN[key][0] for key in ("traefik", "traefik-rolled", "traefik-rolled-tcp")}
+LOSSLESS = {OWN[key][0] for key in OWN if key != "traefik-no-pre-stop"}
 
 
 def phases_table(figures: dict[str, Any]) -> str:

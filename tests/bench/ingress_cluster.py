@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cluster objects that make bench-ingress changes: Ingresses, a Secret, a Deployment, and Traefik itself.
+"""The cluster objects that make bench-ingress changes: Ingresses, a Secret, a Deployment, and the controller.
 
 The backend pods mount Python from their host, so that no image has to be built.
 """
@@ -102,7 +102,9 @@ class Cluster:
         backend = {"service": {"name": "app", "port": {"name": "http"}}}
         rule = {"host": name, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
         tls = [{"hosts": [name], "secretName": "app"}] if name == NAME else []
-        self._apply("networking.k8s.io/v1", "Ingress", name, spec={"rules": [rule], "tls": tls})
+        # As Traefik does, NGINX then serves plain HTTP too.
+        metadata = {"annotations": {"nginx.org/ssl-redirect": "false"}}
+        self._apply("networking.k8s.io/v1", "Ingress", name, metadata=metadata, spec={"rules": [rule], "tls": tls})
 
     def remove_route(self, name: str) -> None:
         """Delete the Ingress for a host name."""
@@ -128,7 +130,7 @@ class Cluster:
         self._deploy(count)
 
     def roll_ingress(self) -> None:
-        """Replace Traefik's pods one host at a time, as a change to its static configuration would."""
+        """Replace the controller's pods one host at a time, as a change to its static configuration would."""
         for found in [*self.api.list(RESOURCES["DaemonSet"].path("plainkube-ingress"))]:
             name = found["metadata"]["name"]
             annotations = {"bench-ingress/rolled": str(time.time())}

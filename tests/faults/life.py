@@ -30,6 +30,7 @@ SNAPSHOT = lab_folder(INVENTORY) / "etcd.db"
 PAGES = {
     INVENTORY: ("10.89.92.111", "10.89.92.101"),
     "faults-options": ("10.89.97.100", "10.89.97.101"),
+    "faults-ingress": ("10.89.70.101",),
     "faults-update": ("10.89.87.101",),
 }
 BETWEEN_REQUESTS = 0.5
@@ -66,8 +67,8 @@ def has_booted(lab):
     return took
 
 
-def pages_answer(lab):
-    wait_for("the pages", lambda: all(map(shows_demo, PAGES[lab.description.name])), 60)
+def pages_answer(lab, works=shows_demo):
+    wait_for("the pages", lambda: all(map(works, PAGES[lab.description.name])), 60)
 
 
 class Failure(NamedTuple):
@@ -83,20 +84,20 @@ def _holder(address):
 
 
 @contextmanager
-def asking_for_pages(lab, name):
+def asking_for_pages(lab, name, works=shows_demo):
     """Ask for the page at each of its addresses, without retries. Yield a list that has the failures afterwards."""
     failures, asked, ended = [], [], threading.Event()
 
     def ask(address):
         began, holder = time.strftime("%H:%M:%S"), _holder(address)
-        if not shows_demo(address):
+        if not works(address):
             failures.append(Failure(began, address, holder != _holder(address)))
 
     def begin():
         while not ended.wait(BETWEEN_REQUESTS):
             asked.extend(pool.submit(ask, address) for address in PAGES[lab.description.name])
 
-    pages_answer(lab)
+    pages_answer(lab, works)
     with ThreadPoolExecutor(64) as pool:
         client = pool.submit(begin)
         try:
@@ -111,9 +112,9 @@ def asking_for_pages(lab, name):
 
 
 @contextmanager
-def pages_served(lab, name, moves=0):
+def pages_served(lab, name, moves=0, works=shows_demo):
     """No request fails, except one that is under way at a planned move of its address: its connection cannot follow."""
-    with asking_for_pages(lab, name) as failures:
+    with asking_for_pages(lab, name, works) as failures:
         yield
     assert ([failure for failure in failures if not failure.moved], failures[moves:]) == ([], [])
 

@@ -47,6 +47,9 @@ files:
   test_habits.py: [hosts, hardening, network, tests/faults/habits.py]
   test_hosts_come_and_go.py:
     [procedures, etcd, roles/remove_node, roles/reset, playbooks/remove_node.yml, plugins/*removal*, plugins/*reset*, plugins/*/_record]
+  test_ingress_controllers.py:
+    [roles/ingress_*, roles/shared_addresses, plugins/*ingress*, plugins/*nginx*, plugins/*/handover.py, versions, tests/load,
+     tests/faults/ingress_cases.py, tests/faults/nginx_corrections.py]
   test_installed_collection.py: [meta, playbooks/site.yml, roles/cluster, roles/*/meta, roles/*/tasks, tools/collection, docs/roles.md]
   test_leaving_ingress_nginx.py: [edge, versions, roles/ingress_*, playbooks/*ingress.yml, plugins/*ingress*]
   test_log_shipping.py: [roles/log_shipping]

@@ -68,12 +68,22 @@ def add_to_inventory(inventory: Path, **variables: Any) -> None:
     (inventory / "overlay.yml").write_text(yaml.safe_dump(addition))
 
 
+def checkout_of(release: str, folder: Path) -> Path:
+    archive = subprocess.run(["git", "archive", release], cwd=CHECKOUT, stdout=subprocess.PIPE, check=True)
+    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=folder, check=True)
+    fetch_kubernetes(RELEASES[release])
+    return folder
+
+
+def install_with(checkout: Path, lab: Lab) -> None:
+    variables = {**environment(), "ANSIBLE_CONFIG": str(checkout / "ansible.cfg")}
+    built = run_command([program("ansible-playbook"), "-i", str(lab.inventory), "site.yml"], checkout, variables)
+    assert built.code == 0, built.output[-6000:]
+
+
 def built_by(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
     """Yield a cluster of three hosts with a backup repository, which a release has built from its lab inventory."""
-    old = tmp_path_factory.mktemp("release")
-    archive = subprocess.run(["git", "archive", release], cwd=CHECKOUT, stdout=subprocess.PIPE, check=True)
-    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=old, check=True)
-    fetch_kubernetes(RELEASES[release])
+    old = checkout_of(release, tmp_path_factory.mktemp("release"))
     add_to_inventory(old / "inventories/lab")
     found = Lab(old / "inventories/lab")
     assert found.description.name == "faults-update"
@@ -90,9 +100,7 @@ def built_by(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator
                 # Otherwise the timer's next backup could replace the one of the test.
                 etcd_backup_keep={},
             )
-            variables = {**environment(), "ANSIBLE_CONFIG": str(old / "ansible.cfg")}
-            built = run_command([program("ansible-playbook"), "-i", str(found.inventory), "site.yml"], old, variables)
-            assert built.code == 0, built.output[-6000:]
+            install_with(old, found)
             yield found
     finally:
         found.lab("destroy")
