@@ -20,7 +20,8 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import unseal
 from awx_extravars import extravars
-from faults_lab import CHECKOUT, RECAP, RUN_AT_MOST, KilledRun, Lab, Run
+from faults_lab import CHECKOUT, RECAP, RUN_AT_MOST, Lab, Run
+from killed_run import KilledRun, stopping_at
 from plainkube_lab import podman
 from plainkube_lab.access import lab_cache, login_key
 from plainkube_lab.system import cache_folder
@@ -155,6 +156,10 @@ class KilledJob(KilledRun):
     def __init__(self, jobs: Jobs, playbook: str, **answers: Any) -> None:
         self.jobs = jobs
         super().__init__(jobs.command(playbook, **answers))
+
+    def at(self, point: str) -> None:
+        (self.jobs.private_data / "env/envvars").write_text(json.dumps({**ENVIRONMENT, **stopping_at(point)}))
+        super().at(point)
 
     def _kill(self) -> None:
         # Equivalent to podman kill, which would take a second.

@@ -10,17 +10,15 @@ import os
 import re
 import shlex
 import shutil
-import signal
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import IO, Any
+from typing import Any
 
 import pytest
 import yaml
@@ -342,77 +340,6 @@ def overlay(lab: Lab, folder: Path, hosts: dict[str, dict[str, str]]) -> Lab:
     addition = {"all": {"children": {"workers": {"hosts": hosts}}}}
     (folder / "inventory" / "overlay.yml").write_text(yaml.safe_dump(addition))
     return Lab(folder / "inventory")
-
-
-class KilledRun:
-    """An ansible-playbook run that is interrupted by sending SIGKILL to its process group."""
-
-    def __init__(self, command: list[str]) -> None:
-        self.output = ""
-        self.process = subprocess.Popen(
-            command,
-            cwd=CHECKOUT,
-            env=environment(),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            start_new_session=True,
-        )
-
-    def _from_task(self, name: str) -> IO[str]:
-        """Wait until a task starts, and return the output that follows."""
-        assert self.process.stdout is not None
-        for line in self.process.stdout:
-            self.output += line
-            if line.startswith("TASK [") and name in line:
-                return self.process.stdout
-        pytest.fail(f"the run ended before its task {name!r}:\n{self.output[-3000:]}")
-
-    def near_task(self, name: str, seconds: float = 0) -> str:
-        """Kill the run `seconds` after a task starts, and return the output since that start."""
-        rest = self._from_task(name)
-        time.sleep(seconds)
-        self._kill()
-        return rest.read()
-
-    def before_next_task(self, name: str, seconds: float) -> None:
-        """Kill the run `seconds` into a task, or at its end if that is sooner. The work of later tasks stays undone."""
-        rest = self._from_task(name)
-
-        def read_task() -> None:
-            for line in rest:
-                self.output += line
-                if line.startswith(("TASK [", "PLAY ")):
-                    return
-
-        reader = threading.Thread(target=read_task, daemon=True)
-        reader.start()
-        reader.join(seconds)
-        self._kill()
-
-    def after_line(self, words: str, seconds: float) -> None:
-        """Kill the run `seconds` after it has printed these words, in any line but those of its plan."""
-        assert self.process.stdout is not None
-        assert any(words in line and "msg: " in line for line in self.process.stdout), f"the run never said {words!r}"
-        time.sleep(seconds)
-        self._kill()
-
-    def at_task(self, name: str, seconds: float = 0) -> None:
-        """Kill the run `seconds` into a task. Fails if the task had already finished."""
-        rest = self.near_task(name, seconds)
-        assert not re.search(r"^(ok|changed|skipping|included): ", rest, re.MULTILINE), f"killed too late:\n{rest}"
-
-    def after(self, seconds: float) -> None:
-        """Kill the run after `seconds`, unless it has finished by then."""
-        try:
-            self.output, _errors = self.process.communicate(timeout=seconds)
-        except subprocess.TimeoutExpired:
-            self._kill()
-
-    def _kill(self) -> None:
-        os.killpg(self.process.pid, signal.SIGKILL)
-        self.process.wait()
 
 
 def program(name: str) -> str:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import base64
 import re
-import time
 from collections.abc import Iterator
 from datetime import timedelta
 
@@ -18,7 +17,7 @@ import yaml
 from awx_jobs import Jobs, KilledJob, build_execution_environment
 from certificates_past import Past
 from etcd_faults import STORE_ACCESS, backup_store, cluster_name, hashes
-from faults_lab import ALL, CHECKOUT, FOLDER, Lab, at_once, restarted
+from faults_lab import CHECKOUT, FOLDER, Lab, at_once, restarted
 from plainkube_lab.access import lab_folder
 
 TENANTS = {
@@ -27,16 +26,15 @@ TENANTS = {
 }
 # Parsed as YAML, this would turn into an octal number.
 BACKUP_PASSWORD = "01234567012345670"
-# When to kill jobs, in seconds after a task starts. Tasks follow the order of site.yml, so no job repeats finished
-# work. Without FAULTS=all, only the first delay of each task is used. Five kills fall between creating the CAs and the
-# first change to a host: those in the second task and the one at the start of the third.
-KILLS: dict[str, tuple[float, ...]] = {
-    "authorities : Create the CAs": (0.5, 0, 1),
-    "cluster : Seal the state of the cluster": (0.5, 0, 0.25, 1),
-    "host : Add missing packages and users": (0, 1, 2, 3),
-    "etcd : Install the etcd binaries, certificates and unit": (0.5, 0, 0.25, 2),
-    "control_plane : Run the control plane": (0.5, 0, 1, 2, 4),
-}
+# The first three lie between creating the CAs and the first change to a host.
+KILLS = (
+    "after authorities:authorities",
+    "before cluster:sealed_state:sealed",
+    "after cluster:sealed_state:sealed",
+    "changed host:component",
+    "changed etcd:component",
+    "changed control_plane:component",
+)
 
 
 @pytest.fixture(scope="module")
@@ -158,19 +156,14 @@ def test_the_job_after_a_killed_one_goes_on_with_the_same_authority(
 ) -> None:
     (host,) = single.nodes
     jobs, authority = Jobs(single, tmp_path_factory.mktemp("killed")), ""
-    for task, moments in KILLS.items():
-        for seconds in sorted(moments) if ALL else moments[:1]:
-            # The killed job may have finished its play. A host with a difference in the first play enters all of them.
-            single.ssh(host, "rm -f /etc/security/limits.d/95-plainkube.conf")
-            begin, job = time.monotonic(), KilledJob(jobs, "site.yml")
-            job.before_next_task(task, seconds)
-            kill = f"killed at most {seconds} s into {task!r}, {time.monotonic() - begin:.0f} s after its start"
-            print(kill)
-            found, said = jobs.authority(host), f"{kill}:\n{job.output[-6000:]}"
-            assert found == authority or not authority, said
-            # The host must not use a CA whose key was lost with the job.
-            assert found or single.ssh(host, "ls -d /etc/etcd /etc/kubernetes || true") == "", said
-            authority = found
+    for point in KILLS:
+        job = KilledJob(jobs, "site.yml")
+        job.at(point)
+        found, said = jobs.authority(host), f"killed {point}:\n{job.output[-6000:]}"
+        assert found == authority or not authority, said
+        # The host must not use a CA whose key was lost with the job.
+        assert found or single.ssh(host, "ls -d /etc/etcd /etc/kubernetes || true") == "", said
+        authority = found
     assert authority
     jobs.run("site.yml")
     assert jobs.authority(host) == authority

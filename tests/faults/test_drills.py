@@ -13,7 +13,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from faults_lab import CHECKOUT, KilledRun, environment, program, wait_for
+from faults_lab import CHECKOUT, environment, program, wait_for
+from killed_run import KilledRun
 from kubernetes import client
 from procedures import NAMESPACE, any_api, cordoned, said, web_service
 
@@ -23,7 +24,6 @@ HOSTS = ["alpha", "beta", "gamma"]
 SHIPPED = CHECKOUT / "plugins/data/drills"
 NAMES = sorted(path.stem for path in SHIPPED.glob("*.yml"))
 FAULT = "ls -d /etc/systemd/system/{,*/}plainkube-drill* /var/lib/plainkube/drill; nft list tables | grep drill"
-WATCHING = "Watch the probes"
 
 
 def faults(lab):
@@ -125,7 +125,11 @@ def test_an_abort_ends_the_fault_early_and_fails_the_run(lab, inputs, tmp_path):
 @pytest.mark.parametrize("name", ["control-plane-host-stopped", "node-drained", "dns-down"])
 def test_the_cluster_heals_after_the_controller_is_killed(lab, inputs, name):
     extra = {**inputs, "drill_name": name, "drill_seconds": 30}
-    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).near_task(WATCHING, 10)
+    run = KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK))
+    if name == "node-drained":
+        run.when(lambda: cordoned(lab))
+    else:
+        run.at("before drill:drill_step.watch")
     assert faults(lab)
     assert bool(cordoned(lab)) == (name == "node-drained")
     wait_for("the rollback", lambda: not faults(lab), 150)
@@ -134,7 +138,7 @@ def test_the_cluster_heals_after_the_controller_is_killed(lab, inputs, name):
 
 def test_a_fault_ends_if_its_program_is_killed(lab, inputs):
     extra = {**inputs, "drill_name": "node-drained", "drill_target": "beta", "drill_seconds": 120}
-    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).near_task(WATCHING, 10)
+    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).when(lambda: cordoned(lab))
     assert cordoned(lab) == {"beta": True}
     # As after a boot, /run has no notes.
     lab.ssh("beta", "systemctl kill -s STOP plainkube-drill; rm -r /run/plainkube-drill")
@@ -144,7 +148,7 @@ def test_a_fault_ends_if_its_program_is_killed(lab, inputs):
 
 def test_a_power_failure_ends_the_cordon(lab, inputs):
     extra = {**inputs, "drill_name": "node-drained", "drill_target": "beta", "drill_seconds": 900}
-    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).near_task(WATCHING, 10)
+    KilledRun(lab.site_command(extra=extra, playbook=PLAYBOOK)).when(lambda: cordoned(lab))
     assert cordoned(lab) == {"beta": True}
     lab.cut_power("beta")
     lab.start_node("beta")

@@ -10,7 +10,8 @@ from collections.abc import Iterator
 import pytest
 from etcd_faults import command, play
 from etcd_servers import V3_4, V3_6, binaries
-from faults_lab import FOLDER, KilledRun, Lab, Run, wait_for
+from faults_lab import FOLDER, Lab, Run, wait_for
+from killed_run import KilledRun
 from plainkube_lab.access import installing
 
 MEMBERS = ["first", "second", "third"]
@@ -140,9 +141,7 @@ def test_the_name_of_another_cluster_is_refused(old: Lab) -> None:
 
 
 def test_killed_between_the_old_and_the_new_data_the_next_run_moves_every_key(old: Lab) -> None:
-    KilledRun(command(old, "migrate_etcd.yml", **{**EXTRA, "confirm": NAME})).at_task(
-        "Switch each member to the v3 data"
-    )
+    KilledRun(command(old, "migrate_etcd.yml", **{**EXTRA, "confirm": NAME})).at("before :etcd_restore:swapped")
     # The killed run stopped the writer. Every acknowledged write must survive, including any made from now on.
     run = migrate(old)
     assert run.code == 0, run.output[-6000:]

@@ -29,7 +29,8 @@ from etcd_faults import (
     restore,
     save_snapshot,
 )
-from faults_lab import FOLDER, KilledRun, Lab
+from faults_lab import FOLDER, Lab
+from killed_run import KilledRun
 from kubernetes import client, watch
 from plainkube_lab.access import lab_folder
 
@@ -198,22 +199,19 @@ def test_all_hosts_destroyed(lab: Lab, snapshot: Path) -> None:
 
 # Killed runs
 
-MOMENTS = [
-    "Restore the snapshot next to the live data",
-    "Stop the members",
-    "Swap the data",
-    "Start all members together",
-    "Finish the restore and keep the old data",
-]
+# The decision to take a step. The first one to stop anything is for the writers, and the second for the members.
+DECIDED = "after etcd_restore:etcd_restore_step"
+STATES = ["staged", "stopped", "swapped", "started", "finished"]
 
 
 @pytest.mark.parametrize(
-    "task", [pytest.param(task, marks=() if task == "Swap the data" else pytest.mark.long) for task in MOMENTS]
+    "state", [pytest.param(state, marks=() if state == "swapped" else pytest.mark.long) for state in STATES]
 )
-def test_a_killed_run_is_finished_by_the_next(lab: Lab, snapshot: Path, task: str) -> None:
+def test_a_killed_run_is_finished_by_the_next(lab: Lab, snapshot: Path, state: str) -> None:
     put(lab, "not-in-the-snapshot")
     wish = anew(lab, snapshot)
-    KilledRun(command(lab, "restore_etcd.yml", **wish)).at_task(task)
+    due = iter([state != "stopped", True])
+    KilledRun(command(lab, "restore_etcd.yml", **wish)).at(f"{DECIDED}:{state}", lambda: next(due))
     restore(lab, **wish)
     assert names(lab) == {"kept"}
     assert len(hashes(lab)) == 1
@@ -230,7 +228,7 @@ def test_what_is_written_to_a_half_restored_cluster_is_never_lost(lab: Lab, snap
     put(lab, "before-the-kill")
     wish = anew(lab, snapshot)
     run = KilledRun(command(lab, "restore_etcd.yml", **wish))
-    run.at_task("Compare the members with each other")
+    run.at(f"{DECIDED}:checked")
     site = lab.site()
     assert site.code != 0
     assert "Run restore_etcd.yml again" in " ".join(site.output.split()), site.output[-4000:]

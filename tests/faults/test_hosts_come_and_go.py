@@ -8,7 +8,8 @@ import shutil
 
 import pytest
 import yaml
-from faults_lab import KilledRun, Lab, is_ready, wait_for
+from faults_lab import Lab, is_ready, wait_for
+from killed_run import KilledRun
 from procedures import any_api, clients_served, cordoned, members, no_write_lost, said
 
 REMOVE = "playbooks/remove_node.yml"
@@ -67,7 +68,7 @@ def test_a_living_control_plane_host_is_removed_by_a_run_after_a_killed_one(lab,
     two = only("beta", "gamma")
     with no_write_lost(lab, "beta", "living"):
         command = two.site_command(extra={"host": "gamma", "confirm": lab.description.name}, playbook=REMOVE)
-        KilledRun(command).near_task("Stop the kubelet")
+        KilledRun(command).at("before remove_node:units")
         run = remove(two, "gamma")
     assert "gamma is no longer part of the cluster" in said(run)
     assert (run.code, nodes(two), members(lab, "beta")) == (0, {"beta"}, {"beta": True})

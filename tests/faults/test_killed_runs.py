@@ -7,7 +7,8 @@ from __future__ import annotations
 import subprocess
 from typing import Any
 
-from faults_lab import KilledRun, Lab, Run, restarted, wait_for
+from faults_lab import Lab, Run, restarted, wait_for
+from killed_run import KilledRun, exists
 from plainkube_lab.access import lab_folder
 
 HOST = "alone"
@@ -30,46 +31,38 @@ def assert_whole(single: Lab, extra: dict[str, Any] | None = None) -> Run:
 
 def test_runs_killed_one_after_the_other_and_then_one_that_ends(single: Lab) -> None:
     # Kill where the most work is in progress: binary transfers, the first start, and files not yet loaded.
-    for task, seconds in (
-        ("etcd : Install the etcd binaries, certificates and unit", 0.2),
-        ("control_plane : Run the control plane", 2.0),
-        ("node : Run the kubelet", 0.5),
-    ):
-        KilledRun(single.site_command()).at_task(task, seconds)
+    for path in ("/opt/plainkube/etcd", "/etc/systemd/system/kube-apiserver.service", "/var/lib/kubelet/config.yaml"):
+        KilledRun(single.site_command()).when(exists(single, HOST, path))
     assert_whole(single)
 
 
-def test_runs_killed_twice_in_each_play_and_then_one_that_ends(single: Lab) -> None:
+def test_runs_killed_in_each_play_and_then_one_that_ends(single: Lab) -> None:
     single.renew()
-    for task, seconds in (
-        ("preflight : Inspect the host", 0.5),
-        ("preflight : Check that every artifact is available", 0.2),
-        ("authorities : Create the CAs", 0.1),
-        ("authorities : Create the CAs", 0.3),
-        ("host : Add missing packages and users", 0.2),
-        ("host : Configure kernel modules", 0.7),
-        ("container_runtime : Run containerd", 1.0),
-        ("etcd : Install the etcd binaries, certificates and unit", 0.2),
-        ("etcd : Start the member without waiting", 0.1),
-        ("control_plane : Run the control plane", 2.0),
-        ("control_plane : Apply the RBAC rules", 0.5),
-        ("node : Run the kubelet", 0.5),
-        ("dns : Label the nodes and run CoreDNS", 0.3),
-        ("dns : Label the nodes and run CoreDNS", 0.8),
-        # A module that has begun ends on its own, and the next run would find nothing left to do in this play.
-        ("etcd_backup : Create the repository before the first backup", 0),
-        ("etcd_backup : Back up etcd regularly", 0.5),
-        ("verify : Start two pods on every node", 1.0),
-        ("verify : Check connections from every host and every pod", 0.5),
+    for point in (
+        "after preflight:preflight_facts",
+        "changed authorities:authorities",
+        "before host:component",
+        "changed container_runtime:component",
+        # Its files, and then its first start.
+        "changed etcd:component",
+        "changed etcd:component",
+        "changed control_plane:component",
+        "changed control_plane:objects",
+        "changed node:component",
+        "changed dns:objects",
+        "before etcd_backup:component",
+        "changed etcd_backup:component",
+        "after verify:verify_workload:running",
+        "before verify:verify_workload:proven",
     ):
-        KilledRun(single.site_command()).before_next_task(task, seconds)
+        KilledRun(single.site_command()).at(point)
     assert_whole(single)
 
 
-def test_a_change_killed_between_its_files_and_the_restart_is_finished_by_the_next_run(single: Lab) -> None:
+def test_a_change_killed_before_the_restart_is_finished_by_the_next_run(single: Lab) -> None:
     extra = {"control_plane_apiserver_extra_arguments": {"event-ttl": "3h"}}
     single.converge()
-    KilledRun(single.site_command(extra=extra)).at_task("control_plane : Run the control plane")
+    KilledRun(single.site_command(extra=extra)).at("before control_plane:component")
     flag = "tr '\\0' ' ' < /proc/$(systemctl show -P MainPID kube-apiserver)/cmdline | grep -c event-ttl=3h || true"
     assert single.ssh(HOST, flag).strip() == "0", "the kill came too late for this test to prove anything"
     before = single.processes()

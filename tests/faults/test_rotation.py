@@ -17,7 +17,8 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.secret_keys import in_snapshot
 from etcd_faults import save_snapshot
-from faults_lab import KilledRun, printed_keys, wait_for
+from faults_lab import printed_keys, wait_for
+from killed_run import KilledRun
 from kubernetes import client
 from plainkube_lab.access import lab_folder
 from procedures import NAMESPACE, any_api, no_write_lost, pod_spec, said, web_service
@@ -45,15 +46,9 @@ def stage(lab):
     return rotation and rotation["stage"]
 
 
-def killed(lab, in_stage, task, seconds, **more):
-    """Kill a run in a task of a stage."""
+def killed(lab, in_stage, point, **more):
     run = KilledRun(lab.site_command(extra=variables(lab, **more), playbook=PLAYBOOK))
-    for line in run.process.stdout:
-        run.output += line
-        if line.startswith("TASK [") and f"Stage {in_stage}" in line:
-            break
-    run.near_task(task, seconds)
-    assert stage(lab) == in_stage
+    run.at(point, only_if=lambda: stage(lab) == in_stage)
 
 
 def run_reader(core):
@@ -165,16 +160,16 @@ def test_a_check_shows_the_stages_and_changes_nothing(lab, before):
 
 def test_a_rotation_is_killed_in_two_stages_and_names_a_pod(lab, urls, before):
     with undisturbed(lab, urls), no_write_lost(lab, "alpha", "issue"):
-        killed(lab, "trust", "Run etcd", 6)
+        killed(lab, "trust", "changed etcd:component")
         waiting = said(rotate(lab))
         assert "The rotation waits before the stage issue" in waiting
         assert f"Pod {READER}/{READER} may use the API" in waiting
-        killed(lab, "issue", "Run the control plane", 15, rotate_keys_accept_dependents=True)
+        killed(lab, "issue", "changed control_plane:component", rotate_keys_accept_dependents=True)
 
 
 def test_it_is_killed_in_the_last_stage_and_finished(lab, urls, before):
     with undisturbed(lab, urls), no_write_lost(lab, "alpha", "drop"):
-        killed(lab, "drop", "Run the kubelet", 4, rotate_keys_accept_dependents=True)
+        killed(lab, "drop", "changed node:component", rotate_keys_accept_dependents=True)
         assert "These keys are replaced" in said(rotate(lab))
     assert stage(lab) is None
 

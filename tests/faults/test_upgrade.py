@@ -7,7 +7,8 @@ from __future__ import annotations
 import os
 
 import pytest
-from faults_lab import FOLDER, KilledRun, Lab, fetch_kubernetes, installed, wait_for
+from faults_lab import FOLDER, Lab, fetch_kubernetes, installed, wait_for
+from killed_run import KilledRun
 from kubernetes import client
 from procedures import NAMESPACE, any_api, clients_served, cordoned, deploy, no_write_lost, pod_spec, said, web_service
 
@@ -115,14 +116,14 @@ def test_a_binary_that_fails_on_the_second_host_leaves_all_on_the_old_release(la
     assert (run.code, control_plane(lab), installed(lab)) == (2, {OLD}, {OLD})
 
 
-def killed(lab, task, seconds, **more):
-    KilledRun(lab.site_command(extra={**WANTED, **more}, playbook=PLAYBOOK)).near_task(task, seconds)
+def killed(lab, point, **more):
+    KilledRun(lab.site_command(extra={**WANTED, **more}, playbook=PLAYBOOK)).at(point)
 
 
 def test_the_control_plane_pauses_and_goes_back(lab):
-    killed(lab, "snapshot", 1)
+    killed(lab, "after upgrade:etcd_snapshot")
     with clients_served(lab, "delta"), no_write_lost(lab, "gamma", "back"):
-        killed(lab, "Run the control plane, one host at a time", 15)
+        killed(lab, "changed control_plane:component")
         assert "paused before the stage soak" in said(upgrade(lab, upgrade_stop_after="control_plane"))
         assert control_plane(lab) == {f"{NEW} emulated-version=1.36"}
         assert f"The upgrade to Kubernetes {NEW} is not finished" in holds(lab, plainkube_kubernetes_version=NEW)
@@ -133,11 +134,10 @@ def test_the_control_plane_pauses_and_goes_back(lab):
 
 def test_the_control_plane_is_finalized_and_then_cannot_go_back(lab):
     with clients_served(lab, "delta"):
-        killed(lab, ", soak: watch", 2)
+        killed(lab, "before upgrade:soak")
         assert "paused before the stage finalize" in said(upgrade(lab, upgrade_stop_after="soak"))
         holds(lab, plainkube_kubernetes_version=OLD)
-        run = KilledRun(lab.site_command(extra=WANTED, playbook=PLAYBOOK))
-        run.after_line("finalize: end the emulation", 8)
+        killed(lab, "changed control_plane:component")
         assert "paused before the stage canary" in said(upgrade(lab, upgrade_stop_after="finalize"))
     assert (control_plane(lab), installed(lab)) == ({NEW}, {OLD})
     holds(lab)
@@ -160,12 +160,12 @@ def test_a_canary_that_fails_is_taken_back_and_released(lab):
 def test_the_nodes_follow_and_a_cordon_of_the_user_stays(lab):
     any_api(lab).patch_node("beta", {"spec": {"unschedulable": True}})
     with clients_served(lab, "delta"):
-        killed(lab, "Run the kubelet", 2)
+        killed(lab, "changed node:component")
         assert cordoned(lab) == {"beta": False, "delta": True}
         assert "paused before the stage nodes" in said(upgrade(lab, upgrade_stop_after="canary"))
         assert (installed(lab), cordoned(lab)) == ({OLD, NEW}, {"beta": False})
         holds(lab)
-        killed(lab, "Drain the nodes", 3)
+        killed(lab, "after upgrade:drain:drained")
         assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(upgrade(lab))
     assert cordoned(lab) == {"beta": False}
     any_api(lab).patch_node("beta", {"spec": {"unschedulable": None}})

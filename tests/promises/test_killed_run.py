@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
-from faults_lab import SECOND_CHECK, KilledRun, Lab
+from faults_lab import SECOND_CHECK, Lab
+from killed_run import KilledRun, exists
 
 
 def test_the_next_run_completes_a_killed_installation(lab: Lab) -> None:
-    KilledRun(lab.site_command()).near_task("control_plane : Run the control plane", 2.0)
+    first = lab.members("control_plane")[0]
+    KilledRun(lab.site_command()).when(exists(lab, first, "/etc/systemd/system/kube-apiserver.service"))
     running = {unit for _host, unit in lab.processes()}
     assert running & {"etcd.service", "kubelet.service"} == {"etcd.service"}, "the run was not killed halfway"
     # This includes the smoke test.

@@ -1,36 +1,42 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The tasks that fault tests wait for exist. CI does not run those tests, so it would not notice a renamed task."""
+"""The stop points of fault tests exist. CI does not run those tests, so it would not notice a renamed step."""
 
-import ast
+import json
 import re
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import state_machine
+import yaml
+from callbacks.stop_points import names
+from faults_lab import program
+from killed_run import KilledRun
 
 ROOT = Path(__file__).resolve().parents[2]
-WITH_ROLE = re.compile(r"(?:plainkube\.cluster\.)?(\w+ : .+)")
-KILLERS = ("at_task", "near_task", "before_next_task")
 
 
-def task_names():
-    """Yield the names as Ansible prints them."""
-    for path in [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/**/*.yml")]:
-        role = f"{path.parents[1].name} : " if path.parent.name == "tasks" else ""
-        yield from (role + name for name in re.findall(r'- name: "?(.+)', path.read_text()))
-    yield from (step.title for step in vars(state_machine).values() if isinstance(step, state_machine.Command))
+def points_in(role, tasks):
+    for task in tasks:
+        for key, value in task.items():
+            if key in ("tasks", "block", "rescue", "always"):
+                yield from points_in(role, value)
+            elif key.startswith("plainkube.cluster."):
+                yield from names(role, key, value if isinstance(value, dict) else {})
 
 
-def awaited(path):
-    for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.Constant) and (match := WITH_ROLE.fullmatch(str(node.value))):
-            yield match[1]
-        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") in KILLERS:
-            yield from (word.value for word in node.args[:1] if isinstance(word, ast.Constant))
+def test_the_stop_points_that_fault_tests_name_exist():
+    files = {path: path.parents[1].name for path in ROOT.glob("roles/*/tasks/*.yml")}
+    files |= dict.fromkeys(ROOT.glob("playbooks/*.yml"), "")
+    known = {point for path, role in files.items() for point in points_in(role, yaml.safe_load(path.read_bytes()))}
+    tests = "".join(path.read_text() for path in ROOT.glob("tests/faults/test_*.py"))
+    named = set(re.findall(r'"(?:before|after|changed) (\w*:[\w.:]+)"', tests))
+    assert (len(named) > 15, named - known) == (True, set())
 
 
-def test_the_tasks_that_fault_tests_name_exist():
-    known = "\n".join(task_names())
-    named = {(path.name, name) for path in ROOT.glob("tests/faults/test_*.py") for name in awaited(path)}
-    assert len(named) > 20
-    assert sorted(entry for entry in named if entry[1] not in known) == []
+def test_a_run_goes_exactly_as_far_as_its_stop_point(tmp_path):
+    tasks = [{"ansible.builtin.file": {"path": f"{tmp_path}/{name}", "state": "directory"}} for name in "abcd"]
+    (play := tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "connection": "local", "tasks": tasks}]))
+    run = KilledRun([program("ansible-playbook"), "-i", "localhost,", str(play)])
+    run.at("before :file:directory", only_if=(tmp_path / "a").exists)
+    assert [path.name for path in tmp_path.glob("?")] == ["a"]
+    run.at("changed :file")
+    assert {path.name for path in tmp_path.glob("?")} == {"a", "b"}
