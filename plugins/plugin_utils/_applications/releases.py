@@ -98,6 +98,7 @@ class Release:
         """Revert edits, and finish what an interrupted run has begun."""
         others, state = known.claim(self.things, live), self._unfinished.get(self._id)
         self.revisions[-1].show_all()
+        live = {name: self._taken_back(thing) for name, thing in live.items()}
         at_first: list[Object] = []
         if state and not state.is_compared:
             at_first = Preview(self._context, self._chart, known.capabilities(), is_installed=True).at_first
@@ -108,6 +109,15 @@ class Release:
             self._wait(known, others)
         except PlainkubeError as error:
             raise self._after_rollback(error, {*others, *live}, at_first) from error
+
+    def _taken_back(self, live: Object) -> Object:
+        """Mark an object as this release's again. If it has moved here, a rollback of its former one has taken it."""
+        others = self._context.record.releases.keys() - {self._id}
+        if live["kind"] in objects.SHARED or plan.release_of(live) not in others:
+            return live
+        after = self._cluster.update(live, lambda now: self._as_installed([now])[0])
+        self._cluster.note_change(live, after)
+        return after
 
     def _as_installed(self, things: Sequence[Object]) -> list[Object]:
         notes = dict(zip(plan.RELEASE, (self.namespace, self.name), strict=True))

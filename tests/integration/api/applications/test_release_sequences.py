@@ -167,6 +167,16 @@ def test_a_few_sequences(site: Site, seed, monkeypatch):
     play(site, seed, False, monkeypatch)
 
 
+def test_an_object_that_has_moved_is_taken_back_from_a_rollback_of_its_former_chart(site: Site):
+    world = World(site, 0, False)
+    world.wishes |= dict.fromkeys(MOVABLE, "store")
+    world.converge()
+    world.wishes |= dict.fromkeys(MOVABLE, "shop")
+    with pytest.raises(PlainkubeError, match="was rolled back"):
+        site.run(world.chart("shop"), {**world.chart("store", failing=True), "rollback": True})
+    world.converge()
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(FIRST + 2, FIRST + 2 + 20 * TIMES))
 def test_sequences_in_which_helm_is_killed_too(site: Site, seed, monkeypatch):
