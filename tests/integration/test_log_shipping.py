@@ -251,6 +251,24 @@ def test_lines_of_the_journal_that_find_no_room_are_counted(host):
     wait_for(lambda: host.lost()["queue_full"])
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("is_up", [True, False], ids=["server up", "server down"])
+def test_stops_during_a_burst_lose_no_line(host, is_up):
+    with contextlib.ExitStack() as stack:
+        messages = stack.enter_context(host.receiving()) if is_up else []
+        for burst in range(5):
+            before = len(messages) + host.queued()
+            host.write(b"".join(line(b"%d %d" % (burst, number)) for number in range(2000)))
+            sender = host.start()
+            wait_for(lambda before=before: len(messages) + host.queued() > before)
+            stop(sender)
+        messages = messages if is_up else stack.enter_context(host.receiving())
+        host.start()
+        with contextlib.suppress(AssertionError):
+            wait_for(lambda: len(set(texts(messages))) == 10000)
+    assert (len(set(texts(messages))), host.lost()) == (10000, NOTHING)
+
+
 def open_logs(host):
     return [path for path in map(os.path.realpath, Path(f"/proc/{host.reader.pid}/fd").iterdir()) if "/pods/" in path]
 
