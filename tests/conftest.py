@@ -16,6 +16,10 @@ from hypothesis.internal.conjecture import providers
 
 # Tests read which tasks ran, and on which hosts. Those of the quiet output select it themselves.
 os.environ["ANSIBLE_STDOUT_CALLBACK"] = "ansible.builtin.default"
+# Otherwise a failed assertion in these helpers shows no values.
+pytest.register_assert_rewrite(
+    "drift", "ingress_cases", "life", "life_steps", "nginx_corrections", "procedures", "updates"
+)
 
 configuration.set_hypothesis_home_dir(Path(__file__).resolve().parents[1] / ".cache" / "hypothesis")
 # Every machine tries the same cases, whatever earlier runs found and however busy it is. make fuzz tries new ones.

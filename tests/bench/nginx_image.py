@@ -18,7 +18,9 @@ CATALOGUE = yaml.safe_load((CHECKOUT / "plugins/data/catalogue.yml").read_text()
 VERSION = next(entry["versions"][0] for entry in CATALOGUE if "nginx-ingress" in entry["names"])
 IMAGE = f"docker.io/nginx/nginx-ingress:{VERSION}"
 MISSING = f"{IMAGE} cannot be pulled. Set NGINX_ARCHIVE to an archive with an image of that name."
-IMPORT = "timeout 900 sh -c 'until crictl info; do sleep 5; done' </dev/null && ctr --namespace=k8s.io images import -"
+# Unless it is pinned, a kubelet deletes the image while Traefik runs.
+IMPORT = """timeout 900 sh -c 'until crictl info; do sleep 5; done' </dev/null &&
+ctr --namespace=k8s.io images import --label=io.cri-containerd.pinned=pinned -"""
 
 
 def archive() -> Path | None:

@@ -44,7 +44,6 @@ CASES = {
     "body-buffer": Case({"client-body-buffer-size": "1m"}, "client_body_buffer_size 1m"),
     "buffer": Case({"proxy-buffer-size": "128k"}, "proxy_buffer_size 128k"),
     "buffering": Case({"proxy-buffering": "on"}, "proxy_buffering on"),
-    "busy": Case({"proxy-busy-buffers-size": "16k"}, "proxy_busy_buffers_size 16k"),
     "file": Case({"proxy-max-temp-file-size": "64m"}, "proxy_max_temp_file_size 64m"),
     "connect": Case({"proxy-connect-timeout": "7"}, "proxy_connect_timeout 7s"),
     "read": Case({"proxy-read-timeout": "7"}, "proxy_read_timeout 7s"),

@@ -80,10 +80,6 @@ class TestNginx(Cases):
     CONTROLLER = "nginx"
 
 
-def test_every_correction_of_the_audit_works(lab, app):
-    nginx_corrections.all_work(lab)
-
-
 def test_a_name_that_nginx_could_confuse_gets_a_warning(lab, app):
     lab.ssh("gamma", f"{KUBECTL} create namespace {NAMESPACE}-old")
     create = f"{KUBECTL} create --dry-run=server -f - 2>&1"
@@ -102,6 +98,10 @@ class TestTraefik(Cases):
 
 def test_the_switch_back_loses_nothing(lab, app):
     switch_to(lab, "nginx")
+
+
+def test_every_correction_of_the_audit_works(lab, app):
+    nginx_corrections.all_work(lab)
 
 
 def test_an_instance_with_the_proxy_protocol_and_namespaces_becomes_ready(lab, app):

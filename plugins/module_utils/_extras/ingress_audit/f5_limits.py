@@ -17,7 +17,6 @@ VALUES = {
     "client-max-body-size": r"\d+[kKmMgG]?",
     "limit-req-rate": r"[1-9]\d*r/[sm]",
     "proxy-buffer-size": SIZE,
-    "proxy-busy-buffers-size": SIZE,
     "proxy-connect-timeout": SECONDS,
     "proxy-max-temp-file-size": SIZE,
     "proxy-next-upstream-timeout": SECONDS,
