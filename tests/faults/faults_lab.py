@@ -330,8 +330,8 @@ def fill_mirror(*artifacts: str) -> None:
 
 
 def fetch_kubernetes(version: str) -> None:
-    """Download or build a release of Kubernetes, unless the mirror has it."""
-    fill_mirror(*(f"{name}={version}" for name in KUBERNETES))
+    """Download or build a release of Kubernetes and the components that go with it, unless the mirror has them."""
+    subprocess.run([sys.executable, "tools/artifacts", "fill", f"--kubernetes={version}"], cwd=CHECKOUT, check=True)
 
 
 def overlay(lab: Lab, folder: Path, hosts: dict[str, dict[str, str]]) -> Lab:

@@ -51,7 +51,7 @@ def test_the_ingress_changes_after_a_backup(lab):
     put(lab, "after-the-backup")
     before = ingress_pods(lab)
     with served(lab, "ingress", moves=2):
-        said(lab.converge(extra={"ingress_traefik_attempts": 4}))
+        said(lab.converge(extra={"ingress_traefik_log_level": "WARN"}))
     assert (len(before), before & ingress_pods(lab)) == (2, set())
 
 
