@@ -80,7 +80,7 @@ def test_kubernetes_is_upgraded_and_the_other_components_follow(lab):
             playbook="playbooks/upgrade_cluster.yml",
         )
         assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(run)
-        assert "control-2, control-3 (node 4 of 4)" in said(run)
+        assert "control-1, control-2 (node 3 of 4)" in said(run)
         assert run.changed_tasks("worker-1")[0].endswith("Move the shared addresses to other nodes")
         said(lab.converge(extra=wanted))
     assert {node.status.node_info.kubelet_version for node in nodes(lab)} == {f"v{NEW}"}

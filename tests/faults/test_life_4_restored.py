@@ -51,10 +51,10 @@ def test_an_older_backup_is_restored_without_that_host_or_a_restart_of_the_appli
     pod = keeper(lab)
     with asking_for_pages(lab, "restore") as failures:
         run = restore(lab, etcd_restore_snapshot=str(SNAPSHOT), **REMAINING)
-        # The restored ingress has other settings.
         said(lab.converge(extra=REMAINING))
     for address in PAGES[INVENTORY]:
         assert BETWEEN_REQUESTS * sum(failure.address == address for failure in failures) <= limits.RESTORE
+    assert "the restored ingress does not serve" not in said(run)
     assert "The backup has the Node control-3, which is not in the inventory" in said(run)
     assert names(lab) & {"before-the-backup", "after-the-backup"} == {"before-the-backup"}
     assert (keeper(lab), len(nodes(lab))) == (pod, 3)

@@ -46,7 +46,7 @@ def is_held() -> bool:
     return _is_active(UNIT)
 
 
-def resume(restored: Collection[str], requests: Sequence[Mapping[str, Any]]) -> str:
+def resume(restored: Collection[str], requests: Sequence[Mapping[str, Any]], address: str) -> str:
     """Stop the pods whose UIDs are not restored, and start the kubelet. Return why the requests still fail then."""
     try:
         # A kubelet that starts would kill them within seconds, before their clients have moved to another host.
@@ -57,7 +57,7 @@ def resume(restored: Collection[str], requests: Sequence[Mapping[str, Any]]) -> 
         _run("systemctl", "start", KUBELET)
 
     def failure() -> str:
-        result = attempt({"type": "http_all", "requests": requests})
+        result = attempt({"type": "http_all", "requests": requests, "own_address": address})
         return "" if result.ok else result.seen
 
     return wait_for(failure, START_SECONDS, 1) if gone else ""

@@ -37,7 +37,7 @@ def hold(task: Task, *, node: str, program: str, url: str) -> Result:
         return {"changed": False, "warnings": [f"{node} may replace its ingress pods out of turn: {error}"]}
 
 
-def resume(task: Task, *, node: str, requests: list[dict[str, Any]], state_dir: str) -> Result:
+def resume(task: Task, *, node: str, address: str, requests: list[dict[str, Any]], state_dir: str) -> Result:
     """Start a held kubelet once its pods would get the present CA, and wait until its ingress answers."""
     try:
         if not task.call(partial(kubelet_hold.is_held))[0]:
@@ -47,7 +47,7 @@ def resume(task: Task, *, node: str, requests: list[dict[str, Any]], state_dir: 
                 rotation_api.prove(api, directory, CA_SECONDS, extensions=False)
             pods = api.list_metadata(RESOURCES["Pod"].path(), fieldSelector=f"spec.nodeName={node}")
             restored = [pod["metadata"]["uid"] for pod in pods]
-        [failure] = task.call(partial(kubelet_hold.resume, restored, requests))
+        [failure] = task.call(partial(kubelet_hold.resume, restored, requests, address))
     except (AnsibleError, PlainkubeError) as error:
         failure = str(error)
     warning = f"The restore goes on, although the restored ingress does not serve on {node} yet: {failure}"

@@ -87,6 +87,7 @@
   plainkube.cluster._step:
     do: restored_ingress.resume
     node: "{{ __etcd_restore_node.name }}"
+    address: "{{ __etcd_restore_node.address }}"
     requests: "{{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests(__etcd_restore_node, plainkube_ingress) }}"
     state_dir: "{{ plainkube_state_dir }}"
   loop: "{{ __etcd_restore_ingress_hosts }}"
