@@ -16,6 +16,9 @@ bugfixes:
   - >-
     kube-proxy - ``kube_proxy_mode: iptables`` installs iptables, also where nothing enforces NetworkPolicies.
   - >-
+    kube-proxy - ``plainkube_kube_proxy: false`` removed it from all nodes, even if nothing else served Services. A run now tries one node
+    first, and keeps kube-proxy if Services fail there.
+  - >-
     Explain - ``explain_service.yml`` no longer calls the routes of your own pod network a problem.
   - >-
     Reset - With your own pod network, ``reset.yml`` and the next preflight say how to remove what it has left on the hosts.

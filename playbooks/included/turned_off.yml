@@ -43,6 +43,13 @@
         state_dir: "{{ plainkube_state_dir }}"
       when: inventory_hostname in __former_hosts
       any_errors_fatal: false
+    - name: Find the nodes that still have kube-proxy
+      ansible.builtin.group_by: {key: _plainkube_with_kube_proxy}
+      changed_when: false
+      when: "'kube-proxy' in __leaving"
+    - name: Try one node without kube-proxy
+      plainkube.cluster._step: {do: without_kube_proxy}
+      when: "'kube-proxy' in __leaving and inventory_hostname == groups['_plainkube_with_kube_proxy'] | max"
     - name: Remove the remaining components that were turned off
       plainkube.cluster.component:
         name: "{{ __leaving | reject('in', ['monitoring-note'] if __note_stays else []) }}"

@@ -64,7 +64,7 @@ files:
   # Any task, template or plugin can use something that an older Ansible lacks.
   test_old_ansible.py: [product]
   test_old_etcd.py: [plugins/*etcd*, tests/integration/etcd]
-  test_own_network.py: [network, nodes, checks]
+  test_own_network.py: [network, nodes, checks, plugins/*kube_proxy*]
   test_production_days.py: [control-plane, nodes, network, keys, checks, roles/etcd]
   test_rotation.py: [keys, rotation, procedures, control-plane, backups, roles/etcd, roles/node]
   test_running_cluster.py: [transaction, control-plane, nodes, etcd, keys, versions, tests/faults/kube-bench-config.yaml]

@@ -8,7 +8,7 @@ import json
 import os
 
 import pytest
-from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, take_over, wait_for
+from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, restarted, take_over, wait_for
 from kubernetes import client
 from plainkube_lab.access import installing, lab_folder
 from procedures import pod_spec
@@ -97,6 +97,14 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
     for node, pods in parts.items():
         assert bare.ssh(node, "ls /etc/cni/net.d").split() == ["10-own.conflist"]
         assert bare.ssh(node, "cat /etc/cni/net.d/10-own.conflist") == configuration(pods)
+
+
+def test_kube_proxy_stays_while_nothing_else_serves_services(bare):
+    before = bare.processes()
+    run = bare.site(extra={"plainkube_kube_proxy": False})
+    assert (run.code, "kube-proxy stays on all nodes" in said(run.output)) == (2, True)
+    assert restarted(before, bare.processes()) == {("beta", "kube-proxy.service")}
+    bare.converge(playbook="playbooks/verify_cluster.yml")
 
 
 def test_other_software_replaces_the_plugins_and_kube_proxy_and_adds_a_runtime(bare):
