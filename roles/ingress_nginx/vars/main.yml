@@ -36,8 +36,8 @@ __ingress_nginx_termination_seconds: "{{ ingress_nginx_accept_seconds + ingress_
 __ingress_nginx_sentinel_host: ready.ingress.plainkube.internal
 # While this file exists, the ping port says that the pod is shutting down.
 __ingress_nginx_stopping: /var/lib/nginx/stopping
-# The ports in a pod. The first three are also ports of its host.
-__ingress_nginx_ports: {http: 80, https: 443, ping: 8082, status: 8080, ready: 8081, metrics: 9113, no-backend: 8181}
+# The ports in a pod. Ports of its host lead to the first three.
+__ingress_nginx_ports: {http: 80, https: 443, ping: 8182, status: 8080, ready: 8081, metrics: 9113, no-backend: 8181}
 __ingress_nginx_log_format: >-
   {"time":"$time_iso8601","request_id":"$request_identity","client":"$remote_addr","method":"$request_method","host":"$host","path":"$request_uri",
   "status":"$status","bytes":"$body_bytes_sent","seconds":"$request_time","namespace":"$resource_namespace","resource":"$resource_name","service":"$service",

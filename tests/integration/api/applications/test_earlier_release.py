@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the code of release 1.1.0 has installed stays as it is. It comes from the history, so this needs a full clone."""
+"""What release 1.1.0 has installed stays as it is. It comes from the history, so this needs a full clone."""
 
 import json
 import os
