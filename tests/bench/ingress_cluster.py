@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object
-from ingress_changes import CHECKOUT, NAME, REPLICAS, status_of, wait_until
+from ingress_changes import CHECKOUT, NAME, REPLICAS, STEADY_SECONDS, status_of, wait_until
 
 NAMESPACE = "bench-ingress"
 MANAGER = "bench-ingress"
@@ -83,6 +83,8 @@ class Cluster:
         self.add_route(NAME)
         targets = self.targets + self.edge_requests
         wait_until("the backend answers everywhere", lambda: {status_of(to, NAME) for to in http(targets)} == {200})
+        # For a moment after a reload, NGINX's old workers answer too, and do not know the new route.
+        time.sleep(STEADY_SECONDS)
 
     def end(self) -> None:
         """Delete everything, including pods that are still draining connections."""
