@@ -213,14 +213,16 @@ def test_the_last_ingress_host_is_spared_whatever_is_left_of_the_other(nodes, na
     def roll_out(image, name="web", replaces=""):
         monkeypatch.setattr(ingress_rollout, "rendered", lambda *_given: json.dumps(daemon_set(image)))
         arguments = {"instances": [{**instance, "name": name}], "replaces": replaces, "namespace": namespace}
-        ingress_rollout.run(task, controller="traefik", accept_risks=[], **arguments)
+        ingress_rollout.run(
+            task, controller="traefik", class_controller="example.org/web", accept_risks=[], **arguments
+        )
 
     def refusals():
         return " ".join(
             redundancy.refusals(["left"], redundant_services.observe(task, nodes.api, "facts", going=["left"]))
         )
 
-    instance, hostvars = {"name": "web", "host_names": ["left", "right"]}, {"left": {}, "right": {}}
+    instance, hostvars = {"name": "web", "class": "web", "host_names": ["left", "right"]}, {"left": {}, "right": {}}
     topology = {"kinds": {name: ["ingress"] for name in hostvars}, "control_plane": []}
     given = {
         "cluster_facts": {"topology": topology, "ingress_instances": [instance]},
