@@ -14,8 +14,8 @@ bugfixes:
     Drains - The time for a drain's rounds and for the plans of upgrades and maintenance no longer grows with the square of pods and hosts.
   - >-
     Custom resources - The proxy to etcd limited a cluster to about 1,930 served versions of CRDs. It now allows a third of
-    ``control_plane_open_files``, which is about 21,000. New alerts warn about this limit, open files, the edge's connections and the table of
-    tracked connections: `limits <docs/sizing.md#limits>`__.
+    ``control_plane_open_files``, which is about 21,000. New alerts warn about this limit, the connections of all other proxies, open files,
+    the table of tracked connections and a pool without free addresses: `limits <docs/sizing.md#limits>`__.
   - >-
     Restore - If a backup was older than the pods of the ingress, all hosts replaced them at once, and after a key rotation they started
     with the former CA. Ingress hosts now take turns, and the dry run names the pods that stop: `restore <docs/restore.md>`__.

@@ -15,8 +15,8 @@ Get = Callable[..., Any]
 
 # Label values that only an incident produces. The label must still exist.
 INCIDENT_VALUES = re.compile(r'\b(code|rcode|reason|ready|condition(?=="ReplicaFailure"))=~?"[^"]*"')
-# Metrics without any series while all pods are well. A target must still describe them.
-INCIDENT_METRICS = re.compile(r"kube_pod_(deletion_timestamp|(init_)?container_status_\w+)")
+# Metrics without any series while all pods are well, or without a pool. A target must still describe them.
+INCIDENT_METRICS = re.compile(r"kube_(pod_(deletion_timestamp|(init_)?container_status_\w+)|service_(spec|status)_\w+)")
 
 
 def selectors(expression: str) -> list[str]:

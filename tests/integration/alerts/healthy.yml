@@ -123,8 +123,11 @@ process_open_fds{job="apiserver", node="b"}: 20
 process_max_fds{job="apiserver", node="b"}: 100
 process_open_fds{job="etcd", node="b"}: 70
 process_max_fds{job="etcd", node="b"}: 100
-haproxy_process_current_connections{job="edge", node="front"}: 70
-haproxy_process_max_connections{job="edge", node="front"}: 100
+plainkube_proxy_connections_ratio{node="b", unit="plainkube-api-proxy.service"}: 0.6
+kube_service_spec_type{namespace="mail", service="smtp", type="LoadBalancer"}: 1
+kube_service_spec_type{namespace="mail", service="imap", type="LoadBalancer"}: 1
+kube_service_status_load_balancer_ingress{namespace="mail", service="smtp"}: 1
+kube_service_status_load_balancer_ingress{namespace="mail", service="imap"}: 1
 node_nf_conntrack_entries{node="b"}: 70
 node_nf_conntrack_entries_limit{node="b"}: 100
 

@@ -300,15 +300,25 @@ an application fails its requests:
 
 connections come close to their limits:
   series:
-    process_open_fds{job="apiserver"}: 30
+    process_open_fds{job="apiserver"}: 90
     process_open_fds{job="etcd"}: 90
-    haproxy_process_current_connections: 90
+    plainkube_proxy_connections_ratio: 0.75
     node_nf_conntrack_entries: 90
   fires:
-    ApiServerConnectionsHigh{node="b"}: 5
+    OpenFilesAlmostUsedUp{node="b", job="apiserver"}: 5
     OpenFilesAlmostUsedUp{node="b", job="etcd"}: 5
-    EdgeConnectionsAlmostUsedUp{node="front"}: 5
+    ProxyConnectionsHigh{node="b", unit="plainkube-api-proxy.service"}: 5
     ConntrackTableAlmostFull{node="b"}: 5
+
+the pool has no free address:
+  series:
+    kube_service_status_load_balancer_ingress{service="imap"}: gone
+  fires:
+    ServiceWithoutAddress{namespace="mail", service="imap"}: 10
+
+a chart asks for an address in a cluster without a pool:
+  series:
+    kube_service_status_load_balancer_ingress: {-2: gone}
 
 no ingress pod is Ready:
   series:
