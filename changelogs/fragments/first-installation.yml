@@ -31,6 +31,8 @@ minor_changes:
   - >-
     Messages - If a run gives up waiting for a pod, it quotes the pod's last warning, such as an image that cannot be pulled.
   - >-
+    Messages - If the nodes do not become ready with your own pod network, the run shows how kubectl reaches the API without its shared address.
+  - >-
     Preflight - A new node tries the registries of its first images, also in a dry run. A warning names the host that it cannot reach.
   - >-
     Preflight - A first installation stops before any change if no package source offers a package that it needs.

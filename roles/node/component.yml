@@ -90,7 +90,9 @@ kubelet:
       key: /var/lib/kubelet/pki/kubelet-client-current.pem
       unit: kubelet.service
       hint: >-
-        {{ 'plainkube_network is none: install your own pod network as described in docs/network.md, then run site.yml again'
+        {{ 'plainkube_network is none: install your own pod network as described in docs/network.md, then run site.yml again. '
+           ~ 'If it is installed, look at its pods: kubectl get pods -A --server=https://'
+           ~ cluster_facts.topology.control_plane[0].address ~ ':' ~ plainkube_api_port
            if plainkube_network == 'none' else 'see "A node is NotReady" in docs/troubleshooting.md' }}
     node-follows:
       type: _node_follows

@@ -69,6 +69,7 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
         assert f"{node} is not ready: container runtime network not ready" in said(first.output)
     assert "cni plugin not initialized" in said(first.output)
     assert HINT in said(first.output)
+    assert f"kubectl get pods -A --server=https://{bare.nodes[control_plane].address}:6443" in said(first.output)
     # The run stops at the point where it would wait for pods, with no earlier failure.
     assert "Install the ingress controller" not in first.output
     # Verification gives the same hint, and fails quickly with a short deadline.
