@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from api_servers import CHECKOUT
 from application_runs import CLAIM, KEY, LOGIN, custom, definition, job, thing, workload
 
@@ -118,6 +119,36 @@ def test_only_the_author_of_a_crd_takes_a_field_from_it(site):
     assert offered() == ["host", "login"]
     site.run(old, new)
     assert offered() == ["path"]
+
+
+def test_the_gateway_api_of_the_cluster_is_not_replaced_even_on_request(site):
+    def classes(*versions):
+        found = definition("GatewayClass")
+        approved = {"api-approved.kubernetes.io": "unapproved"}
+        found["metadata"] = {"name": f"gatewayclasses.{group}", "annotations": approved}
+        found["spec"] |= {
+            "group": group,
+            "scope": "Cluster",
+            "names": {"kind": "GatewayClass", "plural": "gatewayclasses"},
+        }
+        found["spec"]["versions"] += [
+            {**found["spec"]["versions"][0], "name": one, "storage": False} for one in versions
+        ]
+        return [found]
+
+    def served():
+        return [version["name"] for version in site.get(f"crd/gatewayclasses.{group}")["spec"]["versions"]]
+
+    group = "gateway.networking.k8s.io"
+    site.run(site.chart("mesh", thing("ConfigMap", "first"), crds=classes("v2")))
+    ours = thing("GatewayClass", "traefik", apiVersion=f"{group}/v1")
+    ours["metadata"]["labels"] = {objects.PART_OF: "ingress-traefik"}
+    site.server.apply(ours, field_manager=objects.FIELD_MANAGER)
+    site.run(site.chart("mesh", thing("ConfigMap", "second"), crds=classes(), take_over=True))
+    assert (served(), "it belongs to the cluster itself" in site.notes[0]) == (["v1", "v2"], True)
+    site.kubectl("delete", "gatewayclass", "traefik")
+    site.run(site.chart("mesh", thing("ConfigMap", "third"), crds=classes()))
+    assert served() == ["v1"]
 
 
 def test_an_object_that_moves_to_a_later_chart_stays_and_one_that_leaves_goes_last(site):
