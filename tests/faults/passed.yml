@@ -13,22 +13,15 @@ test_etcd_restore.py: {commit: a5d1c4189ef547cbee6051e996e4fcd18e2c6fb2, content
 test_evidence.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 35cf106539f7f4a94062}
 test_explain_node.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: 257031b430e97d1bc5f2}
 test_habits.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 8d8b54a4322d03059d78}
-test_hardening.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 848bc6b875912ac39ceb}
 test_hosts_come_and_go.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: 346a557c71601da89d6f}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
-test_keys.py: {commit: 268bfb8beec69bae4493036eade84798526e3678, content: a8e09a5449926375a701}
 test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
-test_life.py: {commit: a19a9303a27d3c85790b7bcdca4076c79218084e, content: 48fa40b1cc0a9d732d1f}
-test_life_in_trouble.py: {commit: c0cd859d64f48c28827c65b275b46e2f9d66de83, content: 9ff07e0b7ff10fd9bed9}
-test_life_to_the_end.py: {commit: c0cd859d64f48c28827c65b275b46e2f9d66de83, content: 70e444ced8b28988ad66}
 test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 8e0c208ec18e117a6cac}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
-test_maintenance.py: {commit: d25760bfc9c906060f3b23122ebce992c6255ec7, content: 821fb4c2c32e64e4b358}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
 test_new_component.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: a8c7c2af2f553639efbc}
 test_old_ansible.py: {commit: 268bfb8beec69bae4493036eade84798526e3678, content: 283ff26a82ec497fe45c}
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
-test_own_kernel.py: {commit: b326ebfe71b8f9132c0c8d85199ab41c919a0fc5, content: 3ce76be89662c92e9e60}
 test_own_network.py: {commit: f16b05f8a30f063eb997186ccedd292d4e978717, content: 3012f30b3a3a1aafee6b}
 test_production_days.py: {commit: 6e1b425741dde63951d080804158d5ddec711b22, content: 448400de41f854a9c8a4}
 test_rotation.py: {commit: d39bb52539f33eb19cca53f90a78e2fde3a30c7f, content: e9a06ec13ca27861ddc1}
@@ -36,6 +29,7 @@ test_running_cluster.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, cont
 test_single_host.py: {commit: 662947dd2ba9e2853b3f5ae006180a863ba7ca71, content: 04a4a46a0319755f988a}
 test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
 test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, content: 0e69c362632f46580b17}
+test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: 2e1087210fe3fb4d70ac}
 test_twin.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: b00b69381045b521f20a}
 test_update.py: {commit: 2ab577e01ce0f63386f5c3611bb6a1b5bc3e0bab, content: 06540409c93f69a92d57}
