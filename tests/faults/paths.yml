@@ -61,6 +61,8 @@ files:
   test_machine_3_hardening.py: [hardening, roles/host]
   test_monitoring.py: [versions, roles/*monitoring, roles/kube_metrics, roles/*rules.yml.j2, plugins/*monitoring*, plugins/*metrics*, plugins/data/alerts]
   test_new_component.py: [transaction, playbooks/site.yml, roles/cluster, plugins/data/component.schema.json, tests/unit/greeter.py]
+  test_newcomer.py:
+    [hosts, nodes, versions, meta, plugins/*artifacts*, docs/install.md, docs/examples/demo.yml, tests/faults/internet.py]
   # Any task, template or plugin can use something that an older Ansible lacks.
   test_old_ansible.py: [product]
   test_old_etcd.py: [plugins/*etcd*, tests/integration/etcd]

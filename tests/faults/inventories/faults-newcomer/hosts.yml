@@ -1,0 +1,9 @@
+---
+# The machines of docs/install.md. Only the lab reads this: the cluster gets the inventory that the page prints.
+all:
+  vars:
+    lab_name: faults-newcomer
+  hosts:
+    node-1: {ansible_host: 10.89.69.11}
+    node-2: {ansible_host: 10.89.69.12}
+    node-3: {ansible_host: 10.89.69.13}
