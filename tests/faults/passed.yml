@@ -20,6 +20,7 @@ test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
 test_new_component.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: a8c7c2af2f553639efbc}
+test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc, content: e6902b77acd17e913e20, minutes: 7}
 test_old_ansible.py: {commit: 268bfb8beec69bae4493036eade84798526e3678, content: 283ff26a82ec497fe45c}
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
 test_own_network.py: {commit: f16b05f8a30f063eb997186ccedd292d4e978717, content: 3012f30b3a3a1aafee6b}
