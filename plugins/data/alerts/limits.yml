@@ -10,7 +10,9 @@ groups:
         annotations:
           summary: "{{ $labels.unit }} on {{ $labels.node }} has more than 70% of the connections that it allows."
           description: At the limit, new clients wait. Behind the proxy to etcd, further custom resources answer with an internal error.
-          action: Find the client with many connections with `ss -tn` on the host, or raise the limit. See "Limits" in docs/sizing.md.
+          action: >-
+            For the proxy to etcd, remove CRDs or versions that nobody uses. For another proxy, find the client with many connections
+            with `ss -tn` on the host. To raise the limit, see "Limits" in docs/sizing.md.
 
       - alert: OpenFilesAlmostUsedUp
         expr: >-
