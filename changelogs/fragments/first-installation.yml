@@ -37,6 +37,6 @@ minor_changes:
   - >-
     Preflight - A first installation stops before any change if no package source offers a package that it needs.
   - >-
-    RHEL family - Metrics use EPEL's present package ``node-exporter``. With SELinux enforcing, the default pod network and shared
-    addresses cannot work, so preflight refuses a first installation. With a policy of your own, set ``preflight_allow_selinux``:
+    RHEL family - Metrics use EPEL's present package ``node-exporter``. Units start the collection's programs in a way that
+    SELinux's policy accepts. Shared addresses cannot work while it is enforcing, so preflight refuses such a first installation. With a policy of your own, set ``preflight_allow_selinux``:
     `distributions <docs/distributions.md>`__. The family is still untested.

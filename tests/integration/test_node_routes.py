@@ -66,7 +66,7 @@ def program(folder: Path) -> list[str]:
     template = (ROLES / "network/templates/etc/systemd/system/node-routes.service.j2").read_text(encoding="utf-8")
     environment = plain_jinja(undefined=jinja2.StrictUndefined)
     unit = environment.from_string(template).render(variables).replace("\\\n", "")
-    found = re.search(r"^ExecStart=\S+ (.*)$", unit, re.MULTILINE)
+    found = re.search(r"^ExecStart=.*/node-routes (.*)$", unit, re.MULTILINE)
     assert found
     for source in ("network/files/node_routes.py", "network/files/cni_configuration.py", "cluster/files/api_watch.py"):
         text = (ROLES / source).read_text(encoding="utf-8")

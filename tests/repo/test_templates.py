@@ -201,6 +201,16 @@ def test_every_user_of_a_unit_is_created() -> None:
     )
 
 
+def test_systemd_starts_our_programs_through_a_program_of_the_distribution() -> None:
+    """Under SELinux, one from /usr/local/lib would stay in systemd's own domain, which may not reach the API."""
+    units = {path.name.partition(".")[0]: path.read_text() for path in TEMPLATES if ".service" in path.suffixes}
+    direct = {name for name, text in units.items() if re.search(r"(?m)^Exec\w+=[-+]*(/usr/local/lib/|{{ __)", text)}
+    # These programs open no port, and a changed unit would interrupt the traffic or the firewall of every cluster.
+    assert direct == {"plainkube-edge", "plainkube-load-balancer", "plainkube-firewall"}
+    through_env = [text for text in units.values() if re.search(r"(?m)^ExecStart=-?/usr/bin/env ", text)]
+    assert through_env and all("\nSyslogIdentifier=" in text for text in through_env)
+
+
 @pytest.mark.parametrize("unit", ["node/*/kubelet.service.j2", "container_runtime/*/containerd.service.j2"])
 def test_what_makes_files_for_pods_lets_every_user_read_them(unit: str) -> None:
     """The kubelet creates volume subdirectories with its umask, and pods may run as any user."""

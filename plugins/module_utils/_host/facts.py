@@ -55,7 +55,7 @@ REMOVE_NETWORK = (
 OWN_NETWORK = "10-plainkube.conflist"
 FLANNEL_CONFIGURATION = "/etc/plainkube/flannel.json"
 # What precedes them in the configuration of kube-proxy. On a node without it, the unit pod-routes has them.
-POD_NETWORKS = r'(?m)^(?:clusterCIDR: *"?|ExecStart=\S+/pod-routes )'
+POD_NETWORKS = r'(?m)^(?:clusterCIDR: *"?|ExecStart=.*/pod-routes )'
 
 # systemd-resolved lists its upstream name servers here.
 RESOLVED_FILE = "/run/systemd/resolve/resolv.conf"

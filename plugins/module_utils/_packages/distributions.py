@@ -39,21 +39,17 @@ def untested(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             yield f"{facts['distribution']} is accepted, but not tested", remedy
 
 
-def _selinux_denies(facts: Mapping[str, Any]) -> str:
-    """Return what the RHEL family's policy is known to deny on this host, unless the user accepts it."""
+def _selinux_denies(facts: Mapping[str, Any]) -> bool:
+    """Return whether the RHEL family's policy denies what keepalived needs on this host, unless the user accepts it."""
     asked = facts["asked"]
-    if facts["family"] != "rhel" or asked.get("allow_selinux"):
-        return ""
-    if asked["network"]["kind"] == "bridge" and (asked["control_plane"] or asked["worker"]):
-        return "node-routes from reaching the API, so the pod network would not start"
-    return "keepalived from checking the proxies behind a shared address" if asked.get("_routers") else ""
+    return bool(facts["family"] == "rhel" and asked.get("_routers") and not asked.get("allow_selinux"))
 
 
 def selinux_obstacle(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield what cannot work because SELinux enforces its policy, unless the host is already a node."""
-    if facts["selinux_enforcing"] and not facts["kubernetes_version"] and (denied := _selinux_denies(facts)):
+    if facts["selinux_enforcing"] and not facts["kubernetes_version"] and _selinux_denies(facts):
         remedy = f"{PERMISSIVE} If you have a policy of your own for the cluster, set preflight_allow_selinux: true."
-        yield f"SELinux is enforcing, and keeps {denied}", remedy
+        yield "SELinux is enforcing, and keeps keepalived from checking the proxies behind a shared address", remedy
 
 
 def selinux(facts: Mapping[str, Any]) -> Iterator[tuple[str, str]]:

@@ -94,12 +94,10 @@ def test_what_may_work_only_warns(changes: dict, words: str) -> None:
 
 def test_selinux_is_only_refused_where_its_policy_is_known_to_deny() -> None:
     rocky = {"family": "rhel", "selinux_enforcing": True, "asked.network": {**ASKED["network"], "kind": "bridge"}}
-    [fault] = first_run(rocky).faults
-    assert "keeps node-routes from reaching the API" in fault.problem and "setenforce 0" in fault.remedy
-    flannel = {**rocky, "asked.network": ASKED["network"]}
-    [fault] = first_run({**flannel, "asked._routers": [{"address": "192.0.2.9"}], "_address_obstacles": {}}).faults
-    assert "keeps keepalived" in fault.problem
-    for changes in (flannel, {**rocky, "asked.allow_selinux": True}):
+    shared = {**rocky, "asked._routers": [{"address": "192.0.2.9"}], "_address_obstacles": {}}
+    [fault] = first_run(shared).faults
+    assert "keeps keepalived" in fault.problem and "setenforce 0" in fault.remedy
+    for changes in (rocky, {**shared, "asked.allow_selinux": True}):
         report = first_run(changes)
         assert (report.faults, sum("SELinux" in warning.problem for warning in report.warnings)) == ([], 1)
 
