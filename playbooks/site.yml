@@ -165,6 +165,12 @@
     - name: Skip this play unless you install your own pod network
       ansible.builtin.meta: end_play
       when: plainkube_network != 'none'
+    # The admin kubeconfig may name a shared address, and you need it to install or repair the network.
+    - name: Share addresses between the nodes of a new cluster
+      ansible.builtin.include_role: {name: plainkube.cluster.shared_addresses, rolespec_validate: false}
+      when:
+        - plainkube_api_address | length > 0
+        - cluster_preflight['_new_nodes'] | length == groups['_plainkube_nodes'] | length
     - name: Wait until the nodes are ready with your own pod network
       ansible.builtin.import_role: {name: plainkube.cluster.network, tasks_from: await, rolespec_validate: false, public: true}
 

@@ -31,12 +31,13 @@ minor_changes:
   - >-
     Messages - If a run gives up waiting for a pod, it quotes the pod's last warning, such as an image that cannot be pulled.
   - >-
-    Messages - If the nodes do not become ready with your own pod network, the run shows how kubectl reaches the API without its shared address.
+    Messages - If a node does not become ready with your own pod network, the run names the pods that wait, with the reason. The API's
+    shared address already answers at that point.
   - >-
     Preflight - A new node tries the registries of its first images, also in a dry run. A warning names the host that it cannot reach.
   - >-
     Preflight - A first installation stops before any change if no package source offers a package that it needs.
   - >-
     RHEL family - Metrics use EPEL's present package ``node-exporter``. Units start the collection's programs in a way that
-    SELinux's policy accepts. Shared addresses cannot work while it is enforcing, so preflight refuses such a first installation. With a policy of your own, set ``preflight_allow_selinux``:
-    `distributions <docs/distributions.md>`__. The family is still untested.
+    SELinux's policy accepts. Shared addresses cannot work while it is enforcing, so preflight refuses such a first installation.
+    With a policy of your own, set ``preflight_allow_selinux``: `distributions <docs/distributions.md>`__. The family is still untested.

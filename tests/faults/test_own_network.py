@@ -9,7 +9,7 @@ import os
 
 import pytest
 from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, restarted, take_over, wait_for
-from kubernetes import client
+from kubernetes import client, config
 from plainkube_lab.access import installing, lab_folder
 from procedures import pod_spec
 
@@ -70,6 +70,10 @@ def test_a_cluster_waits_for_a_network_and_is_verified_with_it(bare: Lab) -> Non
     assert "cni plugin not initialized" in said(first.output)
     assert HINT in said(first.output)
     assert f"kubectl get pods -A --server=https://{bare.nodes[control_plane].address}:6443" in said(first.output)
+    # The kubeconfig that the user got names the shared address.
+    with config.new_client_from_config(str(lab_folder("faults-none") / "state/admin.conf")) as api:
+        assert api.configuration.host.startswith("https://10.89.71.100:")
+        assert len(client.CoreV1Api(api).list_node(_request_timeout=10).items) == len(nodes)
     # The run stops at the point where it would wait for pods, with no earlier failure.
     assert "Install the ingress controller" not in first.output
     # Verification gives the same hint, and fails quickly with a short deadline.

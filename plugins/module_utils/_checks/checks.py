@@ -37,7 +37,7 @@ from .etcd import (
     attempt_etcd_rollback,
 )
 from .network import attempt_proxy_rules, attempt_unfragmented, inside_network_of
-from .nodes import attempt_node_follows, attempt_pods_protected
+from .nodes import attempt_node_follows, attempt_pods_protected, stuck_agents
 from .protection import attempt_firewall, attempt_log_server, attempt_logins
 from .results import Definition, Result, attempt_seconds, reason_of
 
@@ -264,7 +264,9 @@ def attempt_nodes_ready(definition: Definition) -> Result:
         faults = unready_nodes(answer.get("items", [answer]), names)
     except (OSError, ValueError, KeyError, TypeError) as error:
         return Result(False, reason_of(error), expected)
-    return Result(not faults, "; ".join(f"{name} {fault}" for name, fault in faults.items()) or "all of them", expected)
+    seen = [f"{name} {fault}" for name, fault in faults.items()]
+    seen += stuck_agents(get, definition) if faults and "name" in definition else []
+    return Result(not faults, "; ".join(seen) or "all of them", expected)
 
 
 def attempt_node_reports(definition: Definition) -> Result:

@@ -16,9 +16,9 @@ REACTION_SECONDS = 5
 POD_CHAIN = "KUBE-POD-FW-"
 
 
-def pods_path(node: str, phase: str) -> str:
-    """Return where the API lists the pods of a node in a phase. The node's own certificate may read that."""
-    return f"/api/v1/pods?fieldSelector=spec.nodeName%3D{node},status.phase%3D{phase}"
+def pods_path(node: str, phase: str = "") -> str:
+    """Return where the API lists the pods of a node, or those in a phase. The node's own certificate may read that."""
+    return f"/api/v1/pods?fieldSelector=spec.nodeName%3D{node}" + (f",status.phase%3D{phase}" if phase else "")
 
 
 def ignored_pods(pods: Iterable[Object], now: float) -> list[str]:
@@ -36,6 +36,18 @@ def unprotected_pods(pods: Iterable[Object], rules: str) -> list[str]:
         for pod in pods
         if not (pod["spec"].get("hostNetwork") or pod["metadata"].get("deletionTimestamp"))
         if "." in pod["status"].get("podIP", "") and pod["status"]["podIP"] not in protected
+    ]
+
+
+def stuck_agents(pods: Iterable[Object]) -> list[str]:
+    """Return why pods in the host's network wait, such as the agent of a pod network. All others only wait for that."""
+    return [
+        f"pod {_name(pod)} waits: {state.get('message') or state['reason']}"
+        for pod in pods
+        if pod["spec"].get("hostNetwork")
+        for kind in ("initContainerStatuses", "containerStatuses")
+        for container in pod["status"].get(kind, ())
+        if (state := container["state"].get("waiting", {})).get("reason") not in (None, "PodInitializing")
     ]
 
 

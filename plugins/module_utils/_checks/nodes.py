@@ -52,6 +52,11 @@ def attempt_pods_protected(get: Get, definition: Definition) -> Result:
     return Result(True, "all pods have rules", expected)
 
 
+def stuck_agents(get: Get, definition: Definition) -> list[str]:
+    """Return why the pods that the node `name` may need for its network do not run, as far as the API tells."""
+    return node_pods.stuck_agents(_read(get, definition, node_pods.pods_path(definition["name"]))[1].get("items", ()))
+
+
 def _read(get: Get, definition: Definition, path: str) -> tuple[int, dict[str, Any]]:
     """Return the status and the object at a path of the API. The status is 0 without an answer."""
     with contextlib.suppress(OSError, ValueError):

@@ -376,6 +376,24 @@ def test_node_ready(serve: Serve) -> None:
     assert attempt({"type": "node_ready", "url": serve(403, "forbidden"), "name": "a"}).seen == "403: forbidden"
 
 
+def test_a_node_without_a_network_names_the_agent_that_waits(monkeypatch) -> None:
+    def pod(name, on_host, *reasons):
+        first, second = ({"state": {"waiting": reason} if reason else {"running": {}}} for reason in reasons)
+        status = {"initContainerStatuses": [first], "containerStatuses": [second]}
+        return {"metadata": {"namespace": "net", "name": name}, "spec": {"hostNetwork": on_host}, "status": status}
+
+    pods = [
+        pod("agent", True, {"reason": "ErrImagePull", "message": "no such image"}, {"reason": "PodInitializing"}),
+        pod("operator", True, None, {"reason": "CrashLoopBackOff"}),
+        pod("healthy", True, None, None),
+        pod("dns", False, None, {"reason": "ContainerCreating"}),
+    ]
+    monkeypatch.setattr(checks, "get", lambda url, _: (200, json.dumps({"items": pods} if "pods" in url else NODES[1])))
+    assert attempt({"type": "node_ready", "url": "https://api", "name": "b"}).seen == (
+        "b is not ready: no network; pod net/agent waits: no such image; pod net/operator waits: CrashLoopBackOff"
+    )
+
+
 # --- sets of checks ---
 
 
