@@ -14,6 +14,7 @@ test_evidence.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 35
 test_explain_node.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: 257031b430e97d1bc5f2}
 test_habits.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 8d8b54a4322d03059d78}
 test_hosts_come_and_go.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: 346a557c71601da89d6f}
+test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c907b50e0086, content: 79f800a4c769d2437022, minutes: 27}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
 test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
 test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 8e0c208ec18e117a6cac}
@@ -33,7 +34,7 @@ test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, conte
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: 2e1087210fe3fb4d70ac}
 test_twin.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: b00b69381045b521f20a}
-test_update.py: {commit: 2ab577e01ce0f63386f5c3611bb6a1b5bc3e0bab, content: 06540409c93f69a92d57}
+test_update.py: {attempts: 1, commit: b6cb8737223d3b9af90536802fb54399e9c733c0, content: 81296d15ce1b41149680, minutes: 14}
 test_upgrade.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 69c7293227aa0dd0c96a}
 test_upgrade_single_host.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 9d9b10e5bf3bb54bb206}
 test_worst_days.py: {commit: 8fe49fe4f685388c8b1120425f9d4ee2784c6efa, content: cda615fa21395f80f5e2}
