@@ -53,9 +53,9 @@ POD_NETWORK = "10.240.0.0/13"
 # The inventory and the options of site.yml in each case. A case needs those before it.
 CASES = {
     "five_hosts": ("few",),
-    "workers_added": ("many",),
+    # A restart voids the last smoke test, and API servers restart when their cluster grows a lot.
+    "workers_added": ("many", "-e", '{"verify_workload": false}'),
     "nothing_to_do": ("many",),
-    # A restart voids the last smoke test.
     "kubelet_setting": ("many", "-e", '{"node_maximum_pods": 99, "verify_workload": false}'),
 }
 CONVERGED = ("five_hosts", "nothing_to_do")
@@ -149,7 +149,7 @@ def run(cluster: Cluster, inventory_name: str, *options: str) -> dict[str, Any]:
     seconds = time.monotonic() - begin
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     if process.returncode != 0:
-        sys.exit(f"site.yml of {cluster.checkout} failed:\n{log.read_text()[-6000:]}")
+        sys.exit(f"site.yml of {cluster.checkout} failed:\n{log.read_text().partition('PLAY RECAP')[0][-6000:]}")
     return {
         "seconds": round(seconds, 1),
         "processor_seconds": round(used.ru_utime + used.ru_stime - before.ru_utime - before.ru_stime, 1),
