@@ -16,13 +16,14 @@ test_habits.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 8d8b
 test_hosts_come_and_go.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: 346a557c71601da89d6f}
 test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c907b50e0086, content: 79f800a4c769d2437022, minutes: 27}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
+test_killed_runs.py: {attempts: 1, commit: 3309e60954e15bd1a773ed0ff5a3c2b8d4b9fe0e, content: 7ab20f0b1cd9c1b919fc, minutes: 11}
 test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
 test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 8e0c208ec18e117a6cac}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
 test_new_component.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: a8c7c2af2f553639efbc}
 test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc, content: e6902b77acd17e913e20, minutes: 7}
-test_old_ansible.py: {commit: 268bfb8beec69bae4493036eade84798526e3678, content: 283ff26a82ec497fe45c}
+test_old_ansible.py: {attempts: 1, commit: cf379b428bc120742ce94e441883c907b50e0086, content: c7b7c608157af556d346, minutes: 4}
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
 test_own_network.py: {commit: f16b05f8a30f063eb997186ccedd292d4e978717, content: 3012f30b3a3a1aafee6b}
 test_production_days.py: {commit: 6e1b425741dde63951d080804158d5ddec711b22, content: 448400de41f854a9c8a4}
