@@ -167,7 +167,7 @@
       when: plainkube_network != 'none'
     # The admin kubeconfig may name a shared address, and you need it to install or repair the network.
     - name: Share addresses between the nodes of a new cluster
-      ansible.builtin.include_role: {name: plainkube.cluster.shared_addresses, rolespec_validate: false}
+      ansible.builtin.include_role: {name: plainkube.cluster.shared_addresses, tasks_from: main, rolespec_validate: false}
       when:
         - plainkube_api_address | length > 0
         - cluster_preflight['_new_nodes'] | length == groups['_plainkube_nodes'] | length
