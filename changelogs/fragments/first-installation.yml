@@ -29,6 +29,9 @@ bugfixes:
     It also sets ``rollOutCiliumPods``. Do the same in your inventory: `pod network <docs/network.md>`__.
 minor_changes:
   - >-
+    Hosts - ``host_extra_packages`` installs further packages. The `recipe for Calico <docs/network.md>`__ uses it for iptables, without which
+    no pod with a host port starts.
+  - >-
     Messages - If a run gives up waiting for a pod, it quotes the pod's last warning, such as an image that cannot be pulled.
   - >-
     Messages - If a node does not become ready with your own pod network, the run names the pods that wait, with the reason. The API's

@@ -3,7 +3,7 @@ host:
   purpose: kernel settings for Kubernetes
   hosts: hosts
   verify: [sysctls]
-  packages: "{{ host_packages }}"
+  packages: "{{ host_packages | combine(host_extra_packages, list_merge='append') }}"
   ports:
     - {port: "{ssh}", program: sshd, from: [controller], purpose: "SSH, for Ansible and administrators"}
     - {protocol: icmp, program: "", from: [hosts], purpose: "path MTU discovery (fragmentation needed): without it, large packets are lost"}

@@ -3,6 +3,7 @@
 host_packages:
   Debian: [ca-certificates, conntrack, ethtool, haproxy, iproute2, kmod, nftables, openssl, procps, socat, util-linux]
   RedHat: [ca-certificates, conntrack-tools, ethtool, haproxy, iproute, kmod, nftables, openssl, procps-ng, socat, util-linux]
+host_extra_packages: {}
 host_kernel_modules: >-
   {{ ['overlay', 'br_netfilter', 'nf_conntrack', 'nf_tables'] + cluster_facts.network.kernel_modules
      + (['iscsi_tcp'] if plainkube_iscsi_clients | bool and 'nodes' in cluster_kinds else []) }}

@@ -13,6 +13,13 @@ argument_specs:
         default:
           Debian: [ca-certificates, conntrack, ethtool, haproxy, iproute2, kmod, nftables, openssl, procps, socat, util-linux]
           RedHat: [ca-certificates, conntrack-tools, ethtool, haproxy, iproute, kmod, nftables, openssl, procps-ng, socat, util-linux]
+      host_extra_packages:
+        type: dict
+        description: Packages to install in addition to O(host_packages), for example for your own pod network or a CSI driver.
+        default: {}
+        options:
+          Debian: {type: list, elements: str, description: Packages of Debian and Ubuntu.}
+          RedHat: {type: list, elements: str, description: Packages of the RHEL family.}
       host_kernel_modules:
         type: list
         elements: str
