@@ -1,5 +1,8 @@
 bugfixes:
   - >-
+    LoadBalancer Services - If your own pod network maps host ports with iptables, as Calico does, the ingress controller no longer answers
+    in place of a Service on port 80 or 443.
+  - >-
     Inventory - An abbreviated key, such as ``repo``, is answered with the right name instead of the advice to remove it. Braces that are
     meant for Helm give one error, which names their place and ``!unsafe``. Variables of other installers, such as Kubespray's
     ``kube_version``, cause a warning.

@@ -33,6 +33,9 @@ SKIP_HOST_PORTS = f"""add table ip cni_hostport
 add chain {HOST_PORTS}
 insert rule {HOST_PORTS} ct mark & {MARK} != 0 return
 """
+# Calico's portmap uses iptables instead, and so does the standard one unless its configuration says otherwise.
+IPTABLES_HOST_PORTS = "CNI-HOSTPORT-DNAT"
+SKIP_IN_IPTABLES = "-m connmark --mark {0:#x}/{0:#x} -j RETURN".format(int(MARK, 16))
 # From linux/netlink.h and linux/netfilter/nf_tables.h.
 NETLINK_NETFILTER, REQUEST, NEW_GENERATION, GET_GENERATION = 12, 1, 0x0A0F, 0x0A10
 
@@ -83,6 +86,16 @@ def _has_mark(thing: str) -> bool:
     return False
 
 
+def _skip_host_ports_of_iptables() -> None:
+    """Add the rule to the chain of portmap, if it has one in iptables. Raises OSError."""
+    try:
+        rules = run(["iptables", "-t", "nat", "-S", IPTABLES_HOST_PORTS])
+    except OSError:
+        return
+    if SKIP_IN_IPTABLES not in rules:
+        run(["iptables", "-t", "nat", "-I", IPTABLES_HOST_PORTS, *SKIP_IN_IPTABLES.split()])
+
+
 class NodePool(Follower):
     """Keeps the packet rules and keepalived's files up to date."""
 
@@ -104,6 +117,7 @@ class NodePool(Follower):
             run(["nft", "--file", "-"], packet_rules(self.given["pool"]))
         if not _has_mark(f"chain {HOST_PORTS}"):
             run(["nft", "--file", "-"], SKIP_HOST_PORTS)
+        _skip_host_ports_of_iptables()
         self.guarded = generation
 
     def serve(self, services: Sequence[Service]) -> list[str]:
