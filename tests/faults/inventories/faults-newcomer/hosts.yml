@@ -6,4 +6,4 @@ all:
   hosts:
     node-1: {ansible_host: 10.89.69.11}
     node-2: {ansible_host: 10.89.69.12}
-    node-3: {ansible_host: 10.89.69.13}
+    node-3: {ansible_host: 10.89.69.13, lab_kind: vm}
