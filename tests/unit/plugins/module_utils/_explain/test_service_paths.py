@@ -265,3 +265,12 @@ def test_without_the_api_the_rules_are_searched_by_name() -> None:
     short = explained({}, facts, whole=False)
     assert "shop/web has 2 entry points, to 10.244.0.4:8080, 10.244.1.4:8080" in short
     assert "kube-proxy has no chain for it" in explained({}, facts, service="shop/x")
+
+
+@pytest.mark.parametrize(
+    ("enforced", "note"), [(True, ""), (False, " (not enforced, unless a pod network of your own")]
+)
+def test_policies_that_the_collection_does_not_enforce_may_still_apply(enforced, note):
+    view = {**WEB, "policies": [{"name": "deny", "words": ["may send nothing"]}]}
+    text = service_text.text("shop/web", view, HOST.name, service_paths.findings("", view, HOST, FACTS), True, enforced)
+    assert (f"Policies that select its pods{note}" in text, "not enforced" in text) == (True, not enforced)
