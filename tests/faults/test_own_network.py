@@ -10,7 +10,7 @@ import os
 import pytest
 from faults_lab import FOLDER, Lab, api_at, fetch_kubernetes, restarted, take_over, wait_for
 from kubernetes import client, config
-from plainkube_lab.access import installing, lab_folder
+from plainkube_lab.access import lab_folder
 from procedures import pod_spec
 
 KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf"
@@ -52,7 +52,8 @@ def configuration(pods: str) -> str:
             "hairpinMode": True,
             "ipam": {"type": "host-local", "ranges": [[{"subnet": pods}]], "routes": [{"dst": "0.0.0.0/0"}]},
         },
-        {"type": "portmap", "backend": "nftables", "capabilities": {"portMappings": True}},
+        # Like Calico's, it needs the package that the inventory adds.
+        {"type": "portmap", "backend": "iptables", "capabilities": {"portMappings": True}},
     ]
     return json.dumps({"cniVersion": "1.0.0", "name": "own", "plugins": plugins})
 
@@ -116,7 +117,7 @@ def test_other_software_replaces_the_plugins_and_kube_proxy_and_adds_a_runtime(b
     hosts = [*bare.nodes]
     for host in hosts:
         bare.send(host, (lab_folder("faults-none") / "state/admin.conf").read_bytes(), "/root/proxy.conf")
-    bare.each(hosts, f"{installing('iptables')}\n{INSTALLERS}{OWN_SERVICES}")
+    bare.each(hosts, INSTALLERS + OWN_SERVICES)
     # As NVIDIA's toolkit does.
     bare.send("beta", f"version = 3\n{RUNTIME.format('theirs')}".encode(), "/etc/containerd/conf.d/99-theirs.toml")
     bare.ssh("beta", "sed -i /#/d /etc/containerd/config.toml")

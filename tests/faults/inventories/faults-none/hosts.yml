@@ -4,6 +4,7 @@ all:
   vars:
     lab_name: faults-none
     plainkube_network: none
+    host_extra_packages: {Debian: [iptables]}
     plainkube_api_address: 10.89.71.100
     plainkube_kubernetes_version: 1.36.7
     node_extra_arguments: {cloud-provider: external}
