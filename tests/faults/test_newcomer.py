@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The steps of docs/install.md as printed, in an empty directory and without a mirror. The tests run in order.
 
-Only the hosts' addresses differ. Containers also get the settings that they need for a shared kernel. The installed
-commit has other checksums and digests in its catalogue, since the mirror's files may have been built here.
+Only the hosts' addresses differ. Containers also get the settings that they need for a shared kernel, and the virtual
+machine gets none. The installed commit has other checksums and digests in its catalogue, since the mirror's files may
+have been built here.
 """
 
 from __future__ import annotations
