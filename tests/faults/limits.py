@@ -18,6 +18,8 @@ SICK_EDGE_PROXY = 15
 PLANNED_MOVE = 3
 # All failed web requests together.
 RESTORE = 10
+# Only a controller manager corrects the endpoints of a Service, and the restored Lease keeps all from leading for 15 s.
+RESTORE_OF_OTHER_ENDPOINTS = RESTORE + 15
 
 
 def of_writes(drill: str) -> int:

@@ -27,6 +27,7 @@ from procedures import members, said
 
 # The inventory without control-3.
 REMAINING = {"plainkube_etcd_group": "remaining", "plainkube_control_plane_group": "remaining"}
+DEMO = "app.kubernetes.io/name=demo"
 
 
 @pytest.fixture(scope="module")
@@ -46,14 +47,28 @@ def test_a_lost_control_plane_host_is_removed_and_the_next_run_passes(lab):
         said(lab.converge(extra=REMAINING))
 
 
+def renumber_the_demo(lab):
+    """Give its pods new addresses, as a reboot does."""
+
+    def ready_addresses():
+        pods = api_at(lab, "control-1").list_namespaced_pod("demo", label_selector=DEMO).items
+        return {pod.status.pod_ip for pod in pods if all(one.ready for one in pod.status.container_statuses)}
+
+    before = ready_addresses()
+    lab.each(lab.members("workers"), f"crictl pods --quiet --state=ready --label={DEMO} | xargs -r crictl stopp")
+    wait_for("three pods with new addresses", lambda: len(ready_addresses() - before) == 3, 120)
+
+
 def test_an_older_backup_is_restored_without_that_host_or_a_restart_of_the_application(lab):
-    """The backup is older than the CA, and than the pods of the ingress."""
+    """The backup is older than the CA, than the pods of the ingress, and than the addresses of the demo's pods."""
+    renumber_the_demo(lab)
     pod = keeper(lab)
     with asking_for_pages(lab, "restore") as failures:
         run = restore(lab, etcd_restore_snapshot=str(SNAPSHOT), **REMAINING)
         said(lab.converge(extra=REMAINING))
-    for address in PAGES[INVENTORY]:
-        assert BETWEEN_REQUESTS * sum(failure.address == address for failure in failures) <= limits.RESTORE
+    ingress, service = (BETWEEN_REQUESTS * sum(one.address == page for one in failures) for page in PAGES[INVENTORY])
+    assert ingress <= limits.RESTORE
+    assert service <= limits.RESTORE_OF_OTHER_ENDPOINTS
     assert "the restored ingress does not serve" not in said(run)
     assert "The backup has the Node control-3, which is not in the inventory" in said(run)
     assert names(lab) & {"before-the-backup", "after-the-backup"} == {"before-the-backup"}

@@ -30,7 +30,7 @@ def in_check_mode(task: Task) -> Result:
 
 
 def hold(task: Task, *, node: str, program: str, url: str) -> Result:
-    """Stop the kubelet before the API servers start. program: the source of the one that renews its Lease."""
+    """Stop the kubelet before the API servers start. program: the source of the one that stands in for it."""
     try:
         return {"changed": task.call(partial(kubelet_hold.hold, program, url, node))[0]}
     except (AnsibleError, PlainkubeError) as error:

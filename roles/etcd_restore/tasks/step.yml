@@ -71,7 +71,7 @@
   plainkube.cluster._step:
     do: restored_ingress.hold
     node: "{{ __etcd_restore_node.name }}"
-    program: "{{ lookup('ansible.builtin.file', role_path ~ '/files/renew_lease.py') }}"
+    program: "{{ lookup('ansible.builtin.file', role_path ~ '/files/kubelet_stand_in.py') }}"
     url: "{{ cluster_facts.api_endpoint }}"
   loop: "{{ __etcd_restore_ingress_hosts if __etcd_restore_starts_api else [] }}"
   loop_control: {loop_var: __etcd_restore_node, label: "{{ __etcd_restore_node.name }}"}
