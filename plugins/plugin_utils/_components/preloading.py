@@ -9,7 +9,6 @@ each would read the components' records and import the collection's plugins agai
 from __future__ import annotations
 
 import contextlib
-import gc
 import re
 
 from ansible.errors import AnsibleError
@@ -42,8 +41,6 @@ CALLED = ("_host.run_lock", "_changes.transaction", "_changes.host_facts", "_che
 
 def preload() -> None:
     """Load records, the catalogue, code for hosts, JSON encoders and plugins."""
-    # The parsed playbook and all that follows last until the run ends, so garbage collections need not search them.
-    gc.freeze()
     records()
     of_all_roles()
     site_tasks.preload()
@@ -62,7 +59,6 @@ def preload() -> None:
         for name in LOOKUPS:
             lookup_loader.get(name, class_only=True)
         _preload_for_nodes()
-    gc.freeze()
 
 
 def _preload_for_nodes() -> None:
