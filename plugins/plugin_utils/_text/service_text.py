@@ -132,7 +132,7 @@ def _policy_lines(view: View, enforced: bool) -> list[str]:
         return []
     if not view["policies"]:
         return ["Policies: no NetworkPolicy selects its pods; all traffic is allowed"]
-    note = "" if enforced else " (not enforced, unless a pod network of your own does so)"
+    note = "" if enforced else " (not enforced, unless a pod network of your own enforces them)"
     lines = [f"Policies that select its pods{note}"]
     for policy in view["policies"]:
         for number, words in enumerate(policy["words"]):
