@@ -16,12 +16,21 @@ import ssl
 import subprocess
 import sys
 import time
-from collections.abc import Mapping, Sequence
-from contextlib import closing
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing, contextmanager
 from typing import Any
 from urllib.parse import urlsplit
 
 PAUSE_SECONDS = 5
+
+
+@contextmanager
+def survived(consequence: str) -> Iterator[None]:
+    """Log a missing or unreadable answer and go on, so that one pod does not keep traffic from the others."""
+    try:
+        yield
+    except (OSError, http.client.HTTPException, subprocess.SubprocessError, KeyError, TypeError, ValueError) as error:
+        print(f"{consequence}: {error}", flush=True)
 
 
 def request(url: str, path: str, patch: Mapping[str, Any] | None = None) -> Any:
@@ -44,13 +53,12 @@ def crictl(*words: str) -> Any:
 def running_addresses() -> dict[str, list[str]]:
     """Return the addresses of each running pod by its UID. A pod in the host's network has none."""
     found = {}
-    try:
+    with survived("The running pods are unknown"):
         for sandbox in crictl("pods", "--state=ready")["items"]:
-            network = crictl("inspectp", sandbox["id"])["status"]["network"]
-            entries = [network, *network["additionalIps"]]
-            found[sandbox["metadata"]["uid"]] = [entry["ip"] for entry in entries if entry["ip"]]
-    except (OSError, subprocess.SubprocessError, KeyError, TypeError, ValueError) as error:
-        print(f"The addresses of some pods are unknown: {error}", flush=True)
+            with survived(f"The addresses of the sandbox {sandbox['id']} are unknown"):
+                network = crictl("inspectp", sandbox["id"])["status"].get("network") or {}
+                entries = [network, *(network.get("additionalIps") or [])]
+                found[sandbox["metadata"]["uid"]] = [entry["ip"] for entry in entries if entry.get("ip")]
     return found
 
 
@@ -72,7 +80,8 @@ def report(url: str, node: str, running: Mapping[str, Sequence[str]]) -> None:
     for pod in request(url, f"/api/v1/pods?fieldSelector=spec.nodeName%3D{node}")["items"]:
         metadata = pod["metadata"]
         if patch := correction(pod, running.get(metadata["uid"], [])):
-            request(url, f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/status", patch)
+            with survived("The address of a pod is not corrected"):
+                request(url, f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/status", patch)
 
 
 def main(url: str, node: str, seconds: str) -> None:
@@ -81,10 +90,8 @@ def main(url: str, node: str, seconds: str) -> None:
     # Without a kubelet, no pod starts.
     running = running_addresses()
     while time.monotonic() < end:
-        try:
+        with survived(f"The state of {node} is not reported"):
             report(url, node, running)
-        except (OSError, http.client.HTTPException) as error:
-            print(f"The state of {node} is not reported: {error}", flush=True)
         time.sleep(PAUSE_SECONDS)
 
 

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import subprocess
+
 import kubelet_stand_in
 import pytest
 
@@ -60,3 +62,33 @@ def test_a_runtime_that_does_not_answer_leaves_the_addresses_unknown(monkeypatch
     monkeypatch.setenv("PATH", str(tmp_path))
     assert kubelet_stand_in.running_addresses() == {}
     assert "unknown" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("status", [None, {}, {"network": None}, {"network": {"ip": "", "additionalIps": None}}])
+def test_a_sandbox_without_an_address_does_not_hide_the_next_one(monkeypatch, status):
+    usual = {"network": {"ip": "10.244.1.9", "additionalIps": [{"ip": "fd00::9"}]}}
+
+    def crictl(command, word):
+        if command == "pods":
+            return {"items": [{"id": name, "metadata": {"uid": name}} for name in ("odd", "usual")]}
+        if word == "odd" and status is None:
+            raise subprocess.CalledProcessError(1, "crictl")
+        return {"status": usual if word == "usual" else status}
+
+    monkeypatch.setattr(kubelet_stand_in, "crictl", crictl)
+    assert {"odd": [], **kubelet_stand_in.running_addresses()} == {"odd": [], "usual": ["10.244.1.9", "fd00::9"]}
+
+
+def test_a_refused_patch_does_not_hold_up_the_next_pod(monkeypatch, capsys):
+    patched = []
+
+    def request(url, path, patch=None):
+        if "/refused/" in path:
+            raise OSError(f"PATCH {path}: status 409")
+        return patched.append(path) if patch else {"items": [pod("refused", "10.244.1.4"), pod("next", "10.244.1.5")]}
+
+    monkeypatch.setattr(kubelet_stand_in, "request", request)
+    running = {"uid-refused": ["10.244.1.8"], "uid-next": ["10.244.1.9"]}
+    kubelet_stand_in.report("https://127.0.0.1:7443", "node1", running)
+    assert patched[-1] == "/api/v1/namespaces/shop/pods/next/status"
+    assert "pods/refused/status: status 409" in capsys.readouterr().out
