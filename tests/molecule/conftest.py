@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from kubernetes import client, config
 from lab_cluster import Host, connect, description, inventory_groups, members, wait_for_service_account
-from web_requests import NAME
+from web_requests import site_of
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -92,7 +92,7 @@ def shop(api: client.ApiClient, namespace: str) -> str:
         namespace, {"metadata": {"name": "shop"}, "spec": {"selector": labels, "ports": [{"port": 8080}]}}
     )
     backend = {"service": {"name": "shop", "port": {"number": 8080}}}
-    rule = {"host": NAME, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
+    rule = {"host": site_of(namespace), "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
     # No class is set, so the default IngressClass applies.
     client.NetworkingV1Api(api).create_namespaced_ingress(
         namespace, {"metadata": {"name": "shop"}, "spec": {"rules": [rule]}}

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 import pytest
 from kubernetes import client, config
 from lab_cluster import Host, members
-from web_requests import ask, ask_until_well
+from web_requests import ask_until_well, site_of
 
 
 @pytest.mark.on("edge")
@@ -28,16 +28,19 @@ def test_the_api_is_reached_through_the_edge(host: Host, cluster: dict[str, Any]
 
 @pytest.mark.on("edge")
 def test_a_pod_is_reached_through_the_edge(host: Host, shop: str, facts: dict[str, Any]) -> None:
-    address = facts["address"]
+    address, site = facts["address"], site_of(shop)
     unknown = ssl.create_default_context()
     # TLS terminates at the ingress controller, whose default certificate is self-signed.
     unknown.check_hostname, unknown.verify_mode = False, ssl.CERT_NONE
     over_http = partial(HTTPConnection, address, 80, timeout=5)
     through = partial(HTTPSConnection, address, 443, timeout=5, context=unknown)
-    assert ask_until_well(over_http, "/hostname") == (200, "shop")
-    assert ask_until_well(through, "/hostname") == (200, "shop")
-    assert len(ask(over_http, "/header?key=X-Request-Id")[1]) > 8
-    assert ask(over_http, "/header?key=X-Forwarded-For")[1]
+    assert ask_until_well(over_http, "/hostname", site) == (200, "shop")
+    assert ask_until_well(through, "/hostname", site) == (200, "shop")
+    # The next request may reach an ingress host that does not have the route yet.
+    status, identifier = ask_until_well(over_http, "/header?key=X-Request-Id", site)
+    assert (status, len(identifier) > 8) == (200, True)
+    status, forwarded = ask_until_well(over_http, "/header?key=X-Forwarded-For", site)
+    assert (status, bool(forwarded)) == (200, True)
 
 
 @pytest.mark.on("edge")

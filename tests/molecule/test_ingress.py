@@ -12,24 +12,23 @@ from typing import Any
 import pytest
 from kubernetes import client, utils
 from lab_cluster import CHECKOUT, Host
-from web_requests import ask, ask_until_well
+from web_requests import ask, ask_until_well, site_of
 
-NAME_OF_ROUTE = "route.example.org"
 CLASS = "traefik"
 
 
 @pytest.mark.on("ingress")
 def test_a_pod_is_reached_over_http_and_https(host: Host, shop: str, facts: dict[str, Any]) -> None:
-    address = facts["address"]
+    address, site = facts["address"], site_of(shop)
     unknown = ssl.create_default_context()
     # Traefik's default certificate is self-signed.
     unknown.check_hostname, unknown.verify_mode = False, ssl.CERT_NONE
     over_http = partial(HTTPConnection, address, 80, timeout=5)
     over_https = partial(HTTPSConnection, address, 443, timeout=5, context=unknown)
-    assert ask_until_well(over_http, "/hostname") == (200, "shop")
-    assert ask_until_well(over_https, "/hostname") == (200, "shop")
+    assert ask_until_well(over_http, "/hostname", site) == (200, "shop")
+    assert ask_until_well(over_https, "/hostname", site) == (200, "shop")
     # Every request has a trace ID that identifies its line in the access log.
-    assert ask(over_http, "/header?key=traceparent")[1].startswith("00-")
+    assert ask(over_http, "/header?key=traceparent", site)[1].startswith("00-")
     assert ask(partial(HTTPConnection, address, 8082, timeout=5), "/ping")[0] == 200
 
 
@@ -54,13 +53,14 @@ def test_the_demo_application_is_a_page_that_knows_its_pods(
 def test_a_route_of_the_gateway_api_is_served(
     host: Host, api: client.ApiClient, shop: str, facts: dict[str, Any]
 ) -> None:
+    site = f"route-{site_of(shop)}"
     route = {
         "apiVersion": "gateway.networking.k8s.io/v1",
         "kind": "HTTPRoute",
         "metadata": {"name": "shop"},
         "spec": {
             "parentRefs": [{"name": CLASS, "namespace": "plainkube-ingress"}],
-            "hostnames": [NAME_OF_ROUTE],
+            "hostnames": [site],
             "rules": [{"backendRefs": [{"name": "shop", "port": 8080}]}],
         },
     }
@@ -68,7 +68,7 @@ def test_a_route_of_the_gateway_api_is_served(
         "gateway.networking.k8s.io", "v1", shop, "httproutes", route
     )
     over_http = partial(HTTPConnection, facts["address"], 80, timeout=5)
-    assert ask_until_well(over_http, "/hostname", NAME_OF_ROUTE) == (200, "shop")
+    assert ask_until_well(over_http, "/hostname", site) == (200, "shop")
 
 
 @pytest.mark.on("ingress")

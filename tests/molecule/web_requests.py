@@ -8,11 +8,15 @@ import time
 from collections.abc import Callable
 from http.client import HTTPConnection, HTTPException
 
-NAME = "shop.example.org"
 PATIENCE_SECONDS = 60.0
 
 
-def ask(make: Callable[[], HTTPConnection], path: str, name: str = NAME) -> tuple[int, str]:
+def site_of(namespace: str) -> str:
+    """Return the host name of a test's site. That of the test before it goes on answering for a few seconds."""
+    return f"{namespace}.example.org"
+
+
+def ask(make: Callable[[], HTTPConnection], path: str, name: str = "example.org") -> tuple[int, str]:
     """Send one request and return the status and body, or 0 and the error if there is no response."""
     connection = make()
     try:
@@ -25,7 +29,7 @@ def ask(make: Callable[[], HTTPConnection], path: str, name: str = NAME) -> tupl
         connection.close()
 
 
-def ask_until_well(make: Callable[[], HTTPConnection], path: str, name: str = NAME) -> tuple[int, str]:
+def ask_until_well(make: Callable[[], HTTPConnection], path: str, name: str) -> tuple[int, str]:
     """Retry until the status is 200 or the timeout expires, and return the last response. New routes take a moment."""
     end = time.monotonic() + PATIENCE_SECONDS
     while True:
