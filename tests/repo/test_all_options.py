@@ -41,8 +41,8 @@ def wanted(inventory: str, folder: Path, variables: dict) -> set[str]:
     (folder / "lookup_plugins/wanted.py").write_text(LOOKUP)
     (folder / "plays.yml").write_text(PLAYS)
     command = [program("ansible-playbook"), "-i", inventory, "-e", json.dumps(variables), str(folder / "plays.yml")]
-    # Without a passphrase, no task connects to a host.
-    command += ["-e", '{"plainkube_state_passphrase": ""}']
+    # The run looks for a sealed state on the hosts. Their lab does not exist, so SSH would take the default route.
+    command += ["-e", '{"plainkube_state_passphrase": ""}', "--ssh-extra-args=-o ProxyCommand=false"]
     settings = {**environment(), "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json"}
     done = subprocess.run(command, cwd=CHECKOUT, env=settings, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
