@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -58,9 +59,11 @@ NEEDED_BY_LABS = ("packages", "prepare")
 # during later stages. Their output is still shown in order.
 BESIDE = {"molecule:default": [*(f"artifacts:{scenario}" for scenario in SCENARIOS), "repo"]}
 
-# The last lines of a failed stage are repeated at the end of the run, where you look first.
+# The last lines of a failed stage are repeated at the end of the run, where you look first. Molecule's do not say what
+# failed, so the errors of pytest and Ansible take their place.
 KEPT_LINES = 8
-KEPT_BYTES = 8000
+KEPT_COLUMNS = 160
+ERRORS = re.compile(r"\s*(E   |(FAILED|ERROR) \S+\.py|\[ERROR\]: )")
 
 
 def stages() -> dict[str, list[str]]:
@@ -127,7 +130,7 @@ def plan(only: list[str], fault_tests: list[str]) -> dict[str, list[str]]:
 
 @dataclass
 class Outcome:
-    """The result of a stage. output: its output, if not shown yet; end: the last lines it printed."""
+    """The result of a stage. output: its output, if not shown yet; end: its last errors or lines."""
 
     passed: bool
     seconds: float
@@ -156,15 +159,16 @@ def run(command: list[str], live: bool = True) -> Outcome:
             while part := os.read(process.stdout.fileno(), 65536):
                 if live:
                     show(part)
-                output = (output + part)[-KEPT_BYTES:] if live else output + part
+                output += part
         except KeyboardInterrupt:
             # The command has got the signal too, and needs its pipe while it removes its lab.
             show(b"\nWaiting for the stage to clean up.\n")
             show(process.stdout.read())
             sys.exit(130)
-    lines = [line for line in output[-KEPT_BYTES:].decode(errors="replace").splitlines() if line.strip()]
+    lines = [line for line in output.decode(errors="replace").splitlines() if line.strip()]
+    end = [line.strip()[:KEPT_COLUMNS] for line in [*filter(ERRORS.match, lines)] or lines]
     seconds = time.monotonic() - begin
-    return Outcome(process.returncode == 0, seconds, b"" if live else output, lines[-KEPT_LINES:])
+    return Outcome(process.returncode == 0, seconds, b"" if live else output, end[-KEPT_LINES:])
 
 
 def show(output: bytes) -> None:
@@ -213,7 +217,7 @@ def main() -> int:
             print(f"{stage:<24}not run: {reason} (tests/run.py --only {stage})")
     for stage, outcome in outcomes.items():
         if not outcome.passed:
-            print(f"\n{stage} failed. Its last lines:", *outcome.end, sep="\n    ")
+            print(f"\n{stage} failed:", *outcome.end, sep="\n    ")
     failed = sum(not outcome.passed for outcome in outcomes.values())
     print(f"\n{len(outcomes) - failed} passed, {failed} failed")
     return 1 if failed else 0

@@ -47,6 +47,12 @@ def test_without_what_it_needs_a_stage_is_not_run_and_the_others_are(capfdbinary
     assert b"=== integration: skipped" in capfdbinary.readouterr().out
 
 
+def test_the_summary_of_a_scenario_names_the_failed_test_however_much_follows():
+    errors = ["E   assert 404 == 200", "FAILED ../../tests/molecule/test_ingress.py::test_a_pod[alpha]"]
+    lines = ["stdout: |-", *(f"    {line}" for line in errors), *["default > destroy: Executed: Successful"] * 1000]
+    assert stages.run(python(f"print(*{lines!r}, sep='\\n')"), live=False).end == errors
+
+
 @pytest.mark.parametrize("failing", ["quick", "unit"])
 def test_nothing_is_installed_or_started_after_a_failed_check(failing):
     commands = {stage: python(f"sys.exit({stage == failing})") for stage in stages.plan([], [])}
