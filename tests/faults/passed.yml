@@ -18,10 +18,11 @@ test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
 test_killed_runs.py: {attempts: 1, commit: 3309e60954e15bd1a773ed0ff5a3c2b8d4b9fe0e, content: 7ab20f0b1cd9c1b919fc, minutes: 11}
 test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
-test_life_1_installed.py: {attempts: 1, commit: bbcbf52d25a589961c0df9351d385b70c7130961, content: 91d33c9a8a6727a3f169, minutes: 17}
-test_life_2_rotated.py: {attempts: 1, commit: bbcbf52d25a589961c0df9351d385b70c7130961, content: f7573d014b58d6ea0b10, minutes: 17}
-test_life_3_sick.py: {attempts: 1, commit: bbcbf52d25a589961c0df9351d385b70c7130961, content: 51b4d36f163194ecdd62, minutes: 17}
-test_life_4_restored.py: {attempts: 1, commit: bbcbf52d25a589961c0df9351d385b70c7130961, minutes: 10}
+test_life_1_installed.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, content: 3d69db83c247bbe0a80d, minutes: 18}
+test_life_2_rotated.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, content: a00ec69bf33564d6b9f8, minutes: 17}
+test_life_3_sick.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, content: e11a360afe87f66e355a, minutes: 19}
+test_life_4_restored.py: {attempts: 2, commit: c48e0a395430c212593f8777b95bab30d7813720, content: b26e83b669849ce418bd, minutes: 11}
+test_life_5_expired.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, minutes: 16}
 test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 8e0c208ec18e117a6cac}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
