@@ -49,6 +49,7 @@ FUNCTIONS = {
     "check_factor": "plugin_utils._text.haproxy_text.check_factor",
     "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
     "containerd_drop_ins": "plugin_utils._text.containerd_text.drop_ins",
+    "cut_off": "plugin_utils._pki.kubelet_certificate.cut_off",
     "drain_tasks": "plugin_utils._components.records.drain_tasks",
     "etcd_newcomers": "module_utils._etcd_members.members.newcomers",
     "etcd_replacement_refusal": "module_utils._etcd_members.members.replacement_refusal",

@@ -48,6 +48,13 @@ def state_of(lab):
     return {(place, line) for place, text in texts.items() for line in set(text.splitlines()) - DOWNLOADS - NIGHTLY}
 
 
+def given_up(lab):
+    """Return the events in which a controller manager has counted a node or its pods as lost."""
+    selector = "reason=NodeNotReady,source=node-controller"
+    events = api_at(lab, "control-1").list_event_for_all_namespaces(field_selector=selector).items
+    return {(event.metadata.name, event.count) for event in events}
+
+
 def outlives_its_cas(lab):
     """The CAs expire under the running cluster. site.yml renews them, and the pages stay."""
     state, left = lab_folder(lab.description.name) / "state", timedelta(minutes=5)
@@ -62,6 +69,7 @@ def outlives_its_cas(lab):
     core, short = api_at(lab, "control-1"), (state / "pki/cluster.crt").read_text()
     published = partial(core.read_namespaced_config_map, "kube-root-ca.crt", "kube-system")
     wait_for("the CA of pods", lambda: published().data["ca.crt"] == short, 120)
+    earlier = given_up(lab)
     for verb in ("restart", "status"):
         lab.ssh("control-1", f"{KUBECTL} -n kube-system rollout {verb} deployment/coredns")
     time.sleep(end + 5 - time.monotonic())
@@ -72,6 +80,10 @@ def outlives_its_cas(lab):
     with pages_served(lab, "expiry"):
         run = lab.converge()
     assert "CA etcd expired on" in said(run)
+    # Whether a node that is not ready loses requests depends on the order of the restarts.
+    assert given_up(lab) <= earlier
+    renewers = lab.each(lab.members("control_plane"), "systemctl is-active plainkube-node-leases", fatal=False)
+    assert set(renewers.values()) == {"inactive\n"}
     assert (f"demo/{pod}" in said(run), keeper(lab)) == (True, pod)
     assert lab.converge().changed == set()
     lab.converge(playbook="playbooks/verify_cluster.yml")

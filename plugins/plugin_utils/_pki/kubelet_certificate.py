@@ -4,11 +4,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import datetime, timezone
+from typing import Any
 
 from . import x509
 from .host_signers import has_wrong_signer, is_locked_out
 from .state_directory import StateDirectory
+
+
+def cut_off(identity: Mapping[str, Any]) -> bool:
+    """Return whether it, or the host's CA of the API servers, is not valid now."""
+    pems = identity.get("kubelet", "") + identity.get("authorities", {}).get("cluster", "")
+    return any(x509.why_invalid(one, datetime.now(timezone.utc)) for one in x509.load_certificates(pems.encode()))
 
 
 def locked_out(pem: str, state_dir: str) -> bool:

@@ -7,6 +7,23 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/client_authorities.yml"
   when: cluster_host_facts['client_authorities'] == '/etc/kubernetes/pki/ca.crt'
 
+- name: Keep the nodes ready until their kubelets have valid certificates again
+  ansible.builtin.command:
+    argv:
+      - systemd-run
+      - --collect
+      - --unit=plainkube-node-leases
+      - --description=renews the Leases of kubelets that wait for new certificates
+      - /usr/bin/python3
+      - -Ic
+      - "{{ lookup('ansible.builtin.file', role_path ~ '/files/node_leases.py') }}"
+      - "{{ cluster_local_api_endpoint }}"
+  register: __control_plane_leases
+  changed_when: __control_plane_leases.rc == 0
+  # It may still run from an interrupted run.
+  failed_when: __control_plane_leases.rc != 0 and 'already' not in __control_plane_leases.stderr
+  when: not ansible_check_mode and __control_plane_has_cut_off_kubelets
+
 - name: Run the control plane, one host at a time
   plainkube.cluster.component:
     name: [kube-apiserver, kube-controller-manager, kube-scheduler, kubectl]

@@ -11,6 +11,9 @@ __control_plane_etcd_members: >-
   {{ cluster_facts.topology.etcd | plainkube.cluster._compute('preferred_members', inventory_hostname, cluster_facts.topology.control_plane) }}
 __control_plane_etcd_socket: /run/plainkube-etcd-proxy/admin.sock
 
+# This host's kubelet stands for all: they have the same CA.
+__control_plane_has_cut_off_kubelets: "{{ __preflight_facts.facts.identity | default({}) | plainkube.cluster._compute('cut_off') }}"
+
 # Whether every worker has a zone.
 __control_plane_has_zones: >-
   {{ cluster_facts.topology.workers | map(attribute='name') | map('extract', cluster_facts.node_labels)

@@ -19,7 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
     compare_or_refuse,
     read_host,
 )
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.kubelet_certificate import locked_out
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.kubelet_certificate import cut_off, locked_out
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import (
     TRUSTED_CLIENTS,
     StateDirectory,
@@ -341,3 +341,16 @@ def test_a_signer_from_a_clock_that_was_ahead_is_replaced_for_good(cluster: Clus
 def test_a_kubelet_whose_certificate_is_not_valid_yet_joins_again(cluster: Cluster) -> None:
     found = [locked_out(kubelet_of(signer_of(cluster.folder), days), str(cluster.folder)) for days in (0, 30)]
     assert found == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("authority_born", "issued", "expected"),
+    [(-1, -1, False), (-400, -1, True), (30, -1, True), (-1, -100, True), (-1, 30, True)],
+)
+def test_a_kubelet_is_cut_off_while_its_certificate_or_the_ca_is_not_valid(authority_born, issued, expected):
+    authority = x509.certificate_pem([stranger(authority_born).certificate])
+    assert cut_off({"kubelet": kubelet_of(stranger(-200), issued), "authorities": {"cluster": authority}}) == expected
+
+
+def test_a_new_host_has_no_kubelet_that_is_cut_off():
+    assert not cut_off({})
