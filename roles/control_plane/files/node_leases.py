@@ -4,6 +4,7 @@
 
 The control plane is repaired first. Without this, it would take their pods out of all Services, and evict them.
 The argument is the URL of this host's API server.
+It is passed to Python as text and installs nothing, so it cannot use api_watch.py, which only some hosts have.
 """
 
 from __future__ import annotations
@@ -52,13 +53,16 @@ def renew(url: str, first_seen: dict[str, str]) -> list[str]:
     """Renew the Leases that no kubelet has renewed yet, and return their nodes. Raises OSError, HTTPException."""
     times = {one["metadata"]["name"]: one["spec"].get("renewTime", "") for one in request(url, LEASES)["items"]}
     silent = {name for name, last in times.items() if first_seen.setdefault(name, last) == last or last.endswith(WHOLE)}
-    renewed = []
+    waiting = []
     for node in request(url, "/api/v1/nodes")["items"]:
         if (name := node["metadata"]["name"]) in silent and has_kubelet(node):
             now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime()) + WHOLE
-            request(url, f"{LEASES}/{name}", {"spec": {"renewTime": now}})
-            renewed.append(name)
-    return renewed
+            waiting.append(name)
+            try:
+                request(url, f"{LEASES}/{name}", {"spec": {"renewTime": now}})
+            except (OSError, http.client.HTTPException) as error:
+                print(f"The Lease of {name} is not renewed: {error}", flush=True)
+    return waiting
 
 
 def main(url: str) -> None:

@@ -6,6 +6,7 @@ It renews the Lease, without which they would count as not ready. It also report
 wrong ones if the host has rebooted since the backup.
 
 Arguments: the URL of the API, the name of the node, and the seconds after which this ends.
+It is passed to Python as text and installs nothing, so it cannot use api_watch.py, which only some hosts have.
 """
 
 from __future__ import annotations

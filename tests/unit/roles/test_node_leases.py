@@ -46,6 +46,20 @@ def test_a_lease_is_renewed_until_its_kubelet_does_that_and_never_for_a_lost_nod
     assert {name for name, last in leases.items() if last in (OLD, NEW)} == {"first", "lost", "new"}
 
 
+def test_a_refused_patch_does_not_hold_up_the_next_node(leases, monkeypatch, capsys):
+    working = node_leases.request
+
+    def request(url, path, patch=None):
+        if path.endswith("/first"):
+            raise OSError("status 409")
+        return working(url, path, patch)
+
+    monkeypatch.setattr(node_leases, "request", request)
+    assert node_leases.renew("", {}) == ["first", "second"]
+    assert (leases["first"], leases["second"][-8:]) == (OLD, node_leases.WHOLE)
+    assert capsys.readouterr().out == "The Lease of first is not renewed: status 409\n"
+
+
 def test_the_program_outlasts_an_api_that_is_down_and_ends_with_the_last_kubelet(leases, monkeypatch, capsys):
     working = node_leases.request
 
