@@ -1,5 +1,5 @@
 ---
-# Starts the workloads that a twin (standby cluster) has held: ansible-playbook playbooks/activate_twin.yml -e confirm=NAME
+# Starts the workloads that a twin (standby cluster) has held: ansible-playbook plainkube.cluster.activate_twin -e confirm=NAME
 # Add its workers with site.yml first. With --check it only shows what would start: docs/twin.md.
 # Changes: workloads in the twin, which cannot be refreshed afterwards.
 - name: Validate the inventory and variables

@@ -1,5 +1,5 @@
 ---
-# Applies the audit's rules as admission policies: ansible-playbook playbooks/apply_guard_rails.yml
+# Applies the audit's rules as admission policies: ansible-playbook plainkube.cluster.apply_guard_rails
 # Then label namespaces one by one: kubectl label namespace NAME plainkube.io/guard-rails=warn (or audit, or deny)
 # See docs/audit.md.
 # Changes: admission policies in the API.

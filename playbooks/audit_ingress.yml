@@ -1,5 +1,5 @@
 ---
-# Lists the Ingresses, their problems, and what a migration to Traefik would change: ansible-playbook playbooks/audit_ingress.yml \
+# Lists the Ingresses, their problems, and what a migration to Traefik would change: ansible-playbook plainkube.cluster.audit_ingress \
 #   -e ingress_audit_report_html=ingresses.html
 # It only connects to the API, not to the hosts. For the next steps see docs/ingress-migration.md.
 # With ingress_audit_manifests, it reads files instead, and needs neither a cluster nor an inventory.

@@ -1,6 +1,6 @@
 ---
 # Checks the workloads in the cluster against the audit's rules:
-#   ansible-playbook playbooks/audit_workloads.yml -e workload_audit_report_html=audit.html
+#   ansible-playbook plainkube.cluster.audit_workloads -e workload_audit_report_html=audit.html
 # It only connects to the API, not to the hosts. It fails if a new finding is as severe as workload_audit_fail_on.
 # With workload_audit_manifests, it reads files instead, and needs neither a cluster nor an inventory.
 # See docs/audit.md.

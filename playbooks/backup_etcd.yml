@@ -1,5 +1,5 @@
 ---
-# Backs up etcd now instead of waiting for its timer, and shows what was stored: ansible-playbook playbooks/backup_etcd.yml
+# Backs up etcd now instead of waiting for its timer, and shows what was stored: ansible-playbook plainkube.cluster.backup_etcd
 # It runs on all etcd hosts, so it also works if one is down. The first host stores a backup, and the others find it.
 # See docs/backups.md.
 # Changes: the stored backups. It adds one, and removes old ones as the timer does.

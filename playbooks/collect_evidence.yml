@@ -1,5 +1,5 @@
 ---
-# Collects logs, configuration and state into one archive (support bundle): ansible-playbook playbooks/collect_evidence.yml
+# Collects logs, configuration and state into one archive (support bundle): ansible-playbook plainkube.cluster.collect_evidence
 # Its summary has the worst findings first. Goes on without the API and without hosts that do not answer.
 # See docs/evidence.md.
 # Changes: nothing. It writes the archive on the controller.

@@ -1,7 +1,7 @@
 ---
 # Names the differences between the inventory's cluster and another one: docs/twin.md. It only reads their APIs.
 #
-#   ansible-playbook playbooks/compare_clusters.yml -e compare_clusters_other_kubeconfig=FILE
+#   ansible-playbook plainkube.cluster.compare_clusters -e compare_clusters_other_kubeconfig=FILE
 # Changes: nothing.
 - name: Check that there are hosts and tasks
   ansible.builtin.import_playbook: included/require_work.yml

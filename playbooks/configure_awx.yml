@@ -1,5 +1,5 @@
 ---
-# Creates the project, inventory, templates, workflows and schedules in AWX: ansible-playbook playbooks/configure_awx.yml -e @awx.yml
+# Creates the project, inventory, templates, workflows and schedules in AWX: ansible-playbook plainkube.cluster.configure_awx -e @awx.yml
 # docs/awx.md describes awx.yml. This needs the collection awx.awx.
 # Changes: objects in AWX, and nothing in the cluster.
 - name: Check that there are hosts and tasks

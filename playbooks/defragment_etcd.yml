@@ -1,5 +1,5 @@
 ---
-# Frees unused space in etcd's database files: ansible-playbook playbooks/defragment_etcd.yml
+# Frees unused space in etcd's database files: ansible-playbook plainkube.cluster.defragment_etcd
 # With --check it only shows what it would do. Run it occasionally: while a member is defragmented, it does not answer for about 5 s per gigabyte.
 # Variables: defragment_min_fragmentation=0.45 (unused part of a file), defragment_min_megabytes=100 (size of a file).
 # See docs/etcd.md.

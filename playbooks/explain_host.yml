@@ -1,5 +1,5 @@
 ---
-# Lists what is on each host, and what it is for: ansible-playbook playbooks/explain_host.yml -e host=NAME
+# Lists what is on each host, and what it is for: ansible-playbook plainkube.cluster.explain_host -e host=NAME
 # Units, ports (including those that firewalls must accept), interfaces, routes, packet filter, mounts, certificates.
 # See docs/explain.md.
 # Changes: nothing.

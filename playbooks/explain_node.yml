@@ -1,5 +1,5 @@
 ---
-# Explains why a node is NotReady, or why it was the last time: ansible-playbook playbooks/explain_node.yml --limit NAME
+# Explains why a node is NotReady, or why it was the last time: ansible-playbook plainkube.cluster.explain_node --limit NAME
 # Without a limit, it explains all nodes. It also works if the API or the host does not answer.
 # See docs/explain.md.
 # Changes: nothing.

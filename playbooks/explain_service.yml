@@ -1,5 +1,5 @@
 ---
-# Traces the path of a packet to a Service: ansible-playbook playbooks/explain_service.yml -e service=NAMESPACE/NAME
+# Traces the path of a packet to a Service: ansible-playbook plainkube.cluster.explain_service -e service=NAMESPACE/NAME
 # One host shows the full description, the others only where they differ from the API. With -e host=NAME, only that host runs.
 # See docs/explain.md.
 # Changes: nothing.

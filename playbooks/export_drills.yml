@@ -1,5 +1,5 @@
 ---
-# Writes the experiments for Chaos Toolkit: ansible-playbook playbooks/export_drills.yml -e drill_export_dir=FOLDER
+# Writes the experiments for Chaos Toolkit: ansible-playbook plainkube.cluster.export_drills -e drill_export_dir=FOLDER
 # They call the playbooks with the inventory of this command. It connects to no host.
 # See docs/drills.md.
 # Changes: nothing. It writes the experiments on the controller.

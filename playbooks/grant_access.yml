@@ -1,6 +1,6 @@
 ---
 # Issues a short-lived kubeconfig for a person, or ends grants: see docs/access.md. Without variables, it lists the grants.
-#   ansible-playbook playbooks/grant_access.yml -e grant_access_person=NAME -e grant_access_role=ROLE -e grant_access_namespaces=NAMESPACE
+#   ansible-playbook plainkube.cluster.grant_access -e grant_access_person=NAME -e grant_access_role=ROLE -e grant_access_namespaces=NAMESPACE
 #   ... -e grant_access_end=NAME
 # It only connects to the API, not to the hosts.
 # Changes: service accounts and role bindings in the API. Every run removes expired grants.

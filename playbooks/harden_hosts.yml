@@ -1,5 +1,5 @@
 ---
-# Hardens the operating system of the hosts, before or after site.yml: ansible-playbook playbooks/harden_hosts.yml
+# Hardens the operating system of the hosts, before or after site.yml: ansible-playbook plainkube.cluster.harden_hosts
 # With --check --diff it only shows what it would change. It ends with a report of the exceptions: docs/hardening.md.
 # Changes: settings of the operating system, including those of SSH.
 

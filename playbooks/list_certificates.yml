@@ -1,5 +1,5 @@
 ---
-# Lists all certificates, soonest expiry first: ansible-playbook playbooks/list_certificates.yml
+# Lists all certificates, soonest expiry first: ansible-playbook plainkube.cluster.list_certificates
 # Those on hosts and their ports, in the state directory, in the API, and of the third parties that the inventory names.
 # It fails if one has less than certificate_list_minimum_days left, or cannot be read.
 # See docs/certificates.md.

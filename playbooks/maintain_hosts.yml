@@ -1,5 +1,5 @@
 ---
-# Installs the distribution's updates, and reboots the hosts that need it: ansible-playbook playbooks/maintain_hosts.yml
+# Installs the distribution's updates, and reboots the hosts that need it: ansible-playbook plainkube.cluster.maintain_hosts
 # One host at a time, each in one drain, and etcd's leader last. With --check it only shows its plan: docs/hosts.md.
 # Changes: packages on the hosts. It drains and reboots them one at a time.
 

@@ -4,7 +4,7 @@
 # migration. The old data folders are kept, and any failure before the end restores them. If it was interrupted, run it again:
 # what clients have written to the new cluster since stays.
 #
-#   ansible-playbook playbooks/migrate_etcd.yml -i INVENTORY -e etcd_migrate_name=NAME -e confirm=NAME
+#   ansible-playbook plainkube.cluster.migrate_etcd -i INVENTORY -e etcd_migrate_name=NAME -e confirm=NAME
 #
 # etcd_migrate_name            the name of the cluster, which confirm must repeat
 # etcd_migrate_endpoint        per member; http://ADDRESS:2379 by default

@@ -1,7 +1,7 @@
 ---
 # Removes one host from the cluster, or any number of lost ones. Put commas between their names:
 #
-#   ansible-playbook playbooks/remove_node.yml -e host=HOST -e confirm=NAME
+#   ansible-playbook plainkube.cluster.remove_node -e host=HOST -e confirm=NAME
 #
 # With --check it only shows its plan. Afterwards, delete the host from the inventory. If it was interrupted, run it again: docs/hosts.md.
 # Changes: the removed host, which it drains and resets, and the configuration of the others.

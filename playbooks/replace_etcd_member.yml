@@ -1,7 +1,7 @@
 ---
 # Rebuilds one etcd member whose data is lost or damaged, while the others keep running:
 #
-#   ansible-playbook playbooks/replace_etcd_member.yml -e confirm=NAME -e member=HOST
+#   ansible-playbook plainkube.cluster.replace_etcd_member -e confirm=NAME -e member=HOST
 #
 # On a new or reinstalled host, run site.yml first. It installs everything, and stops when it reaches this member.
 # The old data is kept next to the new. If another member is down, nothing is stopped. If it was interrupted, run it again.

@@ -1,5 +1,5 @@
 ---
-# Removes the cluster from its hosts, which are then ready for a new one: ansible-playbook playbooks/reset.yml -e confirm=NAME
+# Removes the cluster from its hosts, which are then ready for a new one: ansible-playbook plainkube.cluster.reset -e confirm=NAME
 # Without the name of the cluster it only shows what it would remove. It needs neither the API nor etcd.
 # See docs/hosts.md.
 # Changes: the hosts. It deletes the cluster, including etcd's data.

@@ -1,7 +1,7 @@
 ---
 # Replaces the data of all etcd members with a snapshot. With --check it only shows what it would do.
 #
-#   ansible-playbook playbooks/restore_etcd.yml -e confirm=NAME -e etcd_restore_snapshot=FILE     a file on the controller
+#   ansible-playbook plainkube.cluster.restore_etcd -e confirm=NAME -e etcd_restore_snapshot=FILE     a file on the controller
 #   ... -e etcd_restore_from=hosts -e etcd_restore_snapshot=FILE                                  a file on each etcd host
 #   ... -e etcd_restore_from=repository [-e etcd_restore_snapshot=ID or TIME]                     the newest backup, or another one
 #   ... -e etcd_restore_from_member=HOST                                                          the data of a member that survived

@@ -1,7 +1,7 @@
 ---
 # Replaces the CAs, the signer, the service-account key and the encryption key of a running cluster:
 #
-#   ansible-playbook playbooks/rotate_keys.yml -e confirm=NAME
+#   ansible-playbook plainkube.cluster.rotate_keys -e confirm=NAME
 #
 # With --check it only shows its plan. After a pause, a failure or a killed run, the same command goes on: docs/certificates.md.
 # Changes: keys and certificates on the hosts and in the state directory. It restarts the services that use them.

@@ -1,7 +1,7 @@
 ---
 # Injects a fault into a healthy cluster, and checks a hypothesis about it:
 #
-#   ansible-playbook playbooks/run_drill.yml -e drill_name=etcd-leader-killed -e confirm=NAME
+#   ansible-playbook plainkube.cluster.run_drill -e drill_name=etcd-leader-killed -e confirm=NAME
 #
 # With --check it only shows its plan. Hosts roll the fault back by themselves, also if this run is killed: docs/drills.md.
 # Changes: the running cluster, which has a real fault for a limited time.

@@ -1,7 +1,7 @@
 ---
 # Upgrades Kubernetes by one minor release, or to another patch release:
 #
-#   ansible-playbook playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=VERSION
+#   ansible-playbook plainkube.cluster.upgrade_cluster -e plainkube_kubernetes_version=VERSION
 #
 # With --check it only shows its plan. After a pause, a failure or a killed run, the same command goes on: docs/upgrade.md.
 # Changes: Kubernetes on all nodes. It restarts the control plane, and drains nodes for a minor release.

@@ -6,6 +6,9 @@ minor_changes:
     Documentation - The manual is shorter. `Restore <docs/restore.md>`__ has all procedures for lost etcd members and hosts,
     `shared addresses <docs/shared-addresses.md>`__ covers Services of the type LoadBalancer, and `releases <docs/releases.md>`__ the
     stored formats.
+  - >-
+    Messages - Messages and alerts give the full name of a playbook, such as ``plainkube.cluster.verify_cluster``, which also works
+    without a checkout.
 known_issues:
   - >-
     Backups - Backups in format 1, which have no tag ``format=``, only record etcd's cluster ID, and every restore changes that. If they

@@ -59,7 +59,7 @@ harmful:
     inputs: {reset_remove_snapshots: [false, true], reset_remove_state: [false, true]}
   restore_etcd:
     hosts: []
-    instead: To rebuild one member, run replace_etcd_member.yml. To restore the data of one on all, set etcd_restore_from_member.
+    instead: To rebuild one member, run plainkube.cluster.replace_etcd_member. To restore the data of one on all, set etcd_restore_from_member.
     roles: [etcd]
     inputs:
       etcd_restore_checked_id: any

@@ -46,8 +46,8 @@ from ..plugin_utils._run.task_arguments import argument_or_variable
 
 KEPT = (
     "Traefik instance {} keeps its legacy path matching: the Prefix /api also gets requests for /apiary. "
-    "audit_ingress.yml lists the requests that strict matching would change. Then set ingress_traefik_path_matching "
-    "to strict, or to legacy to keep the routing without this warning."
+    "plainkube.cluster.audit_ingress lists the requests that strict matching would change. Then set "
+    "ingress_traefik_path_matching to strict, or to legacy to keep the routing without this warning."
 )
 
 

@@ -29,7 +29,7 @@ options:
   phase:
     description:
       - V(all) does the whole migration, for a cluster with all members on this host.
-      - The others are for members on several hosts, as in C(playbooks/migrate_etcd.yml). There, C(etcd_restore)
+      - The others are for members on several hosts, as in C(plainkube.cluster.migrate_etcd). There, C(etcd_restore)
         switches the data folders.
       - V(known) returns the progress of the latest migration, and does nothing.
       - V(census) reads everything and returns what prevents a migration. It changes nothing.

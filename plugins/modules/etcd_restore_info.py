@@ -64,8 +64,8 @@ next:
   returned: always
   type: str
   sample: >-
-    The restore restore-20261121T030000Z has not finished (swapped). Run restore_etcd.yml again as before to finish it,
-    or with -e '{"etcd_restore_undo": true}' to undo it.
+    The restore restore-20261121T030000Z has not finished (swapped). Run plainkube.cluster.restore_etcd again as
+    before to finish it, or with -e '{"etcd_restore_undo": true}' to undo it.
 phase:
   description:
     - Progress of the latest restore on this host, C(staged), C(swapping), C(swapped), C(finished), C(rolling-back) or

@@ -164,8 +164,9 @@ def old_store_faults(etcdutl: str, data_dir: str) -> list[str]:
         return []
     return [
         f"{data_dir}: {last_words(finished)}. etcd 3.6 does not start with such content. Migrate the keys of /v2/keys "
-        "(migrate_etcd.yml) or delete them. Then run the members with --snapshot-count=50 and write some keys, so "
-        "that a new snapshot replaces the old entries in the log, including those that etcd 3.4 wrote itself"
+        "(plainkube.cluster.migrate_etcd) or delete them. Then run the members with --snapshot-count=50 and write "
+        "some keys, so that a new snapshot replaces the old entries in the log, including those that etcd 3.4 wrote "
+        "itself"
     ]
 
 

@@ -11,7 +11,7 @@ description:
   - Stops and disables units, removes pods, remaining processes, mounts, interfaces, routes and packet filter tables,
     and deletes data (including etcd's), configuration, programs and users. Needs neither the API nor etcd, and
     continues an interrupted reset.
-  - B(This cannot be undone.) The playbook C(reset.yml) asks for the name of the cluster first.
+  - B(This cannot be undone.) The playbook C(plainkube.cluster.reset) asks for the name of the cluster first.
   - Removes only what belongs to the collection. These are files with its header, links to C(/opt/plainkube), users from
     its sysusers file, and the data and network of a component whose unit or program on this host is the collection's.
     Databases, containers and CNI configurations from others stay. The exceptions are C(/etc/kubernetes) and

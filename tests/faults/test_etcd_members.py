@@ -132,7 +132,7 @@ def test_a_member_is_not_stopped_for_its_replacement_while_another_is_down(membe
 
 def test_a_lost_member_is_rebuilt_from_the_others(members: Members) -> None:
     destroy(members, "beta")
-    advice = "Rebuild it from the other members: ansible-playbook -i <inventory> playbooks/replace_etcd_member.yml"
+    advice = "Rebuild it from the other members: ansible-playbook -i <inventory> plainkube.cluster.replace_etcd_member"
     assert advice in members.refused()
     run = play(members, "replace_etcd_member.yml", member="beta")
     assert run.code == 0, run.output[-6000:]

@@ -231,7 +231,7 @@ def test_what_is_written_to_a_half_restored_cluster_is_never_lost(lab: Lab, snap
     run.at(f"{DECIDED}:checked")
     site = lab.site()
     assert site.code != 0
-    assert "Run restore_etcd.yml again" in " ".join(site.output.split()), site.output[-4000:]
+    assert "Run plainkube.cluster.restore_etcd again" in " ".join(site.output.split()), site.output[-4000:]
     # The members are running, so any etcd client can write. A transaction allows at most 128 operations.
     for start in range(0, 1000, 125):
         puts = "\n".join(f"put /faults/written/{number} x" for number in range(start, start + 125))

@@ -14,7 +14,7 @@ from playbook_page import row
 ROOT = Path(__file__).resolve().parents[2]
 ROWS = re.findall(r"(?m)^\| \[`(\S+)`\]\S+ \| .+ \| (.+) \| .+ \|$", (ROOT / "docs/playbooks.md").read_text("utf-8"))
 PLAYBOOK = """---
-# Paints the hosts, as of site.yml: ansible-playbook playbooks/paint.yml -e confirm=NAME -e '{"paint_twice": true}'
+# Paints the hosts, as of site.yml: ansible-playbook plainkube.cluster.paint -e confirm=NAME -e '{"paint_twice": true}'
 # It skips hosts with the label example.org/wet-paint=yes: docs/hosts.md.
 # Changes: the colour of the hosts.
 - name: Paint
@@ -64,3 +64,15 @@ def test_a_row_comes_from_the_leading_comment_and_the_roles() -> None:
 def test_an_incomplete_comment_is_refused(old: str, new: str, needed: str) -> None:
     with pytest.raises(ValueError, match=f"playbooks/paint.yml needs {needed}"):
         row("paint.yml", PLAYBOOK.replace(old, new), SPECIFICATIONS)
+
+
+def test_messages_name_playbooks_that_exist_in_a_form_that_needs_no_checkout():
+    names = {path.stem for path in ROOT.glob("playbooks/*.yml")}
+    files = [path for folder in ("plugins", "roles", "playbooks") for path in (ROOT / folder).rglob("*.*")]
+    texts = {str(path.relative_to(ROOT)): path.read_text() for path in files if path.suffix in (".py", ".yml", ".j2")}
+    # The example of this lookup passes a file.
+    assert [name for name, text in texts.items() if re.search(r"playbooks/\w+\.yml", text)] == [
+        "plugins/lookup/survey.py"
+    ]
+    commands = re.findall(r"ansible-playbook (?:-i \S+ )?plainkube\.cluster\.(\w+)", "\n".join(texts.values()))
+    assert {"site", "reset"} < set(commands) <= names

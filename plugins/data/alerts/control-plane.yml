@@ -10,7 +10,7 @@ groups:
           summary: No {{ $labels.job }} of {{ $labels.cluster }} answers.
           description: Running pods continue, but no new pod starts, and failed ones are not replaced.
           action: >-
-            `ansible-playbook -i <inventory> playbooks/verify_cluster.yml` shows the journal of each failed component. Also see
+            `ansible-playbook -i <inventory> plainkube.cluster.verify_cluster` shows the journal of each failed component. Also see
             "kubectl does not answer" in docs/troubleshooting.md.
 
       # For each server, because the others would hide one that fails. 429 is a request that was shed under load.

@@ -18,7 +18,7 @@ groups:
           description: Pods cannot resolve the names of Services, except those that the DNS cache of their node still has.
           action: >-
             Look at `kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide` and `kubectl -n kube-system logs deployment/coredns`.
-            If somebody changed or deleted the Deployment, `ansible-playbook -i <inventory> playbooks/site.yml` restores it.
+            If somebody changed or deleted the Deployment, `ansible-playbook -i <inventory> plainkube.cluster.site` restores it.
 
       # The second condition keeps a few failures in an idle cluster from being a large share.
       - alert: DnsQueriesFailing

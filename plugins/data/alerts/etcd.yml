@@ -44,7 +44,7 @@ groups:
           description: Writes to the API stall during each election, and controllers can restart.
           action: >-
             The usual causes are a slow disk, a busy CPU and packet loss.
-            `ansible-playbook -i <inventory> playbooks/verify_cluster.yml` measures the disks. See
+            `ansible-playbook -i <inventory> plainkube.cluster.verify_cluster` measures the disks. See
             "Requests are slow, leaders change" in docs/etcd.md.
 
       # etcd recommends 10 and 25 ms, which verify_cluster.yml checks. At ten times that, heartbeats are late.
@@ -71,7 +71,7 @@ groups:
           summary: The etcd database of {{ $labels.cluster }} uses more than 80% of its quota.
           description: Users notice nothing yet. At the quota, the API refuses all writes.
           action: &make_room >-
-            Free unused space with `ansible-playbook -i <inventory> playbooks/defragment_etcd.yml -e defragment_min_fragmentation=0.1`.
+            Free unused space with `ansible-playbook -i <inventory> plainkube.cluster.defragment_etcd -e defragment_min_fragmentation=0.1`.
             If that is not enough, see "database space exceeded" in docs/etcd.md.
 
       - alert: EtcdDatabaseFull

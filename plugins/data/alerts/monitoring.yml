@@ -14,8 +14,8 @@ groups:
           summary: Prometheus gets no metrics from {{ $labels.job }}.
           description: The alerts that need them cannot fire, so silence does not mean that the cluster is healthy.
           action: >-
-            Check the cluster with `ansible-playbook -i <inventory> playbooks/verify_cluster.yml`. The page Targets of Prometheus
-            has the error of each scrape. If the job is not listed there, run `ansible-playbook -i <inventory> playbooks/site.yml`.
+            Check the cluster with `ansible-playbook -i <inventory> plainkube.cluster.verify_cluster`. The page Targets of Prometheus
+            has the error of each scrape. If the job is not listed there, run `ansible-playbook -i <inventory> plainkube.cluster.site`.
 
       - alert: ScrapeFailing
         expr: min by (cluster, job, instance, node) (up{job=~"$jobs"}) == 0
@@ -25,7 +25,7 @@ groups:
           summary: Prometheus cannot scrape {{ $labels.job }} at {{ $labels.instance }}.
           description: Either this process is down, or it runs and its failures would go unnoticed.
           action: >-
-            The page Targets of Prometheus has the error. `ansible-playbook -i <inventory> playbooks/verify_cluster.yml` shows
+            The page Targets of Prometheus has the error. `ansible-playbook -i <inventory> plainkube.cluster.verify_cluster` shows
             whether the process is healthy.
 
       - alert: AlertRulesFailing

@@ -24,7 +24,7 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} is not Ready.
           description: It gets no new pods. After five minutes, its pods are replaced on other nodes.
-          action: Find the cause with `ansible-playbook -i <inventory> playbooks/explain_node.yml -l {{ $labels.node }}`.
+          action: Find the cause with `ansible-playbook -i <inventory> plainkube.cluster.explain_node -l {{ $labels.node }}`.
 
       # A reboot makes two changes. The fifth is the start of the third outage.
       - alert: NodeFlapping
@@ -34,8 +34,8 @@ groups:
           summary: Node {{ $labels.node }} has stopped being Ready three times or more in 30 minutes.
           description: Its pods drop out of their Services and come back, so some requests fail.
           action: >-
-            `ansible-playbook -i <inventory> playbooks/explain_node.yml -l {{ $labels.node }}` shows the cause of the last
-            outage. Before you reboot it, save its logs: `ansible-playbook -i <inventory> playbooks/collect_evidence.yml`.
+            `ansible-playbook -i <inventory> plainkube.cluster.explain_node -l {{ $labels.node }}` shows the cause of the last
+            outage. Before you reboot it, save its logs: `ansible-playbook -i <inventory> plainkube.cluster.collect_evidence`.
 
       - alert: NodeUnderPressure
         expr: max by (cluster, node, condition) (kube_node_status_condition{condition=~"(Disk|Memory|PID)Pressure", status="true"}) == 1

@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.unit }} is stopped or keeps crashing on {{ $labels.node }}."
           description: The host lacks this component. Without its firewall all ports are open, and without its log sender no logs leave it.
           action: >-
-            `journalctl -u {{ $labels.unit }}` on the host shows why. `ansible-playbook -i <inventory> playbooks/site.yml` starts it again.
+            `journalctl -u {{ $labels.unit }}` on the host shows why. `ansible-playbook -i <inventory> plainkube.cluster.site` starts it again.
 
       - alert: UnitsUnwatched
         expr: >-

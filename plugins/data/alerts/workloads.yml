@@ -101,7 +101,7 @@ groups:
           summary: Service {{ $labels.namespace }}/{{ $labels.service }} has no ready endpoint.
           description: Connections to it are refused, and its Ingresses answer with 503.
           action: >-
-            `ansible-playbook -i <inventory> playbooks/explain_service.yml -e service={{ $labels.namespace }}/{{ $labels.service }}`
+            `ansible-playbook -i <inventory> plainkube.cluster.explain_service -e service={{ $labels.namespace }}/{{ $labels.service }}`
             says whether its selector matches no pod, or its pods are not Ready.
 
       # A quota of zero forbids a resource, and is not full.

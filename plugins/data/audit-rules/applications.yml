@@ -163,7 +163,7 @@ rules:
       nodes.
     expression: facts.replicas > `1` && !(facts.budgets)
     leaves_alone: a single replica, because any budget for it either blocks the drain or has no effect.
-    fix: Add a PodDisruptionBudget with maxUnavailable 1. For tenants with disruption_budget, apply_quotas.yml creates it.
+    fix: Add a PodDisruptionBudget with maxUnavailable 1. For tenants with disruption_budget, plainkube.cluster.apply_quotas creates it.
 
   - id: pdb-overlap
     title: Several PodDisruptionBudgets for the same pods

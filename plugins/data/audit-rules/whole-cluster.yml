@@ -119,7 +119,7 @@ rules:
     why: A migration to another ingress controller took months, because half of the behaviour was in annotations that only the old one supported.
     expression: "keys(metadata.annotations || `{}`)[?starts_with(@, 'nginx.ingress.kubernetes.io/')]"
     leaves_alone: annotations of other tools, such as those for certificates.
-    fix: Find out which of them you still need, and what the new controller offers instead. playbooks/audit_ingress.yml lists it.
+    fix: Find out which of them you still need, and what the new controller offers instead. plainkube.cluster.audit_ingress lists it.
 
   - id: ingress-without-tls
     title: Ingress without TLS

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 ETCD_EXPECTATIONS = ("all", "others_safe")
 LOOPBACK = "127.0.0.1"
-ADD_MEMBER = "add it with playbooks/replace_etcd_member.yml"
+ADD_MEMBER = "add it with plainkube.cluster.replace_etcd_member"
 
 
 def connection_of(definition: Definition) -> Connection:

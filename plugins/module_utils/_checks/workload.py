@@ -196,9 +196,9 @@ def missing_pods(nodes: list[str], pods: list[dict[str, Any]], dual_stack: bool 
 
 # --- Checks -----------------------------------------------------------------------------------------------------------
 
-SEE_ROUTES = "packets do not arrive: see playbooks/explain_host.yml, ip route and docs/network.md"
+SEE_ROUTES = "packets do not arrive: see plainkube.cluster.explain_host, ip route and docs/network.md"
 SEE_SERVICE = (
-    "see playbooks/explain_service.yml -e service={namespace}/probe while it runs, or nft list table ip kube-proxy"
+    "see plainkube.cluster.explain_service -e service={namespace}/probe while it runs, or nft list table ip kube-proxy"
 )
 SEE_NAMES = "see kubectl -n kube-system logs deployment/coredns, and with a node-local DNS cache journalctl -u node-dns"
 ONE_NODE = "there is only one node"

@@ -32,7 +32,10 @@ def leaving_faults(
     rest, shared = _without(inventory, hosts), inventory.hosts[hosts[0]]
     problems = [fault.problem for fault in group_faults(rest, shared)]
     problems = problems or [" ".join(filter(None, (one.variable, one.value, one.problem))) for one in faults_of(rest)]
-    remedy = "Add its successor to the inventory and run site.yml first. To remove the whole cluster, use reset.yml."
+    remedy = (
+        "Add its successor to the inventory and run site.yml first. "
+        "To remove the whole cluster, use plainkube.cluster.reset."
+    )
     return [Fault(", ".join(hosts), "host", "", f"without this host, {problem}", remedy) for problem in problems]
 
 

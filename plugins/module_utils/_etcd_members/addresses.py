@@ -31,7 +31,7 @@ def to_update(view: View, name: str, peer_url: str, endpoints: Sequence[str]) ->
     """
     own = view.find(name=name)
     if own is None or own.member is None:
-        raise EtcdError(f"etcd's member list has no member {name}. Add it with playbooks/replace_etcd_member.yml")
+        raise EtcdError(f"etcd's member list has no member {name}. Add it with plainkube.cluster.replace_etcd_member")
     if own.member.peer_urls == (peer_url,):
         return None
     others = [seen for seen in view.voters if seen is not own]

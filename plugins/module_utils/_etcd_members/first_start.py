@@ -49,7 +49,8 @@ class Evidence:
 
     def play(self, playbook: str, variable: str, host: str) -> str:
         """Return the command that runs a playbook for a host."""
-        return f"ansible-playbook -i <inventory> playbooks/{playbook} -e confirm={self.cluster} -e {variable}={host}"
+        name = f"plainkube.cluster.{playbook}"
+        return f"ansible-playbook -i <inventory> {name} -e confirm={self.cluster} -e {variable}={host}"
 
 
 @dataclass(frozen=True)
@@ -102,7 +103,7 @@ def decide(seen: Evidence) -> Start:
             "--limit."
         )
     if seen.started:
-        restore = seen.play("restore_etcd.yml", "etcd_restore_from", "repository")
+        restore = seen.play("restore_etcd", "etcd_restore_from", "repository")
         raise MustNotStart(
             f"The etcd member {seen.own} has run before, but no etcd host has data now. Mount the disk with its data, "
             f"then run this again. If the data is lost, restore a backup: {restore}"
@@ -120,7 +121,7 @@ def _join(seen: Evidence, lists: Mapping[str, tuple[Member, ...]]) -> Start:
             f"{', '.join(found)} have different etcd member lists. Compare them with the module etcd_info.", final=False
         )
     host, entry = next(iter(found.items()))
-    rebuild = seen.play("replace_etcd_member.yml", "member", seen.own)
+    rebuild = seen.play("replace_etcd_member", "member", seen.own)
     if entry is None:
         raise MustNotStart(f"{seen.own} is not in etcd's member list. Add it: {rebuild}")
     if not entry.client_urls:
@@ -131,7 +132,7 @@ def _join(seen: Evidence, lists: Mapping[str, tuple[Member, ...]]) -> Start:
         )
     raise MustNotStart(
         f"The etcd member {seen.own} has lost its data, and etcd has no quorum. Start the other members. If none "
-        f"comes back, restore the data of {host}: {seen.play('restore_etcd.yml', 'etcd_restore_from_member', host)}",
+        f"comes back, restore the data of {host}: {seen.play('restore_etcd', 'etcd_restore_from_member', host)}",
         final=False,
     )
 

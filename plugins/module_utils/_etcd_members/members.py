@@ -234,7 +234,7 @@ def disarm_refusal(view: View, quota: int) -> str:
         if size > 0.9 * limit:
             return (
                 f"the database of {seen.title} takes {size} of {limit} bytes: increase etcd_quota_bytes and run "
-                "site.yml, or delete objects and run defragment_etcd.yml"
+                "site.yml, or delete objects and run plainkube.cluster.defragment_etcd"
             )
     return ""
 
@@ -268,5 +268,5 @@ def replacement_refusal(
     if member in left_out or (left_out and not others):
         return f"This run leaves out {', '.join(left_out)}: run it without --limit."
     if not others:
-        return "There is no other member to rebuild it from: use restore_etcd.yml."
+        return "There is no other member to rebuild it from: use plainkube.cluster.restore_etcd."
     return "" if confirmed else f"Give the name of the cluster to go on: -e confirm={cluster}"

@@ -126,7 +126,7 @@ def warnings_of(member: str, last: Metrics, now: float, first: Metrics | None = 
         )
     if last.quota and last.size > FULL_SHARE * last.quota:
         remedy = (
-            "playbooks/defragment_etcd.yml frees space"
+            "plainkube.cluster.defragment_etcd frees space"
             if last.used < HOLLOW_SHARE * last.size
             else 'see "database space exceeded" in docs/etcd.md'
         )

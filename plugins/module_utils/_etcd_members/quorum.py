@@ -85,7 +85,7 @@ def replace_refusal(view: View, seen: Seen | None) -> str:
     if not view.has_quorum:
         return (
             "etcd has no quorum: start the other members. If they are lost, restore etcd from a surviving one "
-            "(restore_etcd.yml -e etcd_restore_from_member=HOST)"
+            "(plainkube.cluster.restore_etcd -e etcd_restore_from_member=HOST)"
         )
     down = [other.name or "a member that has never started" for other in others if not other.healthy]
     if down:

@@ -87,7 +87,10 @@ def version_faults(move: Move, flags: Iterable[str] = (), allow_downgrade: bool 
         if version == move.target:
             continue
         if present[0] != wanted[0]:
-            faults.append(f"upgrading etcd {version} to another major release needs a migration: see migrate_etcd.yml")
+            faults.append(
+                f"upgrading etcd {version} to another major release needs a migration: "
+                "see plainkube.cluster.migrate_etcd"
+            )
         elif abs(present[1] - wanted[1]) > 1:
             middle = present[1] + (1 if wanted[1] > present[1] else -1)
             faults.append(
@@ -113,7 +116,8 @@ def _downgrade_faults(version: str, present: Minor, target: str, allowed: bool) 
     if present < FIRST_WITH_DOWNGRADE:
         return [
             f"etcd {version} cannot be downgraded to {target}, because {_text(FIRST_WITH_DOWNGRADE)} is the first "
-            "release that supports it: restore the snapshot from before the upgrade instead (restore_etcd.yml)"
+            "release that supports it: restore the snapshot from before the upgrade instead "
+            "(plainkube.cluster.restore_etcd)"
         ]
     if not allowed:
         return [

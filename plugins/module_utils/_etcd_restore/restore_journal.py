@@ -165,8 +165,9 @@ def what_next(journal: Journal | None) -> str:
     """Return what to do about an unfinished restore, empty if there is none."""
     if journal is None or journal.phase not in OPEN:
         return ""
-    playbook = "migrate_etcd.yml" if journal.token.startswith(MIGRATION) else "restore_etcd.yml"
-    undo = "" if playbook != "restore_etcd.yml" else """, or with -e '{"etcd_restore_undo": true}' to undo it"""
+    migrates = journal.token.startswith(MIGRATION)
+    playbook = "plainkube.cluster.migrate_etcd" if migrates else "plainkube.cluster.restore_etcd"
+    undo = "" if migrates else """, or with -e '{"etcd_restore_undo": true}' to undo it"""
     return (
         f"The restore {journal.token} has not finished ({journal.phase}). Run {playbook} again as before to finish "
         f"it{undo}."

@@ -221,7 +221,9 @@ def _decide(run: Run, cluster: _Cluster) -> Step:
     tokens = sorted({cluster.members[name].token for name in cluster.open})
     if any(token.startswith(MIGRATION) for token in tokens):
         return Step(
-            REFUSED, run, reason="A migration from the v2 store has not finished: run migrate_etcd.yml again first."
+            REFUSED,
+            run,
+            reason="A migration from the v2 store has not finished: run plainkube.cluster.migrate_etcd again first.",
         )
     if tokens:
         if len(tokens) == 1 and _goes_on(run, tokens[0], cluster):
@@ -251,8 +253,9 @@ def _begin(run: Run, cluster: _Cluster) -> Step:
     lacking = [name for name, one in cluster.members.items() if one.has_lost_data]
     lacking += cluster.at(ROLLED_BACK, token=token)
     if lacking:
-        rebuild = f"{', '.join(lacking)}: the member does not have this data. Rebuild it with replace_etcd_member.yml"
-        end = Step(FAILED, run, reason=f"{said}. {rebuild}. {again}")
+        behind = f"{', '.join(lacking)}: the member does not have this data"
+        remedy = "Rebuild it with plainkube.cluster.replace_etcd_member"
+        end = Step(FAILED, run, reason=f"{said}. {behind}. {remedy}. {again}")
     else:
         started = " Services that were stopped have been started." if run.touched else ""
         end = Step(DONE, run, reason=f"{said}, and everything written since stays.{started} {again}")

@@ -422,7 +422,7 @@ def _wrong(answer: Mapping[str, Any]) -> Iterable[str]:
             place = f"{port['protocol']} {port['port']}"
             yield (
                 f"nothing listens on {place}, but {port['process']} should: {port['what_for']}; "
-                "playbooks/verify_cluster.yml shows why"
+                "plainkube.cluster.verify_cluster shows why"
             )
         if port["exposed"]:
             place = f"{port['address']} port {port['port']}"

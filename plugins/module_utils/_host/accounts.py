@@ -52,6 +52,7 @@ def coming_lockouts(shadow: str, pam: str, user: str, today: date) -> Iterator[s
         if name == user and ends <= today + NOTICE:
             yield f"Ansible's account {name} expires on {ends}. Extend it with chage --expiredate."
         elif pam and is_hardened and not (spares_keys or has_password):
-            yield f"The key of the account {name} stops working on {password_ends}. Run harden_hosts.yml again."
+            remedy = "Run plainkube.cluster.harden_hosts again."
+            yield f"The key of the account {name} stops working on {password_ends}. {remedy}"
         elif name == user and password_ends <= today + NOTICE and (has_password or not spares_keys):
             yield f"The password of Ansible's account {name} expires on {password_ends}. Change it, or see chage."

@@ -96,5 +96,5 @@ def pause_warning(releases: Iterable[Release]) -> str:
     target = newest(version for release in releases for version in (release.control_plane, release.node))
     return (
         f"The upgrade to Kubernetes {target} is not finished, so every host keeps the versions that it runs. To go on, "
-        f"run playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version={target}"
+        f"run plainkube.cluster.upgrade_cluster -e plainkube_kubernetes_version={target}"
     )

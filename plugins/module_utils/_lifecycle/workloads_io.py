@@ -129,7 +129,7 @@ def try_pods(api: Api, nodes: Sequence[Object], image: str, seconds: float) -> N
         if failed := wait_for(unready, seconds, PAUSE_SECONDS / 4):
             raise PlainkubeError(
                 f"A new pod has not started within {seconds:g} s on {', '.join(failed)}, so this run goes no further. "
-                "To find the cause, run playbooks/explain_node.yml."
+                "To find the cause, run plainkube.cluster.explain_node."
             )
     finally:
         delete()

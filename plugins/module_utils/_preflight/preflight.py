@@ -46,7 +46,7 @@ def evaluate(
     """
     report = Report()
     for name in left_out:
-        remedy = "Run again when it is back. If it is lost, remove it with playbooks/remove_node.yml."
+        remedy = "Run again when it is back. If it is lost, remove it with plainkube.cluster.remove_node."
         report.warnings.append(Finding(name, "the host does not answer, so this run leaves it out", remedy))
     # What an ordinary user sees of a host would only mislead.
     if unprivileged := sorted(name for name, facts in hosts.items() if facts and not facts.get("_is_root", True)):
@@ -219,7 +219,7 @@ def _etcd_quota(facts: Facts) -> Iterator[Words]:
         problem = (
             f"etcd_quota_bytes is {wanted}, but the database has {data['_database_bytes']}: every write would fail"
         )
-        yield problem, "Raise it, or shrink the database with playbooks/defragment_etcd.yml first."
+        yield problem, "Raise it, or shrink the database with plainkube.cluster.defragment_etcd first."
 
 
 def _remnants(facts: Facts) -> Iterator[Words]:
@@ -361,7 +361,7 @@ def _changed_network(facts: Facts) -> Iterator[Words]:
     wanted["pod_cidr_ipv6"] = wanted["pod_cidr_ipv6"] or "none"
     remedy = (
         "It cannot change while pods run: hosts with the old and the new setting could not reach each other's pods. "
-        "Set the variable back, or rebuild the cluster with playbooks/reset.yml and site.yml."
+        "Set the variable back, or rebuild the cluster with plainkube.cluster.reset and site.yml."
     )
     for key, variable in NETWORK_VARIABLES.items():
         # A host without a network can get any. Only flannel has a backend, and only dual stack has a second size.
@@ -425,7 +425,7 @@ def _another_minor(hosts: Mapping[str, Facts], outside: Mapping[str, Facts]) -> 
         installed, wanted = facts["kubernetes_version"] or elsewhere, facts["asked"]["kubernetes_version"]
         if installed and wanted and _numbers(wanted) not in minors:
             upgrade = (
-                ", or upgrade with playbooks/upgrade_cluster.yml" if _numbers(wanted) > _numbers(installed) else ""
+                ", or upgrade with plainkube.cluster.upgrade_cluster" if _numbers(wanted) > _numbers(installed) else ""
             )
             problem = f"the cluster runs Kubernetes {installed}, but plainkube_kubernetes_version is {wanted}"
             yield problem, f"Set plainkube_kubernetes_version: {installed}{upgrade}."
@@ -443,7 +443,7 @@ def missing_members(known: Collection[str], peers: Iterable[str]) -> Iterator[Wo
         if address not in known and not _is_loopback(address):
             remedy = (
                 "Add the host, or enable it in AWX. To remove it from the cluster, add it too, and run "
-                "playbooks/remove_node.yml."
+                "plainkube.cluster.remove_node."
             )
             yield f"the inventory has no host for the etcd member at {address}", remedy
 

@@ -97,7 +97,7 @@ def _closed(blocked: Sequence[Probe]) -> str:
 
 
 def _remedy(cluster: Cluster, firewall: str) -> str:
-    ports = "playbooks/describe_cluster.yml lists all ports, including those for your clients."
+    ports = "plainkube.cluster.describe_cluster lists all ports, including those for your clients."
     if not firewall:
         return (
             "Neither firewalld nor ufw is on there. Open this in the firewall between the hosts, such as a security "

@@ -192,7 +192,7 @@ def _absences(absent: Hosts, missing: Hosts, nodes: Hosts) -> Iterator[str]:
         remedy = f"If it no longer exists, run: kubectl delete node {' '.join(names)}"
         yield f"{', '.join(names)}: {stays}. Add it to the inventory, or enable it in AWX. {remedy}"
     if names := sorted(name for name, host in missing.items() if not host.is_node):
-        remedy = "To remove it, add it too, and run playbooks/remove_node.yml."
+        remedy = "To remove it, add it too, and run plainkube.cluster.remove_node."
         yield f"{', '.join(names)}: {stays}. Add it to the inventory, or enable it in AWX. {remedy}"
     gone = absent.keys() - missing.keys()
     if names := sorted(gone & nodes.keys()):
@@ -244,7 +244,7 @@ def _renamed(wanted: Wanted, seen: Mapping[str, Seen], last: Record) -> Iterator
             yield (
                 f"{name}: the host at {wanted.hosts[name].address} is the node {own}, and would drop out of the "
                 "cluster under another name. Correct its name or address in the inventory. To rename it, remove "
-                f"{own} with playbooks/remove_node.yml first, and then add it as {name}."
+                f"{own} with plainkube.cluster.remove_node first, and then add it as {name}."
             )
 
 

@@ -71,6 +71,6 @@ def _etcd_is_gone(wanted: Wanted, joined: list[str]) -> str:
     return (
         f"No etcd host has the cluster's data, but these nodes have joined it: {', '.join(joined)}. This run would "
         "found an empty cluster, and they would stop all their pods. Check the etcd hosts in the inventory. If the "
-        f"data is lost, run this again with {accept(RISK)}, and then playbooks/restore_etcd.yml: see "
+        f"data is lost, run this again with {accept(RISK)}, and then plainkube.cluster.restore_etcd: see "
         '"All etcd hosts are lost" in docs/restore.md.'
     )

@@ -68,7 +68,7 @@ class Compared(NamedTuple):
 def is_wanted(renderer: Renderer, name: str, state: str) -> bool:
     """Return whether a task with this state installs a component. Raises PlainkubeError."""
     if state == "absent" and name not in optional():
-        raise PlainkubeError(f"the component {name} cannot be turned off: reset.yml removes it")
+        raise PlainkubeError(f"the component {name} cannot be turned off: plainkube.cluster.reset removes it")
     if state == "auto" and name in optional():
         # A role for every host also works alone on hosts that are in no group of the cluster.
         decides = records.is_on if optional()[name]["hosts"] == "and_edge" else host_states.is_wanted

@@ -192,7 +192,7 @@ def last_message(plan: Plan, course: Timeline) -> str:
     if not course.stuck:
         said.append("No fault is left on any host.")
     if left := not_recovered(plan, course):
-        said.append(f"The cluster is not known to be healthy: {'; '.join(left)}. Run playbooks/verify_cluster.yml.")
+        said.append(f"The cluster is not known to be healthy: {'; '.join(left)}. Run plainkube.cluster.verify_cluster.")
     elif not course.stuck:
         said.append("The cluster is healthy.")
     return " ".join(said)

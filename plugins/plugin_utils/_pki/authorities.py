@@ -258,13 +258,13 @@ class StateMaker:
         if not x509.is_issued_by(authority.certificate, authority.certificate):
             raise CertificateError(f"{path} is not a self-signed CA: {RESTORE}")
         if spec.parent and not authority.parents:
-            self.warnings.append(f"CA {spec.name} is not signed by your own CA yet: run playbooks/rotate_keys.yml.")
+            self.warnings.append(f"CA {spec.name} is not signed by your own CA yet: run plainkube.cluster.rotate_keys.")
         left = authority.not_after - self.now
         lifetime = authority.not_after - x509.lifetime_start(authority.certificate)
         if timedelta(0) < left < min(WARN_BEFORE, lifetime / 3):
             self.warnings.append(
                 f"CA {spec.name} expires in {left.days} days, on {moment(authority.not_after)}, and its certificates "
-                "with it. Replace it with playbooks/rotate_keys.yml."
+                "with it. Replace it with plainkube.cluster.rotate_keys."
             )
 
     def make_service_account_key(self) -> None:

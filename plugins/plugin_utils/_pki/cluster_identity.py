@@ -38,7 +38,7 @@ WHERE = (
     "(its path is plainkube_state_dir). If the hosts have a sealed copy, set plainkube_state_passphrase."
 )
 GONE = (
-    "If no copy is left, playbooks/rotate_keys.yml gives the running cluster new keys: see "
+    "If no copy is left, plainkube.cluster.rotate_keys gives the running cluster new keys: see "
     '"Replace lost keys" in docs/certificates.md.'
 )
 

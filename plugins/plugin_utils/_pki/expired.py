@@ -58,7 +58,7 @@ def renew(
             maker.outcomes.append(Outcome(file, (reason,), moment(new.not_valid_after_utc), x509.fingerprint(new)))
             maker.warnings.append(
                 f"{ended}. It gets a new certificate for the same key, and what depends on it restarts. To replace "
-                "the key too, run playbooks/rotate_keys.yml afterwards."
+                "the key too, run plainkube.cluster.rotate_keys afterwards."
             )
 
 

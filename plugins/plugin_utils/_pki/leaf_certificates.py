@@ -113,7 +113,7 @@ class LeafCertificates:
                 f"{', '.join(strangers)}: signed by a CA that has the same name as the one in {state_dir}/pki, but "
                 "another key. This folder was probably lost and created again, or another controller has the right "
                 "one. With certificates of the new CA, hosts would no longer trust each other. Restore the folder from "
-                "its backup and run this again. To start over without the cluster's data, run playbooks/reset.yml."
+                "its backup and run this again. To start over without the cluster's data, run plainkube.cluster.reset."
             )
 
     def _rows(self) -> list[tuple[Leaf, Present, Difference]]:

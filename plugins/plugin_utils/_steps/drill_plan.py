@@ -90,7 +90,9 @@ def _unhealthy(task: Task, facts: dict[str, Any], etcd: dict[str, Any], health: 
             found.append(f"{name} does not answer or is left out. A drill needs all hosts: run it without --limit.")
         elif not health[name].get("healthy"):
             failed = "; ".join(f"{one['name']}: {one['seen']}" for one in health[name].get("failures", ()))
-            found.append(f"{name} is not healthy ({failed or health[name]['msg']}). Run playbooks/verify_cluster.yml.")
+            found.append(
+                f"{name} is not healthy ({failed or health[name]['msg']}). Run plainkube.cluster.verify_cluster."
+            )
     return found
 
 

@@ -119,7 +119,7 @@ def gate(running: Sequence[str] = ()) -> list[Object]:
     rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
     validation = {
         "expression": f"request.namespace in {names} || request.namespace.startsWith('{OWN_PREFIX}')",
-        "message": "This cluster is a twin, and runs no workloads until playbooks/activate_twin.yml has run.",
+        "message": "This cluster is a twin, and runs no workloads until plainkube.cluster.activate_twin has run.",
     }
     specs = {
         "ValidatingAdmissionPolicy": {"matchConstraints": {"resourceRules": [rule]}, "validations": [validation]},

@@ -174,9 +174,9 @@ def _minor(version: str) -> tuple[int, ...]:
 def activation_refusals(name: str, known: Record, accept_incomplete: bool) -> Iterator[str]:
     """Yield why a cluster cannot be activated."""
     if not known.state:
-        yield f"{name} is no twin, or was never refreshed. Check the inventory, and run playbooks/refresh_twin.yml."
+        yield f"{name} is no twin, or was never refreshed. Check the inventory, and run plainkube.cluster.refresh_twin."
     elif known.state == record.INCOMPLETE and not accept_incomplete:
         yield (
-            "The last refresh is still running, or has not copied everything. Run playbooks/refresh_twin.yml again, "
-            "which only needs the backups. To start with what the twin has, add -e twin_accept_incomplete=true."
+            "The last refresh is still running, or has not copied everything. Run plainkube.cluster.refresh_twin "
+            "again, which only needs the backups. To start with what the twin has, add -e twin_accept_incomplete=true."
         )

@@ -116,7 +116,7 @@ plainkube_ingress_address: ""
 plainkube_ingress_instances: []
 plainkube_ingress_default_class: ""
 
-# Quotas of tenants; applied by playbooks/apply_quotas.yml
+# Quotas of tenants; applied by plainkube.cluster.apply_quotas
 plainkube_tenants: {}
 
 plainkube_storage: false

@@ -299,7 +299,7 @@ argument_specs:
         type: int
         default: 129600
       plainkube_hardening:
-        description: Whether C(site.yml) hardens the operating system of the hosts, as C(playbooks/harden_hosts.yml) does. See C(docs/hardening.md).
+        description: Whether C(site.yml) hardens the operating system of the hosts, as C(plainkube.cluster.harden_hosts) does. See C(docs/hardening.md).
         type: bool
         default: false
       plainkube_firewall:
@@ -726,6 +726,6 @@ argument_specs:
       plainkube_tenants:
         description:
           - >-
-            Quotas of tenants: the document that C(playbooks/apply_quotas.yml) applies. See C(docs/tenants.md).
+            Quotas of tenants: the document that C(plainkube.cluster.apply_quotas) applies. See C(docs/tenants.md).
         type: dict
         default: {}

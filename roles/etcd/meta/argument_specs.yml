@@ -90,7 +90,7 @@ argument_specs:
         default: -900
       etcd_replace_member:
         type: str
-        description: Name of the etcd host whose member is rebuilt from the others. C(playbooks/replace_etcd_member.yml) takes it from C(-e member=HOST).
+        description: Name of the etcd host whose member is rebuilt from the others. C(plainkube.cluster.replace_etcd_member) takes it from C(-e member=HOST).
       etcd_replace_confirm:
         type: str
         description: Name of the cluster, as a confirmation. The playbook gets it from C(-e confirm=NAME).

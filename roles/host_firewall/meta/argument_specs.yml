@@ -46,4 +46,4 @@ argument_specs:
               - By default V(clients). Required without a port.
           purpose:
             type: str
-            description: What it is for, as C(explain_host.yml) shows it.
+            description: What it is for, as C(plainkube.cluster.explain_host) shows it.

@@ -6,7 +6,7 @@
 - name: Check that this is the playbook remove_node
   ansible.builtin.assert:
     that: __remove_node_hosts | length > 0
-    fail_msg: This role cannot run alone. Run playbooks/remove_node.yml -e host=NAME.
+    fail_msg: This role cannot run alone. Run plainkube.cluster.remove_node -e host=NAME.
     quiet: true
   run_once: true
 

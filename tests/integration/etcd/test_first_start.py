@@ -53,7 +53,7 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
         asking = start_module("etcd_first_start", question(servers, lost[0], deadline=10))
         survivor.start(wait=False)
         said, _errors = asking.communicate(timeout=60)
-        assert "playbooks/restore_etcd.yml -e confirm=tests -e etcd_restore_from_member=m0" in said, said
+        assert "plainkube.cluster.restore_etcd -e confirm=tests -e etcd_restore_from_member=m0" in said, said
 
         # The hosts boot without a playbook run: the two empty members must not form a quorum.
         survivor.kill()
@@ -89,7 +89,7 @@ def test_a_member_that_lost_its_data_is_rebuilt_and_joins(tmp_path: Path) -> Non
         lost.kill()
         lost.wipe()
         refused = run_module("etcd_first_start", question(servers, lost))
-        assert f"playbooks/replace_etcd_member.yml -e confirm=tests -e member={lost.name}" in refused["msg"]
+        assert f"plainkube.cluster.replace_etcd_member -e confirm=tests -e member={lost.name}" in refused["msg"]
         looked = run_module("etcd_first_start", question(servers, lost), check=True)
         assert not looked.get("failed") and looked["warnings"]
 

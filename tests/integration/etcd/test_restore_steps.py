@@ -255,7 +255,7 @@ def test_what_was_written_to_an_unfinished_restore_is_never_lost(three_hosts: Ho
     begun = three_hosts.run(snapshot, until=START_MEMBERS.title)
     assert not begun.get("failed"), begun
     told = three_hosts.look(servers.member(2))["next"]
-    assert "has not finished (swapped). Run restore_etcd.yml again as before to finish it" in told
+    assert "has not finished (swapped). Run plainkube.cluster.restore_etcd again as before to finish it" in told
     three_hosts.start()
     newest = servers.fill(1000, prefix="/since/")
     servers.etcdctl("compact", str(newest))

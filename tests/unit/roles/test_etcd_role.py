@@ -30,7 +30,7 @@ ALL = ["alpha", "beta", "gamma"]
         (ALL, ALL, ""),
         # The third host is lost.
         (ALL, ["alpha", "beta"], ""),
-        (["beta"], ["beta"], "There is no other member to rebuild it from: use restore_etcd.yml."),
+        (["beta"], ["beta"], "There is no other member to rebuild it from: use plainkube.cluster.restore_etcd."),
         # The other members have all the data, and a restore would replace it with a backup.
         (ALL, ["beta"], "This run leaves out alpha, gamma: run it without --limit."),
         # beta would leave the member list and never come back.

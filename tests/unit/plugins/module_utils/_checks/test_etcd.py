@@ -67,7 +67,7 @@ def test_who_is_not_on_the_list_is_named() -> None:
     assert judge_restart(view, THREE[2], THREE)[0] == "etcd's member list has no member at http://c3"
     assert judge_all(view, THREE) == (
         "etcd's member list has no member at http://c3",
-        "add it with playbooks/replace_etcd_member.yml",
+        "add it with plainkube.cluster.replace_etcd_member",
     )
 
 

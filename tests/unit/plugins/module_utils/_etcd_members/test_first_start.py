@@ -69,19 +69,19 @@ def test_a_member_that_never_had_data_starts(what: dict[str, Any], start: Start)
         # It is up again, without a quorum.
         (
             {"with_data": ["alpha"], "lists": {"alpha": WORKED}},
-            "playbooks/restore_etcd.yml -e confirm=lab -e etcd_restore_from_member=alpha",
+            "plainkube.cluster.restore_etcd -e confirm=lab -e etcd_restore_from_member=alpha",
             False,
         ),
         (
             {"with_data": ["alpha", "gamma"], "lists": {"alpha": WORKED, "gamma": WORKED}, "quorum": True},
-            "playbooks/replace_etcd_member.yml -e confirm=lab -e member=beta",
+            "plainkube.cluster.replace_etcd_member -e confirm=lab -e member=beta",
             True,
         ),
         ({"lists": {"alpha": (WORKED[0], WORKED[2])}}, "beta is not in etcd's member list. Add it: ansible", True),
         ({"unseen": ["alpha", "gamma"]}, "did not check alpha, gamma. Run it again without --limit", True),
         ({"unseen": ["alpha", "gamma"], "lists": {"alpha": FOUNDING}}, "did not check gamma. Run", True),
         # The only member, or all of them: the disk is not mounted.
-        ({"started": True}, "playbooks/restore_etcd.yml -e confirm=lab -e etcd_restore_from=repository", True),
+        ({"started": True}, "plainkube.cluster.restore_etcd -e confirm=lab -e etcd_restore_from=repository", True),
         ({"started": True, "lists": {"alpha": FOUNDING}}, "has run before", True),
         ({"lists": {"alpha": WORKED, "gamma": WAITING}}, "alpha, gamma have different etcd member lists", False),
         ({"lists": {"alpha": WAITING, "gamma": (WORKED[0], WORKED[2])}}, "have different etcd member lists", False),

@@ -101,7 +101,7 @@ def test_leaders_that_change_often(fast: Metrics, changes: int, age: int, said: 
     [
         (6.0, 5.0, ""),
         (7.0, 6.0, '"database space exceeded" in docs/etcd.md'),
-        (7.0, 1.0, "playbooks/defragment_etcd.yml frees space"),
+        (7.0, 1.0, "plainkube.cluster.defragment_etcd frees space"),
     ],
 )
 def test_a_database_that_is_nearly_full(fast: Metrics, size: float, used: float, words: str) -> None:

@@ -107,7 +107,9 @@ def test_ssh_may_be_forwarded_from_another_port_or_started_by_systemd(port: int,
     answer = explained(listeners=[listener(port, process), *others])
     assert (answer["wrong"], answer["unknown"]) == ([], [])
     (wrong,) = explained(listeners=others)["wrong"]
-    assert wrong.startswith(f"nothing listens on tcp 22, but sshd should: {SSH_IS_FOR}; playbooks/verify_cluster.yml")
+    assert wrong.startswith(
+        f"nothing listens on tcp 22, but sshd should: {SSH_IS_FOR}; plainkube.cluster.verify_cluster"
+    )
 
 
 def test_nothing_is_wrong_and_nothing_unknown_on_a_host_that_is_as_it_should_be() -> None:

@@ -386,7 +386,9 @@ def test_the_clock_is_measured_between_the_call_and_its_answer() -> None:
 def test_another_minor_release_is_refused_unless_an_upgrade_to_it_is_paused():
     old = {"kubernetes_version": "1.36.7", "versions": {"kubernetes": "1.36.7"}}
     (fault,) = evaluate({"a": host(old), "b": host(old, number=12)}).faults
-    assert fault.remedy == "Set plainkube_kubernetes_version: 1.36.7, or upgrade with playbooks/upgrade_cluster.yml."
+    assert (
+        fault.remedy == "Set plainkube_kubernetes_version: 1.36.7, or upgrade with plainkube.cluster.upgrade_cluster."
+    )
     assert evaluate({"a": host(old), "b": host({**old, "versions": {"kubernetes": "1.37.3"}}, number=12)}) == Report()
 
 

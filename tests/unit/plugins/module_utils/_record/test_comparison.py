@@ -60,7 +60,7 @@ def test_a_missing_node_stays_in_every_list(host, shown):
 def test_the_pool_stays_with_edge_hosts_that_are_missing():
     site, plan = installed(WITH_EDGE), WITH_EDGE.without("edge-1", "edge-2")
     assert [share["kind"] for share in site.lists(plan)["_shares"]] == ["api", "ingress"]
-    assert "remove_node.yml" in site.compare(plan).warnings[0]
+    assert "plainkube.cluster.remove_node" in site.compare(plan).warnings[0]
 
 
 def test_a_node_that_was_deleted_is_forgotten():

@@ -86,7 +86,7 @@ def test_nodes_that_have_joined_a_lost_etcd_stop_the_run(plan, hosts):
     result, words, _asked = outcome(plan, site=site)
     assert result == "refused"
     assert "worker-1, worker-2, worker-3" in words
-    assert "restore_etcd.yml" in words
+    assert "plainkube.cluster.restore_etcd" in words
     assert outcome(plan.setting(plainkube_accept_risks=["rebuild"]), site=site)[0] == "silent"
 
 

@@ -138,7 +138,7 @@ def test_no_variable_of_a_release_is_a_mistake_unless_it_narrows_another_playboo
         ("rotate_keys", "keys=etcd,signer", "rotate_keys_only?"),
         ("rotate_keys", "upgrade_stop_after=trust", "rotate_keys_stop_after?"),
         ("restore_etcd", "snapshot=0123abcd", "etcd_restore_snapshot?"),
-        ("restore_etcd", "etcd_restore_member=control-1", "run replace_etcd_member.yml"),
+        ("restore_etcd", "etcd_restore_member=control-1", "run plainkube.cluster.replace_etcd_member"),
         ("defragment_etcd", "min_megabytes=500", "defragment_min_megabytes?"),
         ("run_drill", "drill_targt=anything", "drill_target?"),
     ],

@@ -59,7 +59,7 @@ def test_the_new_certificate_has_the_same_key_and_name_and_the_old_one_is_kept(s
     assert (x509.key_pem(new.key), new.certificate.subject) == (x509.key_pem(old.key), old.certificate.subject)
     assert (list(new.certificate.extensions), new.not_after) == ([*old.certificate.extensions], NOW - BACKDATE + YEAR)
     assert x509.load_certificates((state / "pki/cluster.crt.expired").read_bytes()) == [old.certificate]
-    assert "run playbooks/rotate_keys.yml afterwards" in warning
+    assert "run plainkube.cluster.rotate_keys afterwards" in warning
     assert expired.renewed_at(StateDirectory(str(state)), "cluster") == NOW - BACKDATE
     before = contents(state)
     assert (run(state, NOW + timedelta(days=1)).warnings, contents(state)) == ([], before)
