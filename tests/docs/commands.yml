@@ -31,7 +31,6 @@ values:
   node1: alpha
   shop/web: demo/demo
   # By default, archives would stay in the home directory of whoever runs the test.
-  collect_evidence.yml: collect_evidence.yml -e evidence_folder=$PWD/evidence
   cluster.collect_evidence: cluster.collect_evidence -e evidence_folder=$PWD/evidence
 
 # Steps in order, each a command or a mapping: see Step in documented_commands.py.
