@@ -16,13 +16,14 @@ test_habits.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 8d8b
 test_hosts_come_and_go.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: 346a557c71601da89d6f}
 test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c907b50e0086, content: 79f800a4c769d2437022, minutes: 27}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
-test_killed_runs.py: {attempts: 1, commit: 3309e60954e15bd1a773ed0ff5a3c2b8d4b9fe0e, content: 7ab20f0b1cd9c1b919fc, minutes: 11}
+test_killed_runs.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: ab495a33b74639f56c40, minutes: 7}
 test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
-test_life_1_installed.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, content: 3d69db83c247bbe0a80d, minutes: 18}
-test_life_2_rotated.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, content: a00ec69bf33564d6b9f8, minutes: 17}
-test_life_3_sick.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, content: e11a360afe87f66e355a, minutes: 19}
-test_life_4_restored.py: {attempts: 2, commit: c48e0a395430c212593f8777b95bab30d7813720, content: b26e83b669849ce418bd, minutes: 11}
-test_life_5_expired.py: {attempts: 1, commit: c48e0a395430c212593f8777b95bab30d7813720, minutes: 16}
+test_life_1_installed.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: ebd093e1eed50f9b0309, minutes: 18}
+test_life_2_rotated.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 45fa982a47c3616c7a17, minutes: 17}
+test_life_3_sick.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 5cf2a23d9977b579f593, minutes: 19}
+test_life_4_restored.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 21bdd2dc6b3af4368dca, minutes: 11}
+test_life_5_expired.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: e07c9a622b13ddb332a2, minutes: 16}
+test_life_6_reset.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: f11fc04bae406739dc01, minutes: 11}
 test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 8e0c208ec18e117a6cac}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
@@ -40,7 +41,7 @@ test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, conte
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: 2e1087210fe3fb4d70ac}
 test_twin.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: b00b69381045b521f20a}
-test_update.py: {attempts: 1, commit: b6cb8737223d3b9af90536802fb54399e9c733c0, content: 81296d15ce1b41149680, minutes: 14}
+test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
 test_upgrade.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 69c7293227aa0dd0c96a}
 test_upgrade_single_host.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 9d9b10e5bf3bb54bb206}
 test_worst_days.py: {commit: 8fe49fe4f685388c8b1120425f9d4ee2784c6efa, content: cda615fa21395f80f5e2}
