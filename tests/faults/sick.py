@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from statistics import median
 
 from etcd_faults import ETCDCTL
-from faults_lab import FOLDER, api_at
+from faults_lab import FOLDER, api_at, wait_for
 from plainkube_lab import podman
 from plainkube_lab.access import ssh_command
 
@@ -57,6 +57,9 @@ def steered_to(lab, host, server):
     others = [name for name in lab.members("control_plane") if name != server]
     words = ";".join(f"set server kube-apiserver/{name} state {{0}}" for name in others)
     command = f"echo '{words}' | socat stdio /run/plainkube-api-proxy/admin.sock"
+    # The proxy may still avoid this server because of the fault before.
+    states = "echo show stat -1 4 -1 | socat stdio /run/plainkube-api-proxy/admin.sock | cut -d, -f2,18"
+    wait_for(f"{host} uses {server}", lambda: f"{server},UP" in lab.ssh(host, states).splitlines(), 30)
     return _between(lab, host, command.format("drain"), command.format("ready"))
 
 
