@@ -13,6 +13,8 @@ Host = Mapping[str, str]
 NODES_PER_STEP = 100
 # An API server answers "ok", or lists the checks that fail. L7OKC keeps its connections, but gives it no new ones.
 # Its check etcd-readiness fails after 2 s without etcd. Its check etcd waits longer than its proxy takes to fail over.
+# Only one request in each half of --etcd-healthcheck-timeout waits for that check, and the others get its last result.
+# That half is longer than a proxy's check and the pause after it, so that the same proxy does not time out twice.
 API_CHECK = """\
 # An API server that shuts down, or waits for another etcd member, gets no new connections and keeps its own.
 # One that has been without etcd for long, or is not ready for another reason, loses its connections.

@@ -200,5 +200,12 @@ def test_all_nodes_together_check_an_api_server_at_a_limited_rate(nodes: int) ->
     assert delay == f"{int(healthy) + 3}s"
 
 
+def test_the_check_after_one_that_has_waited_for_etcd_does_not_wait_again() -> None:
+    unit = HERE.parents[2] / "roles/control_plane/templates/etc/systemd/system/kube-apiserver.service.j2"
+    [for_etcd] = re.findall(r"--etcd-healthcheck-timeout=(\d+)s", unit.read_text())
+    [(check, pause)] = re.findall(r"(?s)timeout check (\d+)s.* fastinter (\d+)ms", checking_of(3)[0])
+    assert int(check) + int(pause) / 1000 < int(for_etcd) / 2
+
+
 def test_most_new_nodes_change_neither_the_proxies_nor_the_api_servers() -> None:
     assert checking_of(3) == checking_of(100) != checking_of(101) == checking_of(200)

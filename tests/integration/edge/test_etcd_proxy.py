@@ -17,6 +17,7 @@ import pytest
 from api_servers import helm_directory
 from control_plane_parts import ControlPlane
 from edge_parts import wait_until
+from edge_socket import Socket
 from network_namespaces import MARK, inside
 
 pytestmark = pytest.mark.long
@@ -126,6 +127,19 @@ class TestThreeHosts:
         assert failed, "no client has met the fault"
         assert max(failed) <= 10
         assert [name for name, count in given_up(plane).items() if count > before[name]] == ["c2"]
+
+    def test_an_api_server_without_etcd_is_avoided_by_the_proxy_whose_check_waits_for_etcd(self, plane):
+        proxy, before = Socket(f"{plane.folder}/api.sock"), given_up(plane)
+        # After a pause, the next check is the one for which the API server asks etcd.
+        proxy.ask("disable health kube-apiserver/c2")
+        time.sleep(8)
+        with frozen(plane, "c2", "proxy"):
+            proxy.ask("enable health kube-apiserver/c2")
+            time.sleep(10)
+            seen = plane.servers("api")["c2"]["status"].split()[0], given_up(plane)
+            wait_until(lambda: given_up(plane) != before, "its connections are closed", 20)
+        plane.settle()
+        assert seen == ("NOLB", before)
 
     def test_an_api_server_is_back_at_its_own_member_after_a_boot(self, plane):
         for program in ("server", "proxy", "etcd"):
