@@ -28,7 +28,12 @@ for round in range(22):
         time.sleep(max(0, start + 6.9 * round + offset - time.time()))
         os.kill(member, number)
 """
-PROXY_STATE = "echo show stat -1 4 -1 | socat stdio /run/plainkube-etcd-proxy/admin.sock | grep -v _any | cut -d, -f18"
+
+
+def _states(lab, host, proxy):
+    """Return the name and the state of each server that a proxy checks."""
+    command = f"echo show stat -1 4 -1 | socat stdio /run/{proxy}/admin.sock | grep -v _any | cut -s -d, -f2,18"
+    return [line.split(",") for line in lab.ssh(host, command).splitlines()]
 
 
 @contextmanager
@@ -58,8 +63,7 @@ def steered_to(lab, host, server):
     words = ";".join(f"set server kube-apiserver/{name} state {{0}}" for name in others)
     command = f"echo '{words}' | socat stdio /run/plainkube-api-proxy/admin.sock"
     # The proxy may still avoid this server because of the fault before.
-    states = "echo show stat -1 4 -1 | socat stdio /run/plainkube-api-proxy/admin.sock | cut -d, -f2,18"
-    wait_for(f"{host} uses {server}", lambda: f"{server},UP" in lab.ssh(host, states).splitlines(), 30)
+    wait_for(f"{host} uses {server}", lambda: [server, "UP"] in _states(lab, host, "plainkube-api-proxy"), 30)
     return _between(lab, host, command.format("drain"), command.format("ready"))
 
 
@@ -87,7 +91,7 @@ def limping(lab):
 
 def members_in_use(lab, host):
     """Return how many members the etcd proxy of a host finds healthy."""
-    return sum(state.startswith("UP") for state in lab.ssh(host, PROXY_STATE).splitlines())
+    return sum(state.startswith("UP") for _name, state in _states(lab, host, "plainkube-etcd-proxy"))
 
 
 def leads(lab, host):

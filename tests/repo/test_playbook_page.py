@@ -67,7 +67,7 @@ def test_an_incomplete_comment_is_refused(old: str, new: str, needed: str) -> No
 
 
 def test_messages_name_playbooks_that_exist_in_a_form_that_needs_no_checkout():
-    names = {path.stem for path in ROOT.glob("playbooks/*.yml")}
+    names = {path.stem for path in playbooks(ROOT)}
     files = [path for folder in ("plugins", "roles", "playbooks") for path in (ROOT / folder).rglob("*.*")]
     texts = {str(path.relative_to(ROOT)): path.read_text() for path in files if path.suffix in (".py", ".yml", ".j2")}
     # The example of this lookup passes a file.
