@@ -2,7 +2,7 @@
 # The last run of each file. One without content has failed. Only make faults writes this.
 test_applications.py: {commit: bcaa244dea323e06f791a49c5702da9375592c9c, content: daacfa79cdfaf3cafc74}
 test_awx_jobs.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: a8162174ab97e6545359}
-test_changes.py: {commit: d154c597acb6fd06e448e29796b3770fd09c235f, content: 30d5a78ce4386a59fe01}
+test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
 test_documentation.py: {commit: 1e41e313a94bdeb419aee83f35764c8d4c212dfe, content: 585038c723e729dc0fe9}
 test_drills.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: c76e5e566fdbe1aa4d7e}
 test_edge.py: {commit: d2f776740ce041a88e1d17266c063a1b4839f95e, content: fee63c21fcdb1f325544}
@@ -33,7 +33,7 @@ test_old_ansible.py: {attempts: 1, commit: cf379b428bc120742ce94e441883c907b50e0
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
 test_own_network.py: {commit: f16b05f8a30f063eb997186ccedd292d4e978717, content: 3012f30b3a3a1aafee6b}
 test_production_days.py: {commit: 6e1b425741dde63951d080804158d5ddec711b22, content: 448400de41f854a9c8a4}
-test_rotation.py: {commit: d39bb52539f33eb19cca53f90a78e2fde3a30c7f, content: e9a06ec13ca27861ddc1}
+test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
 test_running_cluster.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 00f0b4981e476d2001ab}
 test_single_host.py: {commit: 662947dd2ba9e2853b3f5ae006180a863ba7ca71, content: 04a4a46a0319755f988a}
 test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
@@ -44,4 +44,4 @@ test_twin.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: b00b69
 test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
 test_upgrade.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 69c7293227aa0dd0c96a}
 test_upgrade_single_host.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 9d9b10e5bf3bb54bb206}
-test_worst_days.py: {commit: 8fe49fe4f685388c8b1120425f9d4ee2784c6efa, content: cda615fa21395f80f5e2}
+test_worst_days.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 774f64372203ece4268f, minutes: 26}
