@@ -72,7 +72,9 @@ def labs(tmp_path_factory, with_helm):
         production.converge(extra=own, playbook="playbooks/backup_etcd.yml")
         twin.converge(extra=theirs)
         grown = overlay(twin, tmp_path_factory.mktemp("grown"), {"extra": {"ansible_host": "10.89.96.12"}})
-        yield SimpleNamespace(production=production, twin=twin, grown=grown, theirs=theirs, store=folder / "files")
+        yield SimpleNamespace(
+            production=production, twin=twin, grown=grown, own=own, theirs=theirs, store=folder / "files"
+        )
     for lab in (production, grown):
         lab.lab("destroy")
 
@@ -124,8 +126,8 @@ def test_the_wrong_direction_is_refused(labs):
     before = versions(core)
     reverse = {**labs.theirs, "plainkube_twin_of": "faults-twin", "plainkube_twin_password": "any"}
     for extra, words in (({}, "is no twin"), (reverse, "has pods in shop, so it is in use")):
-        run = labs.production.site(extra=extra, playbook="playbooks/refresh_twin.yml")
-        assert (run.code, run.changed) == (2, set())
+        run = labs.production.site(extra={**labs.own, **extra}, playbook="playbooks/refresh_twin.yml")
+        assert (run.code, run.changed) == (2, set()), run.output[-3000:]
         assert words in " ".join(run.output.split())
     assert versions(core) == before
 
