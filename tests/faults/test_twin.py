@@ -126,7 +126,7 @@ def test_the_wrong_direction_is_refused(labs):
     before = versions(core)
     reverse = {**labs.theirs, "plainkube_twin_of": "faults-twin", "plainkube_twin_password": "any"}
     reverse["plainkube_twin_repository"] += "-of-the-twin"
-    for extra, words in (({}, "is no twin"), (reverse, "has pods in shop, so it is in use")):
+    for extra, words in (({}, "is no twin"), (reverse, "has pods in demo, shop, till, so it is in use")):
         run = labs.production.site(extra={**labs.own, **extra}, playbook="playbooks/refresh_twin.yml")
         assert (run.code, run.changed) == (2, set()), run.output[-3000:]
         assert words in " ".join(run.output.split())
