@@ -7,13 +7,13 @@ test_documentation.py: {commit: 1e41e313a94bdeb419aee83f35764c8d4c212dfe, conten
 test_drills.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: c76e5e566fdbe1aa4d7e}
 test_edge.py: {commit: d2f776740ce041a88e1d17266c063a1b4839f95e, content: fee63c21fcdb1f325544}
 test_etcd_backup.py: {commit: 32154a9ff94732d2d68dadfd1459fb3b91b0fdc6, content: 8461a4faa05a089f5ade}
-test_etcd_members.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, content: 164ee462406e67fbb2e2}
+test_etcd_members.py: {attempts: 1, commit: b4e2e6e273e561311c86913d0e2a62b49bced037, content: f1ed129dae6d7a6465d4, minutes: 5}
 test_etcd_migration.py: {commit: ca243196878b514ef60bed4a86e35dd48fbc54e2, content: df96506e92258f3bc08b}
-test_etcd_restore.py: {commit: a5d1c4189ef547cbee6051e996e4fcd18e2c6fb2, content: 1b88ea095378edbbb116}
+test_etcd_restore.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: df8c8fb936cab23eab1f, minutes: 38}
 test_evidence.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 35cf106539f7f4a94062}
 test_explain_node.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: 257031b430e97d1bc5f2}
 test_habits.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 8d8b54a4322d03059d78}
-test_hosts_come_and_go.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: 346a557c71601da89d6f}
+test_hosts_come_and_go.py: {attempts: 1, commit: 35ba0d454f35c1c75edd272bbfe488cc1a1fe49e, content: e2905fac1bea7b9d1432, minutes: 7}
 test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c907b50e0086, content: 79f800a4c769d2437022, minutes: 27}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
 test_killed_runs.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: ab495a33b74639f56c40, minutes: 7}
@@ -40,7 +40,7 @@ test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 1
 test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, content: 0e69c362632f46580b17}
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: 2e1087210fe3fb4d70ac}
-test_twin.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: b00b69381045b521f20a}
+test_twin.py: {attempts: 4, commit: dbf3b774b47c790bea2224f496e12773f29dc2b1, content: b8ab46a8ca55b5e9d035, minutes: 4}
 test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
 test_upgrade.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 69c7293227aa0dd0c96a}
 test_upgrade_single_host.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 9d9b10e5bf3bb54bb206}
