@@ -250,16 +250,21 @@ def joining(lab: Lab, tmp_path: Path) -> Iterator[tuple[Lab, str]]:
     volumes = podman.podman("volume", "ls", "--quiet", "--filter", f"label={LABEL}={lab.description.name}").stdout
     mine = [volume for volume in volumes.split() if volume.startswith(larger.nodes[name].container)]
     podman.podman("volume", "rm", *mine)
+    # This run takes the worker out of the cluster's record, which the next test would count as a change.
+    lab.converge()
 
 
 def test_a_new_host_joins_without_a_restart_on_the_others(lab: Lab, joining: tuple[Lab, str]) -> None:
     larger, name = joining
     before = lab.processes()
     run = larger.converge()
-    # The controller sets the new node's labels through the API, in a task of the first control-plane host.
+    # The new node's labels and the record are written in tasks of the first control-plane host.
     first = lab.members("control_plane")[0]
     assert run.changed == {name, first}
-    assert run.changed_tasks(first) == ["plainkube.cluster.dns : Label the nodes and run CoreDNS"]
+    assert run.changed_tasks(first) == [
+        "plainkube.cluster.dns : Label the nodes and run CoreDNS",
+        "plainkube.cluster.cluster : Write the cluster's record",
+    ]
     after = lab.processes()
     assert {key: process.pid for key, process in after.items()} == {key: process.pid for key, process in before.items()}
     assert is_ready(api_at(lab, first), name)
