@@ -32,9 +32,9 @@ test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc
 test_old_ansible.py: {attempts: 1, commit: cf379b428bc120742ce94e441883c907b50e0086, content: c7b7c608157af556d346, minutes: 4}
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
 test_own_network.py: {commit: f16b05f8a30f063eb997186ccedd292d4e978717, content: 3012f30b3a3a1aafee6b}
-test_production_days.py: {commit: 6e1b425741dde63951d080804158d5ddec711b22, content: 448400de41f854a9c8a4}
+test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 54fdf4f34d21a52843c6, minutes: 22}
 test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
-test_running_cluster.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 00f0b4981e476d2001ab}
+test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
 test_single_host.py: {commit: 662947dd2ba9e2853b3f5ae006180a863ba7ca71, content: 04a4a46a0319755f988a}
 test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
 test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, content: 0e69c362632f46580b17}
@@ -42,6 +42,6 @@ test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e
 test_three_hosts.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: 2e1087210fe3fb4d70ac}
 test_twin.py: {attempts: 4, commit: dbf3b774b47c790bea2224f496e12773f29dc2b1, content: b8ab46a8ca55b5e9d035, minutes: 4}
 test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
-test_upgrade.py: {commit: 84cab8251df1a4c49287e1cd51363f47fed760de, content: 69c7293227aa0dd0c96a}
+test_upgrade.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 9bc3f08d8e3300edfa23, minutes: 14}
 test_upgrade_single_host.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 9d9b10e5bf3bb54bb206}
 test_worst_days.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 774f64372203ece4268f, minutes: 26}
