@@ -94,6 +94,8 @@ class Jobs:
         return [
             "env", f"CONTAINERS_CONF={lab_cache() / 'containers.conf'}",
             "podman", "run", "--rm", "--name", self.container, f"--pidfile={folder}/pid", "--network=host",
+            # ansible-runner flushes its output only after events, and the line at a stop point is none.
+            "--env=PYTHONUNBUFFERED=1",
             f"--volume={folder}:/runner", f"--volume={cache_folder() / 'mirror'}:{MIRROR}:ro",
             IMAGE, "ansible-runner", "run", "/runner", "--playbook", playbook, "--ident", str(self.number),
         ]  # fmt: skip
