@@ -43,4 +43,8 @@ class CallbackModule(CallbackBase):
             resumed = threading.Event()
             signal.signal(signal.SIGUSR1, lambda *_arguments: resumed.set())
             print(f"\n{REACHED}", flush=True)
-            resumed.wait(600)
+            for _second in range(600):
+                if resumed.wait(1):
+                    break
+                # ansible-runner holds back a line that it reads along with an event, until more follows.
+                print(flush=True)
