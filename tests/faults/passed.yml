@@ -1,7 +1,7 @@
 ---
 # The last run of each file. One without content has failed. Only make faults writes this.
 test_applications.py: {commit: bcaa244dea323e06f791a49c5702da9375592c9c, content: daacfa79cdfaf3cafc74}
-test_awx_jobs.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: a8162174ab97e6545359}
+test_awx_jobs.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 9c7980fc624cc3de044f, minutes: 11}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
 test_documentation.py: {commit: 1e41e313a94bdeb419aee83f35764c8d4c212dfe, content: 585038c723e729dc0fe9}
 test_drills.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: c76e5e566fdbe1aa4d7e}
@@ -12,7 +12,7 @@ test_etcd_migration.py: {commit: ca243196878b514ef60bed4a86e35dd48fbc54e2, conte
 test_etcd_restore.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: df8c8fb936cab23eab1f, minutes: 38}
 test_evidence.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 35cf106539f7f4a94062}
 test_explain_node.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: 257031b430e97d1bc5f2}
-test_habits.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 8d8b54a4322d03059d78}
+test_habits.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 41f60588428d61b62094, minutes: 3}
 test_hosts_come_and_go.py: {attempts: 1, commit: 35ba0d454f35c1c75edd272bbfe488cc1a1fe49e, content: e2905fac1bea7b9d1432, minutes: 7}
 test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c907b50e0086, content: 79f800a4c769d2437022, minutes: 27}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
@@ -31,7 +31,7 @@ test_new_component.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, conten
 test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc, content: e6902b77acd17e913e20, minutes: 7}
 test_old_ansible.py: {attempts: 1, commit: cf379b428bc120742ce94e441883c907b50e0086, content: c7b7c608157af556d346, minutes: 4}
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
-test_own_network.py: {commit: f16b05f8a30f063eb997186ccedd292d4e978717, content: 3012f30b3a3a1aafee6b}
+test_own_network.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 1abecc71c7d76ee38fbd, minutes: 5}
 test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 54fdf4f34d21a52843c6, minutes: 22}
 test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
 test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
