@@ -14,7 +14,7 @@ test_evidence.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 35
 test_explain_node.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: 257031b430e97d1bc5f2}
 test_habits.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 41f60588428d61b62094, minutes: 3}
 test_hosts_come_and_go.py: {attempts: 1, commit: 35ba0d454f35c1c75edd272bbfe488cc1a1fe49e, content: e2905fac1bea7b9d1432, minutes: 7}
-test_ingress_controllers.py: {attempts: 2, commit: cf379b428bc120742ce94e441883c907b50e0086, content: 79f800a4c769d2437022, minutes: 27}
+test_ingress_controllers.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 2d50bf3000734e8084d7, minutes: 14}
 test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
 test_killed_runs.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: ab495a33b74639f56c40, minutes: 7}
 test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
