@@ -1,12 +1,13 @@
 ---
 # The last run of each file. One without content has failed. Only make faults writes this.
-test_applications.py: {commit: bcaa244dea323e06f791a49c5702da9375592c9c, content: daacfa79cdfaf3cafc74}
+test_applications.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0ecd43e6a27da4b1c321, minutes: 3}
 test_awx_jobs.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 9c7980fc624cc3de044f, minutes: 11}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
 test_documentation.py: {commit: 1e41e313a94bdeb419aee83f35764c8d4c212dfe, content: 585038c723e729dc0fe9}
 test_drills.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: c76e5e566fdbe1aa4d7e}
-test_edge.py: {commit: d2f776740ce041a88e1d17266c063a1b4839f95e, content: fee63c21fcdb1f325544}
-test_etcd_backup.py: {commit: 32154a9ff94732d2d68dadfd1459fb3b91b0fdc6, content: 8461a4faa05a089f5ade}
+test_edge.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 19c552e0c1afe00b9eea, minutes: 6}
+test_edge_pair.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 7f96e792b4299824d41c, minutes: 18}
+test_etcd_backup.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 6a2be3f41cc8afe1dcb3, minutes: 10}
 test_etcd_members.py: {attempts: 1, commit: b4e2e6e273e561311c86913d0e2a62b49bced037, content: f1ed129dae6d7a6465d4, minutes: 5}
 test_etcd_migration.py: {commit: ca243196878b514ef60bed4a86e35dd48fbc54e2, content: df96506e92258f3bc08b}
 test_etcd_restore.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: df8c8fb936cab23eab1f, minutes: 38}
@@ -35,11 +36,11 @@ test_own_network.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1
 test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 54fdf4f34d21a52843c6, minutes: 22}
 test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
 test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
-test_single_host.py: {commit: 662947dd2ba9e2853b3f5ae006180a863ba7ca71, content: 04a4a46a0319755f988a}
+test_single_host.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0f55c6b4b428411c3a13, minutes: 5}
 test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
 test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, content: 0e69c362632f46580b17}
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
-test_three_hosts.py: {commit: cf48ab57a1b6ba742bc380c70ef14a0e68824a1a, content: 2e1087210fe3fb4d70ac}
+test_three_hosts.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 1c94ee037e33715081e5, minutes: 13}
 test_twin.py: {attempts: 4, commit: dbf3b774b47c790bea2224f496e12773f29dc2b1, content: b8ab46a8ca55b5e9d035, minutes: 4}
 test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
 test_upgrade.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 9bc3f08d8e3300edfa23, minutes: 14}
