@@ -3,16 +3,16 @@
 test_applications.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0ecd43e6a27da4b1c321, minutes: 3}
 test_awx_jobs.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 9c7980fc624cc3de044f, minutes: 11}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
-test_documentation.py: {commit: 1e41e313a94bdeb419aee83f35764c8d4c212dfe, content: 585038c723e729dc0fe9}
-test_drills.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: c76e5e566fdbe1aa4d7e}
+test_documentation.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, minutes: 14}
+test_drills.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: dbe6e746c3090fcea7bd, minutes: 22}
 test_edge.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 19c552e0c1afe00b9eea, minutes: 6}
 test_edge_pair.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 7f96e792b4299824d41c, minutes: 18}
 test_etcd_backup.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 6a2be3f41cc8afe1dcb3, minutes: 10}
 test_etcd_members.py: {attempts: 1, commit: b4e2e6e273e561311c86913d0e2a62b49bced037, content: f1ed129dae6d7a6465d4, minutes: 5}
 test_etcd_migration.py: {commit: ca243196878b514ef60bed4a86e35dd48fbc54e2, content: df96506e92258f3bc08b}
 test_etcd_restore.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: df8c8fb936cab23eab1f, minutes: 38}
-test_evidence.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 35cf106539f7f4a94062}
-test_explain_node.py: {commit: a0fc3d39d5693caad130b4c91aedac9bc7e65d9f, content: 257031b430e97d1bc5f2}
+test_evidence.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: d964ad6b60144620defc, minutes: 2}
+test_explain_node.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 129861b0e41859ae7551, minutes: 8}
 test_habits.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 41f60588428d61b62094, minutes: 3}
 test_hosts_come_and_go.py: {attempts: 1, commit: 35ba0d454f35c1c75edd272bbfe488cc1a1fe49e, content: e2905fac1bea7b9d1432, minutes: 7}
 test_ingress_controllers.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 2d50bf3000734e8084d7, minutes: 14}
@@ -25,7 +25,7 @@ test_life_3_sick.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047
 test_life_4_restored.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 21bdd2dc6b3af4368dca, minutes: 11}
 test_life_5_expired.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: e07c9a622b13ddb332a2, minutes: 16}
 test_life_6_reset.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: f11fc04bae406739dc01, minutes: 11}
-test_log_shipping.py: {commit: 62df72777cc4afecbf5a93350a36cc494dce2edc, content: 8e0c208ec18e117a6cac}
+test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 2cbfa9d528515b304b50, minutes: 5}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
 test_new_component.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: a8c7c2af2f553639efbc}
