@@ -302,6 +302,10 @@ elsewhere:
     - ansible-playbook playbooks/configure_awx.yml -e @awx.yml --ask-vault-password
   tests/faults/test_production_days.py::test_after_a_reload_of_the_firewall_everything_answers_again_within_a_minute:
     - systemctl reload nftables
+  tests/faults/test_surroundings.py::test_a_node_that_was_deleted_registers_again:
+    - kubectl delete node
+  tests/faults/test_surroundings.py::test_the_remedy_for_a_damaged_containerd_leaks_no_address:
+    - systemctl stop kubelet containerd
   tests/faults/test_installed_collection.py::test_the_installed_collection_builds_a_cluster:
     - ansible-galaxy collection install <source>
   tests/unit/tools/test_artifacts_tool.py::test_a_new_patch_release_is_pinned_and_filled_by_what_its_publisher_says:
