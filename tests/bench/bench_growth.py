@@ -120,13 +120,18 @@ JOBS = {
 }
 
 
+def seconds(job: Job) -> float:
+    return timeit.timeit(job, timer=time.process_time, number=1)
+
+
 def main() -> bool:
     """Print the results, and return whether a job grows too fast."""
     results = {}
     for title, (prepare, size) in JOBS.items():
-        timers = [timeit.Timer(prepare(count), timer=time.process_time) for count in (size, 10 * size)]
-        # In turns, and the same amount of work, so that a busy machine disturbs both alike.
-        rounds = [(timers[0].timeit(10) / 10, timers[1].timeit(1)) for _round in range(7)]
+        # Ten small jobs have as much data as the large one. One, repeated, would stay in the processor's cache.
+        tenths, whole = [prepare(size) for _job in range(10)], prepare(10 * size)
+        # In turns, so that a busy machine disturbs both alike.
+        rounds = [(sum(map(seconds, tenths)) / 10, seconds(whole)) for _round in range(7)]
         small, large = map(min, zip(*rounds, strict=True))
         results[prepare.__name__] = round(large / small, 1)
         print(f"{title.format(10 * size)}: {1000 * large:.1f} ms, {large / small:.1f} times as long as a tenth")
