@@ -123,7 +123,7 @@ def compare(wanted: Wanted, seen: Mapping[str, Seen], copy: Record | None = None
     }
     wanted = _with_options_of(missing, wanted, last)
     warnings += _absences(absent, missing, nodes)
-    warnings += [*_lost_roles(wanted, last), *_lost_items(wanted, last)]
+    warnings += [*_lost_roles(wanted, seen, last), *_lost_items(wanted, last)]
     omitted = {name: _omission(name, wanted.unset[name]) for name in last.options if name in wanted.unset}
     faults = [*_newer_release(wanted, last), *_renamed(wanted, seen, last)]
     record = _next(wanted, seen, last, {**{name: known[name] for name in wanted.hosts if name in known}, **missing})
@@ -203,12 +203,16 @@ def _absences(absent: Hosts, missing: Hosts, nodes: Hosts) -> Iterator[str]:
         yield f"{', '.join(names)}: removed or replaced since the last run, so the other hosts stop admitting it."
 
 
-def _lost_roles(wanted: Wanted, last: Record) -> Iterator[str]:
+def _lost_roles(wanted: Wanted, seen: Mapping[str, Seen], last: Record) -> Iterator[str]:
+    """Yield the groups that a machine has left, also if the inventory now has it under another name."""
+    by_machine = {host.machine: name for name, host in last.hosts.items() if host.machine}
     for name, host in sorted(wanted.hosts.items()):
-        before = last.hosts[name].roles if name in last.hosts else ()
+        own = by_machine.get(seen[name].machine, name) if name in seen else name
+        before = last.hosts[own].roles if own in last.hosts else ()
         lost = [role for role in before if role not in host.roles and (role != "monitoring" or MONITORING in wanted.on)]
         if lost:
-            yield f"{name}: no longer in the group {' or '.join(lost)}, so the cluster stops using it for that."
+            who = name if own == name else f"{name} (the host at {host.address}, which was {own})"
+            yield f"{who}: no longer in the group {' or '.join(lost)}, so the cluster stops using it for that."
 
 
 def _lost_items(wanted: Wanted, last: Record) -> Iterator[str]:

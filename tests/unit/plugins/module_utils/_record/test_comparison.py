@@ -118,6 +118,25 @@ def test_an_edge_host_may_get_another_name():
     assert (verdict.faults, verdict.missing) == ([], {})
 
 
+@pytest.mark.parametrize(
+    ("one", "other", "lost"),
+    [
+        ("edge-2", "watch", ["monitoring", "edge"]),
+        ("edge-2", "store", ["etcd", "edge"]),
+        ("store", "watch", ["monitoring", "etcd"]),
+        ("edge-1", "edge-2", []),
+    ],
+)
+def test_swapped_addresses_of_hosts_that_are_no_nodes_announce_what_each_machine_loses(one, other, lost):
+    plan = WITH_EDGE.adding("store", "198.51.100.51", "etcd")
+    addresses = {**plan.addresses, one: plan.addresses[other], other: plan.addresses[one]}
+    warnings = installed(plan).compare(replace(plan, addresses=addresses)).warnings
+    assert [warning.partition(", so")[0] for warning in warnings] == [
+        f"{name} (the host at {addresses[name]}, which was {was}): no longer in the group {group}"
+        for (name, was), group in zip([(one, other), (other, one)], lost, strict=False)
+    ]
+
+
 def test_a_node_may_get_another_address():
     site = installed(PROD)
     site.machines["198.51.100.29"] = site.machines.pop(PROD.addresses["worker-3"])
