@@ -3,7 +3,7 @@
 test_applications.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0ecd43e6a27da4b1c321, minutes: 3}
 test_awx_jobs.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 9c7980fc624cc3de044f, minutes: 11}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
-test_documentation.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, minutes: 14}
+test_documentation.py: {attempts: 2, commit: 3aad2c2b1c31add6fbf6ec82f04d02a579609fb5, minutes: 10}
 test_drills.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: dbe6e746c3090fcea7bd, minutes: 22}
 test_edge.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 19c552e0c1afe00b9eea, minutes: 6}
 test_edge_pair.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 7f96e792b4299824d41c, minutes: 18}
@@ -16,9 +16,9 @@ test_explain_node.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9
 test_habits.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 41f60588428d61b62094, minutes: 3}
 test_hosts_come_and_go.py: {attempts: 1, commit: 35ba0d454f35c1c75edd272bbfe488cc1a1fe49e, content: e2905fac1bea7b9d1432, minutes: 7}
 test_ingress_controllers.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 2d50bf3000734e8084d7, minutes: 14}
-test_installed_collection.py: {commit: 27e8e99b3d15566f23a37ed2308fb2a8166de4b4, content: d6fbcf8d5f4670648946}
+test_installed_collection.py: {attempts: 1, commit: 3aad2c2b1c31add6fbf6ec82f04d02a579609fb5, content: 084f43b6f07e83c15155, minutes: 5}
 test_killed_runs.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: ab495a33b74639f56c40, minutes: 7}
-test_leaving_ingress_nginx.py: {commit: 568f3e6cbfd9fd2c2b165a26f4801b2c90315d7a, content: 46df7ef1a4285df8b32b}
+test_leaving_ingress_nginx.py: {attempts: 1, commit: 51b52f1161a1205d0b0ad71f8c2cba3bf40bfd3d, content: d184e270811688ab3d39, minutes: 4}
 test_life_1_installed.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: ebd093e1eed50f9b0309, minutes: 18}
 test_life_2_rotated.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 45fa982a47c3616c7a17, minutes: 17}
 test_life_3_sick.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 5cf2a23d9977b579f593, minutes: 19}
