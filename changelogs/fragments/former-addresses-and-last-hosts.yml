@@ -12,3 +12,6 @@ bugfixes:
     before that, unless ``plainkube_accept_risks`` has ``ingress``. An instance with only one host is updated as before.
   - >-
     Verification - If no ingress host had answered, the smoke test said that no ingress controller serves all namespaces.
+  - >-
+    Verification - After the restore of a backup from release 0.3, the smoke test could fail because of a namespace that was being
+    deleted. It now waits for it.

@@ -51,6 +51,11 @@ def obstacles(namespace: Mapping[str, Any]) -> dict[str, str]:
     return {item["type"]: item.get("message", "") for item in conditions if item["status"] == "True"}
 
 
+def _is_expendable(namespace: Mapping[str, Any]) -> bool:
+    metadata = namespace["metadata"]
+    return "deletionTimestamp" in metadata or MARK.items() <= (metadata.get("labels") or {}).items()
+
+
 class ScratchNamespace:
     """A temporary namespace in a cluster.
 
@@ -66,8 +71,7 @@ class ScratchNamespace:
 
     def _all(self) -> dict[str, Object]:
         """Return the temporary namespaces of this name and its successors, also deleted ones, by name."""
-        marked = ",".join(f"{key}={value}" for key, value in MARK.items())
-        found = self.api.list(RESOURCES["Namespace"].path(), labelSelector=marked)
+        found = filter(_is_expendable, self.api.list(RESOURCES["Namespace"].path()))
         ours = re.compile(rf"{re.escape(self.first_name)}(-next-\d+)?")
         return {item["metadata"]["name"]: item for item in found if ours.fullmatch(item["metadata"]["name"])}
 
@@ -107,7 +111,7 @@ class ScratchNamespace:
 
     def _refuse_foreign(self, name: str) -> None:
         found = self.api.get(RESOURCES["Namespace"].path(name=name))
-        if found and not MARK.items() <= (found["metadata"].get("labels") or {}).items():
+        if found and not _is_expendable(found):
             raise PlainkubeError(
                 f"namespace {name} exists, but was not created for this test, which would delete it with its "
                 "content: choose another name"

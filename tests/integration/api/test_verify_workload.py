@@ -199,3 +199,13 @@ def test_a_namespace_of_somebody_else_is_never_removed(api_server: ApiServer, na
     assert "was not created for this test" in answer.message
     found = api_server.api().get(RESOURCES["Namespace"].path(name=namespace))
     assert found and "deletionTimestamp" not in found["metadata"]
+
+
+def test_a_deleted_namespace_without_the_label_is_waited_for(api_server: ApiServer) -> None:
+    """The first release did not label one of its namespaces, and its backups can bring that one back."""
+    name = "of-the-first-release"
+    metadata = {"name": name, "finalizers": ["example.org/held"]}
+    api_server.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+    api_server.kubectl("delete", "namespace", name, "--wait=false")
+    answer = start(api_server, namespace=name, deadline=1)
+    assert f"namespace {name} of an earlier run is still being removed" in answer.message
