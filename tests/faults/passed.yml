@@ -3,13 +3,13 @@
 test_applications.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0ecd43e6a27da4b1c321, minutes: 3}
 test_awx_jobs.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 9c7980fc624cc3de044f, minutes: 11}
 test_changes.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 44dce4a355818b5d7180, minutes: 18}
-test_documentation.py: {attempts: 2, commit: 3aad2c2b1c31add6fbf6ec82f04d02a579609fb5, minutes: 10}
+test_documentation.py: {attempts: 3, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, content: cab2e1b5d549d5db2a83, minutes: 9}
 test_drills.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: dbe6e746c3090fcea7bd, minutes: 22}
 test_edge.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 19c552e0c1afe00b9eea, minutes: 6}
 test_edge_pair.py: {attempts: 1, commit: 783c1ae532684bb14aa6909b524b8c333e295311, content: 7f96e792b4299824d41c, minutes: 18}
 test_etcd_backup.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 6a2be3f41cc8afe1dcb3, minutes: 10}
 test_etcd_members.py: {attempts: 1, commit: b4e2e6e273e561311c86913d0e2a62b49bced037, content: f1ed129dae6d7a6465d4, minutes: 5}
-test_etcd_migration.py: {commit: ca243196878b514ef60bed4a86e35dd48fbc54e2, content: df96506e92258f3bc08b}
+test_etcd_migration.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, content: 64efa569be5e8dfc8ae8, minutes: 2}
 test_etcd_restore.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: df8c8fb936cab23eab1f, minutes: 38}
 test_evidence.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: d964ad6b60144620defc, minutes: 2}
 test_explain_node.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 129861b0e41859ae7551, minutes: 8}
@@ -28,7 +28,7 @@ test_life_6_reset.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb7304
 test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 2cbfa9d528515b304b50, minutes: 5}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
-test_new_component.py: {commit: 1cf02eb69c303bf7cb28251c9e67d7efdba60427, content: a8c7c2af2f553639efbc}
+test_new_component.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, content: 3ad4d230ea5c8f524bee, minutes: 6}
 test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc, content: e6902b77acd17e913e20, minutes: 7}
 test_old_ansible.py: {attempts: 1, commit: cf379b428bc120742ce94e441883c907b50e0086, content: c7b7c608157af556d346, minutes: 4}
 test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
@@ -38,7 +38,7 @@ test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b
 test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
 test_single_host.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0f55c6b4b428411c3a13, minutes: 5}
 test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
-test_stored_samples.py: {commit: b133fb1cb19b79f67fc20360e431bbcf2ad13f04, content: 0e69c362632f46580b17}
+test_stored_samples.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, minutes: 1}
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 1c94ee037e33715081e5, minutes: 13}
 test_twin.py: {attempts: 4, commit: dbf3b774b47c790bea2224f496e12773f29dc2b1, content: b8ab46a8ca55b5e9d035, minutes: 4}
