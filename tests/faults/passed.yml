@@ -27,22 +27,23 @@ test_life_5_expired.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73
 test_life_6_reset.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: f11fc04bae406739dc01, minutes: 11}
 test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 2cbfa9d528515b304b50, minutes: 5}
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
-test_monitoring.py: {commit: 0900e32ec6f79d3be75369f2b23d83d3d0c7e4eb, content: 227796fccf3de892675a}
+test_monitoring.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: ee27593945e0dfc3889b, minutes: 37}
 test_new_component.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, content: 3ad4d230ea5c8f524bee, minutes: 6}
 test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc, content: e6902b77acd17e913e20, minutes: 7}
 test_old_ansible.py: {attempts: 1, commit: cf379b428bc120742ce94e441883c907b50e0086, content: c7b7c608157af556d346, minutes: 4}
-test_old_etcd.py: {commit: e3ec18bc0c1e4ccad1a3e317033ee6d982caa59a, content: c12b660541e2801bfa6a}
+test_old_etcd.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: fe5880cd8eb95ffea619, minutes: 2}
 test_own_network.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 1abecc71c7d76ee38fbd, minutes: 5}
 test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 54fdf4f34d21a52843c6, minutes: 22}
 test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
 test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
 test_single_host.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0f55c6b4b428411c3a13, minutes: 5}
 test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
-test_stored_samples.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, minutes: 1}
+test_stored_samples.py: {attempts: 2, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: 3443d34b8e8fcea0f204, minutes: 1}
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 1c94ee037e33715081e5, minutes: 13}
 test_twin.py: {attempts: 4, commit: dbf3b774b47c790bea2224f496e12773f29dc2b1, content: b8ab46a8ca55b5e9d035, minutes: 4}
 test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
+test_update_from_older.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, minutes: 21}
 test_upgrade.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 9bc3f08d8e3300edfa23, minutes: 14}
 test_upgrade_single_host.py: {commit: eb53efbb9cd30fe591b1a8c07d38b5bc4c4f9ccc, content: 9d9b10e5bf3bb54bb206}
 test_worst_days.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 774f64372203ece4268f, minutes: 26}
