@@ -37,7 +37,7 @@ test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67
 test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
 test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
 test_single_host.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0f55c6b4b428411c3a13, minutes: 5}
-test_slow_disk.py: {commit: e285dd34f250c1ee0abc487b55a7d63a724eff19, content: 159d76af53f8dde90167}
+test_slow_disk.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: 9c6fa889b18afa320bb1, minutes: 8}
 test_stored_samples.py: {attempts: 2, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: 3443d34b8e8fcea0f204, minutes: 1}
 test_surroundings.py: {attempts: 1, commit: 45816756da270fb21c7008ae6e4ba526f32e3d8f, content: a9c11ac90e4d83f1bbe6, minutes: 23}
 test_three_hosts.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 1c94ee037e33715081e5, minutes: 13}
