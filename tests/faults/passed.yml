@@ -29,6 +29,7 @@ test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9
 test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
 test_machine_1_kernel.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: bf77f6580c4d8821374c, minutes: 6}
 test_machine_2_maintenance.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: ed6bb7572df9f7c316b8, minutes: 9}
+test_machine_3_hardening.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: 87c0b2c76f38e32464d3, minutes: 15}
 test_monitoring.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: ee27593945e0dfc3889b, minutes: 37}
 test_new_component.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, content: 3ad4d230ea5c8f524bee, minutes: 6}
 test_newcomer.py: {attempts: 1, commit: 98783b43c19d4742dfedae38cb09755e3e2eb9bc, content: e6902b77acd17e913e20, minutes: 7}
