@@ -88,6 +88,8 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     git(checkout, "commit", "--quiet", "--message=List the release")
     first, *others = fault_passes.files(checkout)
     tested = git(checkout, "rev-parse", "HEAD")
+    # The real passes may still count for this copy.
+    (checkout / "tests/faults/passed.yml").write_text("{}\n", encoding="utf-8")
     for name in others:
         fault_passes.record(checkout, name, tested)
     git(checkout, "commit", "--quiet", "--all", "--message=Record passes")
