@@ -38,7 +38,7 @@ test_old_etcd.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25
 test_own_network.py: {attempts: 1, commit: 997bbec230aed294eb14acf6c3d807f53f9b1021, content: 1abecc71c7d76ee38fbd, minutes: 5}
 test_production_days.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 54fdf4f34d21a52843c6, minutes: 22}
 test_rotation.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: fea847af5b6a7861f2c3, minutes: 41}
-test_running_cluster.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, minutes: 28}
+test_running_cluster.py: {attempts: 2, commit: 1dbf281a18c53cc783959e2a56eae19d74925bb7, content: cc776acbc6da0efbde1c, minutes: 40}
 test_single_host.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 0f55c6b4b428411c3a13, minutes: 5}
 test_slow_disk.py: {attempts: 1, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: 9c6fa889b18afa320bb1, minutes: 8}
 test_stored_samples.py: {attempts: 2, commit: 1b2c45dd8f350018194879a1f7d868886d143f25, content: 3443d34b8e8fcea0f204, minutes: 1}
