@@ -46,7 +46,7 @@ test_surroundings.py: {attempts: 1, commit: fa079a0e54031be8172bf1306657767b4472
 test_three_hosts.py: {attempts: 1, commit: 61b0a21cb67eb8badd77a75e161a469ffba6724b, content: 1c94ee037e33715081e5, minutes: 13}
 test_twin.py: {attempts: 4, commit: dbf3b774b47c790bea2224f496e12773f29dc2b1, content: b8ab46a8ca55b5e9d035, minutes: 4}
 test_update.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: 1d0130e0f97179c2638b, minutes: 8}
-test_update_from_older.py: {attempts: 1, commit: 444ed2f9140b8e2554b71b026b87670430889fb8, minutes: 21}
+test_update_from_older.py: {attempts: 2, commit: b1aa25953082f0b8e14accb45ea46c093188546a, content: 7e8be3ae07fe97a58123, minutes: 29}
 test_upgrade.py: {attempts: 1, commit: 51124a4506cbc79fd447fbf2440600d67866fc16, content: 9bc3f08d8e3300edfa23, minutes: 14}
 test_upgrade_single_host.py: {attempts: 1, commit: 1dbf281a18c53cc783959e2a56eae19d74925bb7, content: d571d3e96d5c20bbc137, minutes: 12}
 test_worst_days.py: {attempts: 1, commit: eb1fc2544c223860c36601b8ca7af299bb02170b, content: 774f64372203ece4268f, minutes: 26}
