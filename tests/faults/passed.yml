@@ -26,7 +26,7 @@ test_life_4_restored.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb7
 test_life_5_expired.py: {attempts: 2, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: e07c9a622b13ddb332a2, minutes: 16}
 test_life_6_reset.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: f11fc04bae406739dc01, minutes: 11}
 test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 2cbfa9d528515b304b50, minutes: 5}
-test_long_integration.py: {commit: fae4c7f913975f7bf527299b4c32b86ebea68bd9, content: 74188d09a797fcb3629b}
+test_long_integration.py: {attempts: 1, commit: 69c9d45892d0c210c87b8e7767862e2299253d03, minutes: 21}
 test_machine_1_kernel.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: bf77f6580c4d8821374c, minutes: 6}
 test_machine_2_maintenance.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: ed6bb7572df9f7c316b8, minutes: 9}
 test_machine_3_hardening.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: 87c0b2c76f38e32464d3, minutes: 15}
