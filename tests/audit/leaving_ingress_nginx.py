@@ -12,7 +12,6 @@ import http.client
 import itertools
 import json
 import re
-import socket
 import ssl
 import threading
 import time
@@ -294,11 +293,3 @@ def faults(before: Mapping[str, Object], after: Mapping[str, Object], report: Ob
                 f"{name}: no difference was seen"
             ]
     return found
-
-
-def own_address() -> str:
-    """Return a non-loopback address of this machine, which the API server accepts as a pod address."""
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
-        # Nothing is sent.
-        probe.connect(("192.0.2.1", 9))
-        return str(probe.getsockname()[0])

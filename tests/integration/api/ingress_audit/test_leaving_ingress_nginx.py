@@ -41,10 +41,19 @@ def old_controller(server: ApiServer, addresses: dict[str, str], folder: Path) -
 
 
 @pytest.fixture
-def addresses(clean_server: ApiServer, tmp_path: Path) -> Iterator[dict[str, str]]:
+def here(clean_server: ApiServer) -> Iterator[str]:
+    """Add an address to the server's closed network, because the API server refuses loopback addresses for pods."""
+    address = "10.1.0.1"
+    subprocess.run(["ip", "address", "add", f"{address}/32", "dev", "lo"], check=True)
+    yield address
+    subprocess.run(["ip", "address", "del", f"{address}/32", "dev", "lo"], check=True)
+
+
+@pytest.fixture
+def addresses(clean_server: ApiServer, here: str, tmp_path: Path) -> Iterator[dict[str, str]]:
     """Create the Services, Ingresses and Secrets, start the backends, and yield their addresses."""
     clean_server.make_namespaces([leaving.NAMESPACE])
-    here, ports = leaving.own_address(), {name: free_port() for name in leaving.services()}
+    ports = {name: free_port() for name in leaving.services()}
     held = leaving.files()
     for name, content in held.items():
         (tmp_path / name).write_bytes(content)
