@@ -22,7 +22,7 @@ FIRST = {
     "1.36": {"etcd": "3.6.14", "containerd": "2.3.7"},
     "1.35": {"etcd": "3.6.14", "containerd": "2.3.7"},
 }
-INSTALLED = {"0.1.0": FIRST, "0.2.0": FIRST, "0.3.0": FIRST, "1.0.0": FIRST, "1.1.0": FIRST}
+INSTALLED = {"0.1.0": FIRST, "0.2.0": FIRST, "0.3.0": FIRST, "1.0.0": FIRST, "1.1.0": FIRST, "1.2.0": FIRST}
 
 
 def test_every_release_is_listed() -> None:
