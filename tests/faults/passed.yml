@@ -24,7 +24,7 @@ test_life_2_rotated.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788
 test_life_3_sick.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788ace7dc, content: 18b3b9ab162a023c4a61, minutes: 27}
 test_life_4_restored.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788ace7dc, content: c75b0e3d005e80c6d89a, minutes: 15}
 test_life_5_expired.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788ace7dc, content: 1100cbe7b8f0b23d7c5a, minutes: 20}
-test_life_6_reset.py: {attempts: 1, commit: 1b2ec5a4992112cd6e20037a0ff316fb73047dc4, content: f11fc04bae406739dc01, minutes: 11}
+test_life_6_reset.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788ace7dc, content: 8f49a702a402488a5b20, minutes: 18}
 test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 2cbfa9d528515b304b50, minutes: 5}
 test_long_integration.py: {attempts: 1, commit: 69c9d45892d0c210c87b8e7767862e2299253d03, minutes: 21}
 test_machine_1_kernel.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: bf77f6580c4d8821374c, minutes: 6}
