@@ -5,7 +5,8 @@ release_summary: |
   is shorter and written for the installed collection.
 
   **To upgrade** a cluster of version 1.1.0, run ``site.yml``. You do not have to change your inventory. One host at a time, the run
-  restarts the API servers, the kubelets, kube-router and flanneld. Your containers keep running, and Kubernetes is not upgraded.
+  restarts the API servers, the kubelets and the services of the pod network, and reloads the proxies. Your containers keep running, and
+  Kubernetes is not upgraded.
 
   In two cases, clients can notice the run:
 
