@@ -8,7 +8,7 @@ release_summary: |
   restarts the API servers, the kubelets and the services of the pod network, and reloads the proxies. Your containers keep running, and
   Kubernetes is not upgraded.
 
-  In two cases, clients can notice the run:
+  In two cases, the clients of your applications can notice the run:
 
   - With NGINX, it replaces the controller's pods, and this one rollout loses requests.
   - If a pool for LoadBalancer Services has more than 16 addresses, most of the further ones move once, which breaks their open
