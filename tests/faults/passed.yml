@@ -26,7 +26,7 @@ test_life_4_restored.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d409078
 test_life_5_expired.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788ace7dc, content: 1100cbe7b8f0b23d7c5a, minutes: 20}
 test_life_6_reset.py: {attempts: 1, commit: 9ef4bbc10e6864f5289bc30eb1d4090788ace7dc, content: 8f49a702a402488a5b20, minutes: 18}
 test_log_shipping.py: {attempts: 1, commit: e8e56552547932b5b6fe14ea056023af5ce9fbb7, content: 2cbfa9d528515b304b50, minutes: 5}
-test_long_integration.py: {attempts: 1, commit: 69c9d45892d0c210c87b8e7767862e2299253d03, minutes: 21}
+test_long_integration.py: {attempts: 2, commit: 8eef85c97d76972325db757dc0c4f15b1f5e34a6, content: 64a7c1dfc7cc88046d7b, minutes: 19}
 test_machine_1_kernel.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: bf77f6580c4d8821374c, minutes: 6}
 test_machine_2_maintenance.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: ed6bb7572df9f7c316b8, minutes: 9}
 test_machine_3_hardening.py: {attempts: 1, commit: 9c512c7accdb833facef8bd8fcf4a5de6f627282, content: 87c0b2c76f38e32464d3, minutes: 15}
