@@ -3,7 +3,7 @@
 """The steps of docs/install.md as printed, in an empty directory and without a mirror. The tests run in order.
 
 The page's hosts are containers with other addresses, and with the settings that they need for a shared kernel. A
-virtual machine is a further worker, with no settings. The installed commit has other checksums and digests in its
+virtual machine is a further worker, with all our defaults. The installed commit has other checksums and digests in its
 catalogue, since the mirror's files may have been built here.
 """
 
@@ -95,7 +95,8 @@ def typed(lab, internet, source, tmp_path_factory):
     (project / "ansible.cfg").write_text(printed(PAGE, "ini")[0])
     (project / "inventories/mine/host_vars").mkdir(parents=True)
     (project / "inventories/mine/hosts.yml").write_text(printed(PAGE, "yaml")[0].replace(EXAMPLE_NETWORK, NETWORK))
-    machines = {node.name: {"ansible_host": node.address} for node in lab.description.of_kind("vm")}
+    # On an emulated processor, logging in and sudo can take longer than Ansible's 10 seconds.
+    machines = {vm.name: {"ansible_host": vm.address, "ansible_timeout": 60} for vm in lab.description.of_kind("vm")}
     (project / "inventories/mine/machines.yml").write_text(yaml.safe_dump({"workers": {"hosts": machines}}))
     for node in lab.description.of_kind("container"):
         overrides = CHECKOUT / "inventories/lab/group_vars/all/overrides.yml"
