@@ -1,6 +1,333 @@
 ---
 ancestor: null
 releases:
+  1.2.0:
+    changes:
+      bugfixes:
+        - Alerts - Workload alerts no longer fire for pods and namespaces that are
+          being deleted.
+        - Applications - A key that you remove from a Secret's ``stringData`` now
+          leaves the Secret. What a chart's hook sets with kubectl is no longer reverted.
+        - 'Applications - A release can be upgraded and removed after the API has
+          stopped serving a version in its manifest. Ctrl-C stops Helm too, and ``rollback:
+          true`` also takes effect after an interruption. Your own Helm configuration
+          no longer breaks a download.'
+        - 'Applications - A run took the objects of another Helm release, Argo CD
+          or Flux, and later deleted them. It now refuses to take them unless you
+          set ``take_over: true``, and does not delete them. For those that it has
+          already taken, it warns.'
+        - Applications - An object that moved to a later chart was deleted first,
+          and an older CRD in a chart's ``crds/`` replaced a newer one.
+        - Applications - Going back after a failed upgrade left its settings in force.
+          If that has happened to you, the release's next revision removes them.
+        - Applications - Installation hooks ran on an application that was already
+          in use, and replaced its keys and claims. They are now skipped, and a hook
+          that would delete an existing claim or namespace is refused.
+        - Applications - The wait for a DaemonSet whose selector has ``matchExpressions``
+          could end early while a node was down.
+        - Audits - ``update-stops-service`` finds a DaemonSet whose ``maxUnavailable``
+          is a percentage that rounds up to all its pods.
+        - 'Availability - A sick etcd member no longer makes the proxies close working
+          connections to the API servers, which failed writes for up to 16 s. Each
+          API server prefers the member on its own host, and a busy server has more
+          time for a check. The API servers restart one at a time for this change:
+          `a host is sick <docs/troubleshooting.md#a-host-is-sick>`__.'
+        - Certificates - While ``site.yml`` renewed an expired CA, the nodes counted
+          as not ready, so their pods lost their traffic and could be evicted. The
+          nodes now stay ready.
+        - 'Certificates - ``site.yml`` renews certificates and CAs that are not valid
+          yet, as a run with wrong clocks leaves them. A renewed CA keeps its start
+          of validity. The list of certificates (with the state ``FUTURE``), ``explain_host.yml``,
+          the evidence, the audit of Ingresses and the alert ``CertificateNotValidYet``
+          report them: `certificates <docs/certificates.md>`__.'
+        - Command line - Release 1.1.0 refused correct commands whose extra variables
+          only resemble an input, such as ``http_proxy``, or ``cluster_name`` for
+          an INI inventory. These run again, at most with a warning. Words of ``-e``
+          that Ansible drops also only warn, unless the run would destroy or interrupt
+          more without them.
+        - 'Command line - ``reset.yml -e host=worker-2`` reset all hosts. A playbook
+          that destroys or interrupts now refuses an extra variable that was meant
+          to choose its hosts, narrow its work or make it a dry run, and names the
+          right word, such as ``--limit``: `mistakes in extra variables <docs/inventory.md#mistakes-in-extra-variables>`__.'
+        - 'Custom resources - The proxy to etcd limited a cluster to about 1,930 served
+          versions of CRDs. It now allows a third of ``control_plane_open_files``,
+          which is about 21,000. New alerts warn about this limit, the connections
+          of all other proxies, open files, the table of tracked connections and a
+          pool without free addresses: `limits <docs/sizing.md#limits>`__.'
+        - DNS - Pods lost all outside names when the name servers in a host's resolver
+          file changed. The new unit ``plainkube-name-servers`` follows that file,
+          and verification checks that outside names are answered.
+        - Downloads - A run asks a publisher for a checksum once, instead of once
+          for each host and task. With ``flannel``, larger clusters exhausted the
+          rate limit of GitHub.
+        - Downloads - Preflight no longer fails on a host that still lacks ``ca-certificates``.
+          A download that fails after a redirect names the host to which it was sent.
+        - 'Drains - A PodDisruptionBudget only refuses a drain if the API refuses
+          a dry run of the eviction. A pod that is not ready was refused despite ``unhealthyPodEvictionPolicy:
+          AlwaysAllow``, and the evidence reported its budget.'
+        - Drains - The time for a drain's rounds and for the plans of upgrades and
+          maintenance no longer grows with the square of pods and hosts.
+        - Drains - The time to choose the next pods no longer grows with the square
+          of a workload's size.
+        - Dry runs - ``--check`` did not announce the restarts that a new CA or a
+          change of kube-router's network causes on nodes.
+        - Explain - ``explain_service.yml`` no longer calls the routes of your own
+          pod network a problem.
+        - Hosts - A host that was missing from the inventory was taken out of the
+          other hosts' firewalls and peers, and then took every shared address. It
+          now stays a peer until you remove it, and a key rotation refuses to cut
+          it off.
+        - Hosts - A node that was renamed in the inventory dropped out of the cluster.
+          The run now stops before it changes anything.
+        - If a drain failed in an upgrade with batches of several nodes, only the
+          first node of the batch took its shared addresses back. Now all do.
+        - Ingress - If another controller has the IngressClass of an instance, the
+          run asks for another ``class``. It advised deleting that one.
+        - Ingress - ``site.yml`` replaced the pod of the last working ingress host
+          while the other hosts were out of service. It now stops before that, unless
+          ``plainkube_accept_risks`` has ``ingress``. An instance with only one host
+          is updated as before.
+        - Ingress audit - The corrections for F5's NGINX were wrong for ``rewrite-target``,
+          ``proxy-buffering`` and rate limits. None is offered any more for a value
+          that the controller refuses.
+        - Inventory - An abbreviated key, such as ``repo``, is answered with the right
+          name instead of the advice to remove it. Braces that are meant for Helm
+          give one error, which names their place and ``!unsafe``. Variables of other
+          installers, such as Kubespray's ``kube_version``, cause a warning.
+        - 'Load balancer - After the pool was off for a run, was changed and changed
+          back, or moved from nodes to edge hosts, Services could get each other''s
+          addresses. Each one now gets its own back: `former addresses <docs/shared-addresses.md#former-addresses>`__.'
+        - Load balancer - The time to assign addresses no longer grows with the cube
+          of their number.
+        - LoadBalancer Services - If your own pod network maps host ports with iptables,
+          as Calico does, the ingress controller no longer answers in place of a Service
+          on port 80 or 443.
+        - Maintenance - After an update of HAProxy or its libraries, an API server
+          ends its requests and restarts together with its proxy to etcd. The proxy's
+          restart failed writes.
+        - Maintenance - Former workers of HAProxy that still ran a replaced program
+          were overlooked.
+        - Maintenance - Maintenance and upgrades interrupted the last working ingress
+          host if the dead one had lost its pod or its Node. They also interrupted
+          the last working worker if a cloud or Cilium had tainted the dead one. They
+          now refuse both.
+        - NGINX - A host now gives up the shared address and leaves the edge before
+          its pod stops, and when NGINX hangs. The update replaces the pods. The old
+          ones cannot announce their end, so this one rollout still loses requests.
+        - NGINX - One faulty Ingress, or one for a headless Service, stopped all others.
+          ``ingress_nginx_config_safety`` is now on, which slows down the start with
+          hundreds of Ingresses. ``ingress_nginx_cluster_ip`` is off, and the run
+          removes the annotations that it has written.
+        - 'NGINX - POSTs no longer get 502 from a pod that closes its connections.
+          Server-sent events and uploads are no longer buffered. Snippets in ``ingress_nginx_config``
+          are added to those of the role instead of replacing them: `NGINX <docs/ingress-nginx.md>`__.'
+        - Nodes - A node whose host name had changed was lost at its next boot, and
+          the addresses and host ports of its former pods stayed reserved if containerd's
+          directory was emptied.
+        - Nodes - containerd, the API servers and the monitoring services did not
+          learn of new CAs that the system trusts, nor flannel and kube-router of
+          a new MTU.
+        - Playbooks - A playbook that imported ours for two clusters gave the first
+          cluster the CAs of the second. The second import now stops.
+        - 'Pod network - A run warns about ``plainkube_ingress_address`` without kube-proxy:
+          Cilium does not serve that address.'
+        - 'Pod network - The recipe for Cilium turns the node-local DNS cache off,
+          because pods with limited egress waited 40 s for each name. It also sets
+          ``rollOutCiliumPods``. Do the same in your inventory: `pod network <docs/network.md>`__.'
+        - Pod network - The smoke test respects an MTU on a pod's route, which Cilium
+          sets. With it, ``site.yml`` failed on two or more nodes.
+        - Preflight - A path MTU that the kernel had cached for a Service address
+          was refused as a route that overlaps the Service network.
+        - 'Preflight - A run without root stops with the advice to set ``ansible_become:
+          true``. It used to blame read-only sysctls.'
+        - Removal - ``remove_node.yml`` follows the whole node affinity of a PersistentVolume.
+          It refused volumes that another node can mount. It missed those that select
+          their node by a label other than its name, and those whose nodes are all
+          removed together.
+        - Reset - With your own pod network, ``reset.yml`` and the next preflight
+          say how to remove what it has left on the hosts.
+        - 'Restore - If a backup was older than the pods of the ingress, all hosts
+          replaced them at once, and after a key rotation they started with the former
+          CA. Ingress hosts now take turns, and the dry run names the pods that stop:
+          `restore <docs/restore.md>`__.'
+        - 'Shared addresses - With a large pool, hosts that were off made all addresses
+          flap, and some had two holders. Nodes now keep fewer packets for a neighbour
+          that does not answer. The addresses after the pool''s first 16 are spread
+          over the nodes, so the update moves most of these once, which breaks their
+          open connections: `shared addresses <docs/shared-addresses.md>`__.'
+        - Twin - A refresh also names workloads that would not come up because of
+          their node affinity, or the taints of the twin's nodes.
+        - Verification - After the restore of a backup from release 0.3, the smoke
+          test could fail because of a namespace that was being deleted. It now waits
+          for it.
+        - Verification - If no ingress host had answered, the smoke test said that
+          no ingress controller serves all namespaces.
+        - Webhooks - An admission webhook whose pods were down kept ``site.yml`` from
+          repairing the nodes, because unchanged RBAC rules were applied again.
+        - 'etcd - If all etcd hosts were reinstalled, ``site.yml`` founded an empty
+          cluster, and the other nodes stopped their pods. It now stops and names
+          the restore: `restore <docs/restore.md#all-etcd-hosts-are-lost>`__.'
+        - 'etcd - ``defragment_etcd.yml`` left a full database read-only after its
+          objects were deleted, and succeeded. During the alarm NOSPACE, it now drops
+          old revisions first (``compact_if_full`` of ``etcd_defragment``), defragments
+          every member, and fails if writes are still refused: `etcd <docs/etcd.md>`__.'
+        - 'kube-proxy - ``kube_proxy_mode: iptables`` installs iptables, also where
+          nothing enforces NetworkPolicies.'
+        - 'kube-proxy - ``plainkube_kube_proxy: false`` removed it from all nodes,
+          even if nothing else served Services. A run now tries one node first, and
+          keeps kube-proxy if Services fail there.'
+      known_issues:
+        - Backups - Backups in format 1, which have no tag ``format=``, only record
+          etcd's cluster ID, and every restore changes that. If they have several
+          IDs, a restore of ``newest`` or of a time treats them as one cluster only
+          if they follow each other in time and revision, and have the same namespace
+          ``kube-system``. To check that, each etcd host downloads the newest backup
+          of each ID, also with ``--check``. Otherwise the run asks you to choose
+          a backup by its ID.
+        - Runs - Releases up to 1.1.0 do not check whether a newer release has changed
+          the cluster. Upgrade the collection on all controllers, and in AWX.
+      major_changes:
+        - 'Deletion protection - With ``plainkube_deletion_protection: true``, a run
+          stops if it would remove something only because no source sets its variable
+          any more. ``make inventory``, the samples and the job templates of the AWX
+          setup turn it on. Without it, the run names each such removal, and hosts
+          keep a copy of their former settings: `options <docs/options.md#deletion-protection>`__.'
+        - 'Record - A cluster keeps a record of its last successful run, and ``site.yml``
+          and the procedures compare the inventory with it. Existing clusters get
+          it with the next ``site.yml``, which restarts nothing for it: `how it works
+          <docs/how-it-works.md#the-clusters-record>`__.'
+      minor_changes:
+        - API servers - All nodes together check a healthy API server at most 50 times
+          a second. For each 100 nodes beyond the first 100, the defaults of ``api_proxy_check_interval``
+          and ``control_plane_shutdown_delay`` grow by two seconds. Nodes then notice
+          a sick server later, and the API servers restart one at a time when the
+          cluster passes such a size. If you have set the delay in such a cluster,
+          keep it longer than the interval.
+        - Applications - Charts have the keys ``ca_file``, ``plain_http``, ``skip_crds``
+          and ``skip_hooks``. ``repository`` can begin with ``oci://``, and ``chart``
+          can be the URL of an archive. A dry run shows the chart's version and the
+          hooks that would run.
+        - 'Applications - With ``unmanaged: true``, an application leaves the inventory
+          without being uninstalled, for example to Argo CD or Flux. A recipe installs
+          Flux: `applications <docs/applications.md>`__.'
+        - 'Documentation - One table lists all playbooks, with their purpose, their
+          inputs and what they change: `playbooks <docs/playbooks.md>`__.'
+        - Documentation - The manual is shorter. `Restore <docs/restore.md>`__ has
+          all procedures for lost etcd members and hosts, `shared addresses <docs/shared-addresses.md>`__
+          covers Services of the type LoadBalancer, and `releases <docs/releases.md>`__
+          the stored formats.
+        - Documentation - `Five steps <docs/install.md>`__ lead from the installation
+          of the collection to a cluster, without a checkout. The changelog of 1.1.0
+          now lists its required actions as breaking changes.
+        - Documentation - ``ansible-doc`` names the successors of the old roles ``audit``,
+          ``dns_cache`` and ``tenancy``.
+        - Hosts - ``host_extra_packages`` installs further packages. The `recipe for
+          Calico <docs/network.md>`__ uses it for iptables, without which no pod with
+          a host port starts.
+        - Idle hosts - The log reader lists the directories of pods, and ``plainkube-node-pool``
+          reads the packet rules, only after a change.
+        - Messages - If a node does not become ready with your own pod network, the
+          run names the pods that wait, with the reason. The API's shared address
+          already answers at that point.
+        - Messages - If a run gives up waiting for a pod, it quotes the pod's last
+          warning, such as an image that cannot be pulled.
+        - Messages - Messages and alerts give the full name of a playbook, such as
+          ``plainkube.cluster.verify_cluster``, which also works without a checkout.
+        - 'Nodes - In ``site.yml`` and in a key rotation, all services of a node change
+          in one turn, and are rolled back together. Each role still works alone:
+          `how it works <docs/how-it-works.md#rolling-restarts>`__.'
+        - Nodes - The first run restarts each kubelet, kube-router and flanneld once,
+          host by host. Containers keep running.
+        - 'Output - A run from the checkout only shows changes, messages, long tasks
+          and errors, and each error once. ``-v`` shows every task. If a script reads
+          the lines of tasks, or the recap of more than eight hosts, set ``ANSIBLE_STDOUT_CALLBACK=default``
+          for it. In your own project, select the callback ``plainkube.cluster.quiet``:
+          `output <docs/configuration.md#read-the-output>`__.'
+        - Output - The summaries of a run and of ``make cluster`` no longer name components
+          that are not installed, and wrap long lines. The smoke test has one report
+          for all nodes.
+        - Preflight - A first installation stops before any change if no package source
+          offers a package that it needs.
+        - Preflight - A new node tries the registries of its first images, also in
+          a dry run. A warning names the host that it cannot reach.
+        - 'RHEL family - Metrics use EPEL''s present package ``node-exporter``. Units
+          start the collection''s programs in a way that SELinux''s policy accepts.
+          Shared addresses cannot work while it is enforcing, so preflight refuses
+          such a first installation. With a policy of your own, set ``preflight_allow_selinux``:
+          `distributions <docs/distributions.md>`__. The family is still untested.'
+        - 'Repairs - ``site.yml`` restarts a service that has the right files but
+          keeps failing its health check, such as a kubelet whose Node was deleted.
+          After any restart, it runs the smoke test: `how it works <docs/how-it-works.md#when-a-process-restarts>`__.'
+        - 'Shared addresses - keepalived no longer starts Python for each check, which
+          took much of an idle host''s processor time. It asks the new unit ``plainkube-address-check``,
+          or ``plainkube-edge-check`` on edge hosts. While that unit is stopped or
+          hangs, its host leaves the addresses to others. The update moves no address:
+          `shared addresses <docs/shared-addresses.md>`__.'
+        - Speed - Quotas, audits, guard rails and the smoke test no longer start another
+          Python on the controller.
+        - 'Speed - The controller compiles the collection''s templates once for a
+          run, and checks a host''s health in the call that reads it. New nodes fetch
+          their programs and images while the control plane comes up: `performance
+          <docs/performance.md>`__.'
+      release_summary: "A run now notices more of what can go wrong. A cluster remembers\
+        \ its last successful run, so a mistake in the inventory no longer\nremoves\
+        \ something silently. ``site.yml`` repairs services that have the right files\
+        \ but do not work. Runs print less, and the manual\nis shorter and written\
+        \ for the installed collection.\n\n**To upgrade** a cluster of version 1.1.0,\
+        \ run ``site.yml``. You do not have to change your inventory. One host at\
+        \ a time, the run\nrestarts the API servers, the kubelets and the services\
+        \ of the pod network, and reloads the proxies. Your containers keep running,\
+        \ and\nKubernetes is not upgraded.\n\nIn two cases, the clients of your applications\
+        \ can notice the run:\n\n- With NGINX, it replaces the controller's pods,\
+        \ and this one rollout loses requests.\n- If a pool for LoadBalancer Services\
+        \ has more than 16 addresses, most of the further ones move once, which breaks\
+        \ their open\n  connections.\n\nWe recommend setting ``plainkube_deletion_protection:\
+        \ true`` afterwards. Also read the security fixes: three of them ask you to\
+        \ check\nwhat an earlier release may have exposed.\n"
+      security_fixes:
+        - 'Evidence - A known secret stayed in the archive if a program had escaped
+          it in another way than Python does, as Go programs write ``\u0026`` for
+          ``&``. It is now removed in the escapes of JSON, URLs, Go, YAML, systemd,
+          shells, HTML and XML, also from the messages of restic. If you have passed
+          on an archive, search it for passwords that have punctuation: `evidence
+          <docs/evidence.md>`__.'
+        - Ingress audit - The correction of ``force-ssl-redirect`` for F5's NGINX
+          served plain HTTP, and is withdrawn. If you have applied it, give that Ingress
+          ``spec.tls``.
+        - NetworkPolicies - After a node's address had changed, no policy was enforced
+          for its pods until kube-router restarted, and ``site.yml`` succeeded. The
+          next run repairs this, and verification checks it on every node.
+        - 'State directory - A copied inventory with the same cluster name gave a
+          second cluster the keys of the first, and pointed the first one''s ``admin.conf``
+          to it. Such a run now stops. If two of your clusters were created in this
+          way, rotate the keys of one: `state directory <docs/state.md#the-keys-in--belong-to-a-cluster>`__.'
+    fragments:
+      - addresses-after-a-failed-drain.yml
+      - cheaper-runs.yml
+      - cluster-record.yml
+      - component-hooks.yml
+      - extra-variables.yml
+      - failover.yml
+      - first-installation.yml
+      - former-addresses-and-last-hosts.yml
+      - full-etcd.yml
+      - generated-table.yml
+      - idle-hosts.yml
+      - manual.yml
+      - nginx.yml
+      - not-valid-yet.yml
+      - private-names.yml
+      - quiet-output.yml
+      - running-applications.yml
+      - summary.yml
+      - surroundings.yml
+      - whole-rules.yml
+    plugins:
+      callback:
+        - description: Show only changes, messages, long tasks and errors
+          name: quiet
+          namespace: null
+    release_date: '2027-01-05'
   1.1.0:
     changes:
       breaking_changes:

@@ -1,3 +1,0 @@
----
-trivial:
-  - Component records name their validators, their preflight check and their tasks around a drain. Steps get their inputs as arguments.
