@@ -28,7 +28,7 @@ proof: [test_killed_runs.py, test_update.py]
 
 files:
   test_killed_runs.py: [product]
-  test_update.py: [product, tests/faults/updates.py]
+  test_update.py: [product, tests/faults/updates.py, tests/released/releases.py]
 
   test_applications.py: [addresses, edge, roles/kube_applications, roles/local_storage, plugins/*applications*, tests/faults/charts]
   test_awx_jobs.py:

@@ -21,7 +21,8 @@ from ingress_changes import NAME, Authority
 from ingress_cluster import NAMESPACE, Cluster, describe
 from life import KUBECTL, asking_for_pages, pages_served
 from procedures import said
-from updates import checkout_of, install_with
+from releases import checkout_of
+from updates import install_with
 
 RELEASE_1_1 = "4161572c"
 

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import base64
 import json
-import subprocess
+import os
+import shutil
 from collections.abc import Iterator
 from contextlib import nullcontext
 from pathlib import Path
@@ -19,7 +20,6 @@ import pytest
 import yaml
 from etcd_faults import STORE_ACCESS, backup_store, hashes, names, put, restore
 from faults_lab import (
-    CHECKOUT,
     RUN_AT_MOST,
     Lab,
     api_at,
@@ -27,16 +27,23 @@ from faults_lab import (
     environment,
     fetch_kubernetes,
     installed,
-    program,
     restarted,
     run_command,
 )
 from life import pages_served
+from plainkube_lab.access import lab_folder
 from plainkube_lab.system import cache_folder
+from releases import checkout_of, released_program
 
 # The released commits, and the Kubernetes that each installs.
-RELEASES = {"503e27b5": "1.37.1", "c5ab7aa2": "1.37.3", "7a97ed52": "1.37.3", "4161572c": "1.37.3"}
-*OLDER, PREVIOUS = RELEASES
+RELEASES = {
+    "503e27b5": "1.37.1",
+    "c5ab7aa2": "1.37.3",
+    "7a97ed52": "1.37.3",
+    "4161572c": "1.37.3",
+    "8ea95add": "1.37.3",
+}
+*_, PREVIOUS = RELEASES
 # The labs of these releases had the packages in their image, with both services disabled.
 PREPARED = ("503e27b5", "c5ab7aa2")
 PREPARE = """
@@ -50,6 +57,7 @@ systemctl start dbus.service
 """
 BACKUP = "/usr/local/lib/plainkube/etcd-backup"
 PASSWORD = "written before the update"
+PASSPHRASE = "5d41402abc4b2a76b9719d911017c592e4d909c290d0fb1ca068ffaddf22cbd0"
 # Of the fixture web_service.
 NAMESPACE = "lost-host"
 
@@ -68,22 +76,21 @@ def add_to_inventory(inventory: Path, **variables: Any) -> None:
     (inventory / "overlay.yml").write_text(yaml.safe_dump(addition))
 
 
-def checkout_of(release: str, folder: Path) -> Path:
-    archive = subprocess.run(["git", "archive", release], cwd=CHECKOUT, stdout=subprocess.PIPE, check=True)
-    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=folder, check=True)
-    fetch_kubernetes(RELEASES[release])
-    return folder
-
-
 def install_with(checkout: Path, lab: Lab) -> None:
-    variables = {**environment(), "ANSIBLE_CONFIG": str(checkout / "ansible.cfg")}
-    built = run_command([program("ansible-playbook"), "-i", str(lab.inventory), "site.yml"], checkout, variables)
+    """Run site.yml of a release, with the Python and the Ansible that its users had."""
+    variables = {**environment(), "ANSIBLE_CONFIG": str(checkout / "ansible.cfg"), "ANSIBLE_LOG_PATH": os.devnull}
+    command = [str(released_program("ansible-playbook")), "-i", str(lab.inventory), "site.yml"]
+    built = run_command(command, checkout, variables)
     assert built.code == 0, built.output[-6000:]
 
 
-def built_by(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
-    """Yield a cluster of three hosts with a backup repository, which a release has built from its lab inventory."""
+def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: bool = False) -> Iterator[Lab]:
+    """Yield a cluster of three hosts that a release has built from its lab inventory.
+
+    Unless it keeps the defaults, it has a backup repository, and that of the previous release also a sealed state.
+    """
     old = checkout_of(release, tmp_path_factory.mktemp("release"))
+    fetch_kubernetes(RELEASES[release])
     add_to_inventory(old / "inventories/lab")
     found = Lab(old / "inventories/lab")
     assert found.description.name == "faults-update"
@@ -91,15 +98,17 @@ def built_by(release: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator
     try:
         for host in found.nodes if release in PREPARED else ():
             found.ssh(host, PREPARE, timeout=RUN_AT_MOST)
-        with backup_store(found, tmp_path_factory.mktemp("store")) as repository:
-            add_to_inventory(
-                found.inventory,
-                plainkube_backup_repository=repository,
-                plainkube_backup_password="only-for-this-lab",
-                plainkube_backup_environment=STORE_ACCESS,
-                # Otherwise the timer's next backup could replace the one of the test.
-                etcd_backup_keep={},
-            )
+        with nullcontext() if defaults else backup_store(found, tmp_path_factory.mktemp("store")) as repository:
+            if repository:
+                add_to_inventory(
+                    found.inventory,
+                    plainkube_backup_repository=repository,
+                    plainkube_backup_password="only-for-this-lab",
+                    plainkube_backup_environment=STORE_ACCESS,
+                    # Otherwise the timer's next backup could replace the one of the test.
+                    etcd_backup_keep={},
+                    **({"plainkube_state_passphrase": PASSPHRASE} if release == PREVIOUS else {}),
+                )
             install_with(old, found)
             yield found
     finally:
@@ -127,8 +136,11 @@ def containers_by_pod(lab: Lab) -> dict[tuple[str, str], set[str]]:
     return found
 
 
-def update(lab: Lab, web_service: str, summary: Path) -> None:
-    """Run today's site.yml: it restarts only what it has announced, no request fails, and the next run is idle."""
+def update(lab: Lab, web_service: str, summary: Path) -> set[tuple[str, str]]:
+    """Run today's site.yml: it restarts only what it has announced, no request fails, and the next run is idle.
+
+    Return the host and unit of each restart.
+    """
     before = lab.processes()
     lab.converge("--check", "--diff")
     announced = restarts(summary)
@@ -154,6 +166,7 @@ def update(lab: Lab, web_service: str, summary: Path) -> None:
     idle = lab.converge()
     assert idle.changed == set(), idle.output[-6000:]
     assert lab.processes() == after
+    return announced
 
 
 def keeps_secrets_containers_and_backups(
@@ -165,8 +178,11 @@ def keeps_secrets_containers_and_backups(
     lab.ssh(lab.worker, f"{BACKUP} backup --now", timeout=600)
     backup = json.loads(lab.ssh(lab.worker, f"{BACKUP} list").splitlines()[-1])
     started = containers_by_pod(lab)
+    if "plainkube_state_passphrase" in lab.groups["_meta"]["hostvars"][lab.worker]:
+        # The keys then have to come from the sealed state.
+        shutil.rmtree(lab_folder(lab.description.name) / "state")
 
-    update(lab, web_service, tmp_path / "summary.json")
+    again = update(lab, web_service, tmp_path / "summary.json")
 
     assert api_at(lab, lab.worker).read_namespaced_secret("kept", "default") == secret
     assert installed(lab) == {RELEASES[release]}
@@ -175,10 +191,12 @@ def keeps_secrets_containers_and_backups(
     kept = [pod for pod in started if pod[0] == NAMESPACE or pod in running]
     assert [pod[0] for pod in kept].count(NAMESPACE) == len(lab.nodes)
     assert {pod: running.get(pod) for pod in kept} == {pod: started[pod] for pod in kept}
+    if release == PREVIOUS:
+        assert (again, started.keys() - running.keys()) == (set(), set())
 
     api_at(lab, lab.worker).delete_namespaced_secret("kept", "default")
     put(lab, "after-the-backup")
-    restore(lab, etcd_restore_from="repository", etcd_restore_snapshot=backup["id"][:8])
+    restore(lab, etcd_restore_snapshot=backup["id"][:8])
 
     restored = api_at(lab, lab.worker).read_namespaced_secret("kept", "default")
     assert base64.b64decode(restored.data["password"]).decode() == PASSWORD
