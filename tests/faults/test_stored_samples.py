@@ -15,6 +15,10 @@ from faults_lab import CHECKOUT
 def test_samples_of_this_checkout_open_like_those_of_a_release(tmp_path: Path) -> None:
     write = [sys.executable, "tools/stored-samples", str(CHECKOUT), str(tmp_path / "checkout/stored")]
     subprocess.run(write, cwd=CHECKOUT, check=True)
-    tests = ["tests/unit/test_stored_samples.py", "tests/integration/etcd/test_released_backups.py"]
+    tests = [
+        "tests/unit/test_stored_samples.py",
+        "tests/integration/etcd/test_released_backups.py",
+        "tests/integration/api/test_released_records.py",
+    ]
     variables = {**os.environ, "PLAINKUBE_RELEASED": str(tmp_path)}
     subprocess.run([sys.executable, "-m", "pytest", "--quiet", *tests], cwd=CHECKOUT, env=variables, check=True)

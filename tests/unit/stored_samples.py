@@ -17,7 +17,14 @@ RELEASES = sorted(path.parent.name for path in RELEASED.glob("*/stored"))
 # It has no sealed state, undo journal or local backups.
 FIRST = "503e27b5"
 LATER = [release for release in RELEASES if release != FIRST]
-ROTATING = sorted(path.parents[1].name for path in RELEASED.glob("*/stored/rotating-state"))
+
+
+def having(name: str) -> list[str]:
+    """Return the releases that have this sample."""
+    return sorted(path.parents[1].name for path in RELEASED.glob(f"*/stored/{name}"))
+
+
+ROTATING = having("rotating-state")
 
 
 class Samples:

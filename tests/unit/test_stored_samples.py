@@ -44,6 +44,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.rese
     HostToReset,
     identity_faults,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._drills import experiments
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_data import shipped_rules
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import cluster_identity, x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
@@ -57,7 +58,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_stat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.signer import ControlPlane, make_signer
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.data_files import DATA
-from stored_samples import FIRST, LATER, RELEASES, ROTATING, Samples
+from stored_samples import FIRST, LATER, RELEASES, ROTATING, Samples, having
 
 YEAR = timedelta(days=365)
 SCHEMA = json.loads((DATA / "tenants.schema.json").read_text())
@@ -388,3 +389,9 @@ def test_a_newer_baseline_is_neither_used_nor_replaced(samples: Samples) -> None
         compare(audits.Audit(), read_baseline(path))
     with pytest.raises(PlainkubeError, match=NEWER):
         require_replaceable(path)
+
+
+@pytest.mark.parametrize("samples", having("drill.yml"), indirect=True)
+def test_a_drill_file_is_read(samples: Samples) -> None:
+    drill = experiments.load(str(samples.path / "drill.yml"))
+    assert (drill["action"]["kill"], drill["hypothesis"]["fails"]) == (["kubelet"], ["nodes"])

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import os
@@ -13,8 +14,9 @@ import sys
 import tarfile
 import threading
 import time
+import urllib.request
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -153,7 +155,7 @@ class ApiServer:
         self._programs = programs(self.version, folder)
         close_network()
         self._processes: list[subprocess.Popen[bytes]] = []
-        now = datetime.now(timezone.utc)
+        now = datetime.now(UTC)
         self._authority = authority or x509.make_authority("tests", "tests", timedelta(days=1), 0, None, now)
         self._trusted_clients = trusted_clients or x509.certificate_pem([self._authority.certificate])
         self._audit_policy = audit_policy
@@ -275,7 +277,7 @@ class ApiServer:
             dns_names=("localhost",),
             ip_addresses=("127.0.0.1",),
         )
-        issued = x509.issue_leaf(leaf, key.public_key(), self._authority, "tests", datetime.now(timezone.utc))
+        issued = x509.issue_leaf(leaf, key.public_key(), self._authority, "tests", datetime.now(UTC))
         return x509.certificate_pem([issued]).encode(), x509.key_pem(key)
 
     def _write_kubeconfig(self, user: str, groups: tuple[str, ...] = ()) -> Path:
@@ -340,6 +342,20 @@ class ApiServer:
         api = self.api()
         for thing in things:
             api.apply(thing, field_manager, force)
+
+    def _ask_etcd(self, verb: str, **request: str) -> Any:
+        with urllib.request.urlopen(f"{self.etcd_url}/v3/kv/{verb}", json.dumps(request).encode(), 30) as answer:
+            return json.load(answer)
+
+    def stored(self) -> dict[str, str]:
+        """Return the keys in etcd, with their values in base64."""
+        everything = self._ask_etcd("range", key="AA==", range_end="AA==")["kvs"]
+        return {base64.b64decode(entry["key"]).decode(): entry["value"] for entry in everything}
+
+    def store(self, keys: Mapping[str, str]) -> None:
+        """Write to etcd what stored() of another server has returned."""
+        for key, value in keys.items():
+            self._ask_etcd("put", key=base64.b64encode(key.encode()).decode(), value=value)
 
     def set_status(self, thing: dict[str, Any], status: dict[str, Any]) -> None:
         """Set an object's status, as a controller or kubelet would."""

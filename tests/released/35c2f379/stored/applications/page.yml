@@ -1,0 +1,7 @@
+---
+apiVersion: v1
+data:
+  colour: blue
+kind: ConfigMap
+metadata:
+  name: page

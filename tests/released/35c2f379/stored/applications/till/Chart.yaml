@@ -1,0 +1,4 @@
+---
+apiVersion: v2
+name: till
+version: 1.0.0
