@@ -1,8 +1,8 @@
 # "make help" lists the targets. Each runs a plain command that you can also run yourself.
 .DEFAULT_GOAL := help
 SHELL := /bin/bash
-# The distribution's Python if it can be used: it needs a fifth less processor time than one that pyenv has built.
-PYTHON ?= $(shell /usr/bin/python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 11); print(sys.executable)' 2>/dev/null || echo python3)
+PYTHON_VERSION := $(shell cat .python-version)
+PYTHON ?= $(shell command -v python$(PYTHON_VERSION) || echo python3)
 INVENTORY ?= inventories/lab
 # auto (download, or build with Go if upstream does not answer), go, download, or the URL or folder of a mirror
 ARTIFACTS ?= auto
@@ -17,33 +17,44 @@ export PYTHONDONTWRITEBYTECODE :=
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 30
 
+# An older Python cannot even parse the tools.
+.PHONY: python
+python:
+	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < tuple(map(int, "$(PYTHON_VERSION)".split("."))))' 2>/dev/null || { \
+	echo "Install Python $(PYTHON_VERSION) or newer, and put it on PATH or name it with PYTHON=<path>: see docs/requirements.md." >&2; exit 1; }
+
 .PHONY: cluster
-cluster: ## Create a cluster: environment, artifacts, a lab of three hosts, and the cluster. INVENTORY=... for your own hosts
+cluster: python ## Create a cluster: environment, artifacts, a lab of three hosts, and the cluster. INVENTORY=... for your own hosts
 	@$(PYTHON) tools/cluster up --inventory $(INVENTORY) --artifacts $(ARTIFACTS)
 
 .PHONY: inventory
-inventory: ## Write a small inventory for your own hosts: HOSTS="a b c". NAME=... for a name other than mine, ADDRESSES="..." for shared addresses
+inventory: python ## Write a small inventory for your own hosts: HOSTS="a b c". NAME=... for a name other than mine, ADDRESSES="..." for shared addresses
 	@$(PYTHON) tools/inventory --name $(or $(NAME),mine) --addresses "$(ADDRESSES)" $(HOSTS)
 
 .PHONY: destroy
-destroy: ## Remove the lab of make cluster, and nothing else
+destroy: python ## Remove the lab of make cluster, and nothing else
 	@$(PYTHON) tools/cluster destroy --inventory $(INVENTORY)
 
 .PHONY: kubeconfig
-kubeconfig: ## Print the path of the admin kubeconfig, after selecting an API server that answers
+kubeconfig: python ## Print the path of the admin kubeconfig, after selecting an API server that answers
 	@$(PYTHON) tools/cluster kubeconfig --inventory $(INVENTORY)
 
 .PHONY: execution-environment
-execution-environment: ## Build the image in which AWX runs playbooks, on Debian instead of an image from a registry
+execution-environment: python ## Build the image in which AWX runs playbooks, on Debian instead of an image from a registry
 	@$(PYTHON) tools/cluster execution-environment
 
-.venv/requirements-dev.txt: requirements.txt requirements-dev.txt constraints.txt
+.venv/requirements-dev.txt: requirements.txt requirements-dev.txt constraints.txt $(wildcard tools/startup/plainkube_*) | python
 	@$(PYTHON) tools/cluster environment
 	@$(VENV)/pip install --quiet --no-compile --disable-pip-version-check -r requirements-dev.txt -c constraints.txt
+	@$(VENV)/python tools/other_collections.py awx.awx
 	@cp requirements-dev.txt $@
 
 .PHONY: dev
 dev: .venv/requirements-dev.txt ## Create the virtual environment for tests and linters
+
+.PHONY: pins
+pins: dev ## Renew the pins of all Python packages to their latest releases
+	@$(VENV)/python tools/pins
 
 .PHONY: check
 check: dev ## Run the quick tests, without root or Go: ruff, mypy, checks of the tree, unit tests and simulations
@@ -95,7 +106,7 @@ faults: dev ## Run the fault tests file by file, going on where the last run sto
 
 .PHONY: mutants
 mutants: dev ## Run mutation tests on the code that protects quorum, data and keys. FILE=units.py for one file
-	@$(VENV)/pip install --quiet --disable-pip-version-check -r tests/mutants/requirements.txt
+	@$(VENV)/pip install --quiet --disable-pip-version-check -r tests/mutants/requirements.txt -c constraints.txt
 	@$(VENV)/python tests/mutants/run.py $(FILE)
 
 .PHONY: bench
@@ -110,6 +121,7 @@ bench-etcd: dev ## Compare etcd snapshots and v2 migrations with etcdctl: time a
 
 .PHONY: bench-tenancy
 bench-tenancy: dev ## Measure quotas for 1,000 namespaces, compared with kubernetes.core, and an audit of 5,000 pods: time, requests, memory
+	@$(VENV)/python tools/other_collections.py kubernetes.core
 	@$(VENV)/python tests/bench/bench_tenancy.py
 	@$(VENV)/python tests/bench/compare.py bench_audit.py
 
@@ -153,9 +165,9 @@ release: dev ## Prepare a release: changelog, tarball, commit and tag. VERSION=1
 docs: dev ## Regenerate the reference documentation
 	@$(VENV)/python tools/generate-docs
 
-.cache/site/requirements.txt: tools/website/requirements.txt
+.cache/site/requirements.txt: tools/website/requirements.txt constraints.txt | python
 	@$(PYTHON) -m venv --clear .cache/site/venv
-	@.cache/site/venv/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
+	@.cache/site/venv/bin/pip install --quiet --no-compile --disable-pip-version-check -r $< -c constraints.txt
 	@cp $< $@
 
 .PHONY: site

@@ -2,11 +2,11 @@
 # The image in which AWX, AAP and ansible-navigator run playbooks: ansible-builder build --tag plainkube-ee. The project contains the collection.
 version: 3
 images:
-  base_image: {name: "docker.io/redhat/ubi9:latest"}
+  # ansible-builder needs a distribution with dnf, and this one has Python 3.15.
+  base_image: {name: "docker.io/library/fedora:45"}
 dependencies:
-  # ansible-core 2.20 and newer need Python 3.12.
-  python_interpreter: {package_system: python3.12, python_path: /usr/bin/python3.12}
-  ansible_core: {package_pip: "ansible-core>=2.19.1,<2.22"}
+  python_interpreter: {package_system: python3.15, python_path: /usr/bin/python3.15}
+  ansible_core: {package_pip: "ansible-core>=2.22"}
   ansible_runner: {package_pip: ansible-runner}
   galaxy: collections/requirements.yml
   python: meta/ee-requirements.txt
@@ -27,3 +27,5 @@ additional_build_steps:
   append_final:
     # For projects whose ansible.cfg does not enable them. Newer versions of AWX override this: docs/awx.md.
     - ENV ANSIBLE_CALLBACKS_ENABLED=plainkube.cluster.answers,plainkube.cluster.summary
+    # Otherwise each job begins with this warning of ansible-core.
+    - ENV PYTHONWARNINGS="ignore:DSA is deprecated::ansible._internal._ssh._ssh_agent"

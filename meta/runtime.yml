@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.1"
+requires_ansible: ">=2.22.0"
 # To set common options once: module_defaults: {group/plainkube.cluster.etcd: {endpoints: ..., ca_cert: ...}}
 action_groups:
   etcd:

@@ -9,8 +9,8 @@
   strategy: linear
   gather_facts: false
   tasks:
-    - name: Check the version of ansible-core
-      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_ansible', 'included/tasks/none.yml') }}"
+    - name: Check the versions of Python and ansible-core
+      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_versions', 'included/tasks/none.yml') }}"
 
     - name: Compute the cluster's facts and versions
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: facts, public: true}

@@ -1,4 +1,4 @@
 ---
-# For ansible-test. Hosts need Python 3.9, as ansible-core does from 2.20 on.
+# For ansible-test. Hosts need Python 3.9, as ansible-core does.
 modules:
   python_requires: ">=3.9"

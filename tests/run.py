@@ -20,6 +20,7 @@ import re
 import shlex
 import subprocess
 import sys
+import tempfile
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
@@ -64,6 +65,7 @@ BESIDE = {"molecule:default": [*(f"artifacts:{scenario}" for scenario in SCENARI
 KEPT_LINES = 8
 KEPT_COLUMNS = 160
 ERRORS = re.compile(r"\s*(E   |(FAILED|ERROR) \S+\.py|\[ERROR\]: )")
+DEPRECATION = re.compile(rb"\[DEPRECATION WARNING\]: .* removed from ansible-core.*")
 
 
 def stages() -> dict[str, list[str]]:
@@ -139,7 +141,18 @@ class Outcome:
 
 
 def run(command: list[str], live: bool = True) -> Outcome:
-    """Run a command in the checkout. With live, stream its output."""
+    """Run a stage. It also fails if ansible-core has reported a deprecation in any of its runs."""
+    with tempfile.NamedTemporaryFile(prefix="ansible-", suffix=".log") as log:
+        outcome = run_logged(command, live, log.name)
+        if found := sorted({match[0].decode() for line in log if (match := DEPRECATION.search(line))}):
+            outcome.output += "".join(f"{line}\n" for line in found).encode()
+            outcome.end = found if outcome.passed else outcome.end
+            outcome.passed = False
+    return outcome
+
+
+def run_logged(command: list[str], live: bool, log: str) -> Outcome:
+    """Run a command in the checkout. With live, stream its output. log: the file to which Ansible writes."""
     begin = time.monotonic()
     environment = {
         **os.environ,
@@ -148,6 +161,9 @@ def run(command: list[str], live: bool = True) -> Outcome:
         "MOLECULE_GLOB": "molecule/*/molecule.yml",
         "ANSIBLE_FORCE_COLOR": "0",
         "PY_COLORS": "0",
+        "ANSIBLE_LOG_PATH": log,
+        # For tools/startup/plainkube_warnings.py.
+        "PLAINKUBE_STRICT_WARNINGS": "1",
     }
     output = b""
     with subprocess.Popen(

@@ -5,8 +5,8 @@
   strategy: linear
   gather_facts: false
   tasks:
-    - name: Check the version of ansible-core
-      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_ansible', 'tasks/none.yml') }}"
+    - name: Check the versions of Python and ansible-core
+      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_versions', 'tasks/none.yml') }}"
 
     - name: Warn about the old name of this playbook
       plainkube.cluster._step:

@@ -5,5 +5,5 @@
   hosts: "{{ query('plainkube.cluster._require_work', __cluster_needed_group | default('all')) }}"
   gather_facts: false
   tasks:
-    - name: Check the version of ansible-core
-      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_ansible', 'tasks/none.yml') }}"
+    - name: Check the versions of Python and ansible-core
+      ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_versions', 'tasks/none.yml') }}"

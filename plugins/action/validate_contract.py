@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -15,7 +15,6 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
-from ansible.release import __version__ as ansible_version
 from ansible.utils.vars import load_extra_vars
 
 from ..module_utils._artifacts.catalogue import checksum_faults, with_checksums
@@ -41,12 +40,14 @@ from ..module_utils._contract.leaving import facts_without, hosts_in, leaving_fa
 from ..module_utils._contract.specification import role_input_faults, unknown_inputs
 from ..module_utils._old_names import variables as old_names
 from ..module_utils._record import sources
+from ..plugin_utils._components.preloading import preload
+from ..plugin_utils._components.read_inputs import ReadInputs
 from ..plugin_utils._inputs import selection, unrendered
-from ..plugin_utils._inputs.ansible_release import refuse_old_ansible
 from ..plugin_utils._inputs.meanings import meaning_faults
 from ..plugin_utils._inputs.spellings import Spellings, variable_files
 from ..plugin_utils._run import jobs
 from ..plugin_utils._run.base_action import Faults
+from ..plugin_utils._run.rendering import Renderer
 
 ARGUMENTS = {
     "require_complete": {"type": "bool", "default": False},
@@ -56,13 +57,7 @@ ARGUMENTS = {
 UNORDERED_STRATEGIES = ("free", "host_pinned")
 
 # This is the first task of most playbooks, and Ansible imports its plugin in the main process.
-# With an ansible-core that is too old, the import fails, and the task explains why.
-with contextlib.suppress(ImportError):
-    from ..plugin_utils._components.preloading import preload
-    from ..plugin_utils._components.read_inputs import ReadInputs
-    from ..plugin_utils._run.rendering import Renderer
-
-    preload()
+preload()
 
 
 def refuse_strategy(strategy: str) -> None:
@@ -93,7 +88,6 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
-        refuse_old_ansible(ansible_version)
         task_vars = task_vars or {}
         arguments = ArgumentSpecValidator(ARGUMENTS).validate(self._task.args)
         if arguments.error_messages:
@@ -219,7 +213,7 @@ class ActionModule(ActionBase):
         specification |= old_names.options(specification)
         typed = {**specification, **old_names.options(self._inputs("cluster"))}
         values = {host: with_booleans(found, typed) for host, found in values.items()}
-        arguments = {**offered(inventory, hosts, own), "inputs": values, "now": datetime.now(timezone.utc)}
+        arguments = {**offered(inventory, hosts, own), "inputs": values, "now": datetime.now(UTC)}
         spellings = Spellings(lambda: self._variable_texts(task_vars))
         faults = [
             *meaning_faults(self._inputs("cluster"), hosts, spellings.place),

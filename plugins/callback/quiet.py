@@ -32,10 +32,10 @@ import textwrap
 import threading
 import time
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ansible import constants as C
-from ansible.executor import task_result
+from ansible.executor.task_result import CallbackTaskResult
 from ansible.plugins.callback.default import CallbackModule as Default
 
 from ..module_utils._base.errors import printable
@@ -43,11 +43,6 @@ from ..plugin_utils._text.host_groups import NAMES_SHOWN, host_list
 from ..plugin_utils._text.progress import Progress
 from ..plugin_utils._text.task_text import error_of, message_of, without_repeats
 
-if TYPE_CHECKING:
-    from ansible.executor.task_result import CallbackTaskResult
-
-# An ansible-core that is too old must get as far as the first task, which says so.
-TOO_OLD = not hasattr(task_result, "CallbackTaskResult")
 EVENTFUL = ("changed", "failures", "unreachable", "rescued", "ignored")
 
 
@@ -56,7 +51,7 @@ def unless_verbose(method: Callable[..., None]) -> Callable[..., None]:
 
     @functools.wraps(method)
     def either(self: CallbackModule, *arguments: Any, **options: Any) -> None:
-        chosen = getattr(Default, method.__name__) if self._display.verbosity or TOO_OLD else method
+        chosen = getattr(Default, method.__name__) if self._display.verbosity else method
         chosen(self, *arguments, **options)
 
     return either

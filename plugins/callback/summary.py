@@ -35,9 +35,10 @@ import json
 import sys
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ansible import constants as C
+from ansible.executor.task_result import CallbackTaskResult
 from ansible.playbook.play import Play
 from ansible.plugins.callback import CallbackBase
 
@@ -56,10 +57,6 @@ from ..plugin_utils._text.run_summary import (
     times,
     wrapped,
 )
-
-# An ansible-core that is too old must get as far as the first task, which says so.
-if TYPE_CHECKING:
-    from ansible.executor.task_result import CallbackTaskResult
 
 WITH_REASONS = ("plainkube.cluster.component", "harden")
 # These also run with any --tags.

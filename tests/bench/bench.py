@@ -99,7 +99,9 @@ def play(
     if done.returncode != 0:
         sys.exit(f"{playbook} failed:\n{done.stdout[-4000:]}\n{done.stderr[-2000:]}")
     keys = ("ok", "changed", "unreachable", "failed", "skipped")
-    return seconds, {found[0]: dict(zip(keys, map(int, found[1:]))) for found in RECAP.findall(done.stdout)}
+    return seconds, {
+        found[0]: dict(zip(keys, map(int, found[1:]), strict=True)) for found in RECAP.findall(done.stdout)
+    }
 
 
 def rotation_seconds(hosts: Path, name: str, checkout: Path) -> float:
@@ -185,7 +187,7 @@ def main() -> None:
             asked = (size, options.rounds, options.idle_seconds, options.rotation)
             results.append([measure(checkout, *asked) for checkout in checkouts])
             print(f"\n{compare.ratios(*results[-1])}\n", flush=True)
-    print(json.dumps(dict(zip(("figures", "other_checkout"), zip(*results)))))
+    print(json.dumps(dict(zip(("figures", "other_checkout"), zip(*results, strict=True), strict=True))))
 
 
 if __name__ == "__main__":

@@ -27,9 +27,10 @@ SAMPLES = 12
 sys.path[:0] = [str(CHECKOUT / path) for path in ("collections", "tests/bench", "tests/lab", "tools")]
 
 import nginx_image  # noqa: E402
-from bench import BIN, fresh_lab, play, write_inventory  # noqa: E402
+import playbook_output  # noqa: E402
+from bench import fresh_lab, play, write_inventory  # noqa: E402
 from ingress_changes import STEADY_SECONDS, Authority, change_backend, change_everything, load  # noqa: E402
-from ingress_cluster import SECURE_EDGE_PORT, Cluster, describe  # noqa: E402
+from ingress_cluster import SECURE_EDGE_PORT, Cluster  # noqa: E402
 from ingress_processes import Haproxy, HaproxyRuntime, Nginx, Proxy, program  # noqa: E402
 
 Make = Callable[[str, Path, tuple[bytes, bytes]], Proxy]
@@ -67,7 +68,7 @@ def cluster_of_the_bench(folder: Path, authority: Authority) -> Iterator[Path]:
     """Create a lab cluster with two ingress hosts behind one edge host, and yield its inventory."""
     subprocess.run([sys.executable, "tools/cluster", "prepare"], cwd=CHECKOUT, check=True)
     files = {"certificate": folder / "edge.crt", "key": folder / "edge.key"}
-    for file, content in zip(files.values(), authority.issue()):
+    for file, content in zip(files.values(), authority.issue(), strict=True):
         file.touch(mode=0o600)
         file.write_bytes(content)
     certificates = [{name: str(file) for name, file in files.items()}]
@@ -97,7 +98,7 @@ def measure_cluster(chosen: Sequence[str], running: Path | None) -> Iterator[dic
     with tempfile.TemporaryDirectory() as name, contextlib.ExitStack() as stack:
         authority = Authority(Path(name))
         inventory = running or stack.enter_context(cluster_of_the_bench(Path(name), authority))
-        description = describe(inventory, BIN / "ansible-playbook")
+        description = playbook_output.description(inventory)
         serves_nginx = False
         for key in sorted(chosen, key=[*OWN].index):
             title, measure = OWN[key]

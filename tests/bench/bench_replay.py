@@ -22,7 +22,7 @@ import tempfile
 import time
 from contextlib import ExitStack
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Any
@@ -104,7 +104,7 @@ def empty_hosts(folder: Path, workers: int) -> None:
 
 def register_nodes(checkout: Path, server: ApiServer, workers: int) -> None:
     """Register the nodes as kubelets do, and record that their smoke test has passed."""
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     moment = now.strftime("%Y-%m-%dT%H:%M:%SZ")
     for name, address in names(workers).items():
         node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}}

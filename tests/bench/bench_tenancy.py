@@ -138,7 +138,7 @@ def second_runs(folder: Path, options: list[str], checkouts: list[Path]) -> list
             "second_run_processor_seconds": round(statistics.median(used), 2),
             "second_run_changed": max(changed),
         }
-        for seconds, used, changed in (zip(*own) for own in rows)
+        for seconds, used, changed in (zip(*own, strict=True) for own in rows)
     ]
 
 

@@ -108,9 +108,9 @@ def main() -> int:
     options = parser.parse_args()
     command = [f"tests/bench/{options.benchmark.name}", *options.options]
     with checkouts(options.compare) as found:
-        codes, figures = zip(*(_run(checkout, command) for checkout in found))
+        codes, figures = zip(*(_run(checkout, command) for checkout in found), strict=True)
     print(f"\n{ratios(*figures)}\n")
-    print(json.dumps(dict(zip(("this", "other_checkout"), figures))))
+    print(json.dumps(dict(zip(("this", "other_checkout"), figures, strict=True))))
     return int(codes[0])
 
 

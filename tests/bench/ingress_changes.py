@@ -14,7 +14,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -61,7 +61,7 @@ class Authority:
     """A throwaway CA that issues certificates for the benchmark's host name."""
 
     def __init__(self, folder: Path) -> None:
-        self.now = datetime.now(timezone.utc)
+        self.now = datetime.now(UTC)
         self._authority = x509.make_authority("bench", "bench", timedelta(days=1), 0, None, self.now)
         self.file = folder / "authority.crt"
         self.file.write_text(x509.certificate_pem([self._authority.certificate]))

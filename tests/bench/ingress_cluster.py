@@ -8,11 +8,7 @@ The backend pods mount Python from their host, so that no image has to be built.
 from __future__ import annotations
 
 import base64
-import json
-import os
-import subprocess
 import time
-from pathlib import Path
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api, Object
@@ -27,23 +23,6 @@ PRE_STOP_SECONDS = 5
 GRACE_SECONDS = 600
 ROLL_PATIENCE = 300
 SECURE_EDGE_PORT = 8443
-
-
-def describe(inventory: Path, ansible_playbook: Path) -> Object:
-    """Return the output of playbooks/describe_cluster.yml for an inventory."""
-    done = subprocess.run(
-        [ansible_playbook, "-i", inventory, "playbooks/describe_cluster.yml"],
-        cwd=CHECKOUT,
-        env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json", "ANSIBLE_DEPRECATION_WARNINGS": "False"},
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    # Ignore the collection's run summary, which follows the JSON.
-    tasks = json.JSONDecoder().raw_decode(done.stdout[done.stdout.index("{") :])[0]["plays"][0]["tasks"]
-    results = [result for task in tasks for result in task["hosts"].values()]
-    found: Object = next(result["msg"] for result in results if isinstance(result.get("msg"), dict))
-    return found
 
 
 class Cluster:

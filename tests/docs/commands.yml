@@ -65,7 +65,7 @@ last:
   - .venv/bin/python tools/generate-docs
   - make docs
   # The first and the last step of the installation, in a project of its own.
-  - {command: python3 -m venv .venv && . .venv/bin/activate, values: {.venv: project}}
+  - {command: python3.15 -m venv .venv && . .venv/bin/activate, values: {.venv: project}}
   - {command: pip install ansible-core, before: &project set -e; . project/bin/activate}
   - command: pip install -r ~/.ansible/collections/ansible_collections/plainkube/cluster/meta/ee-requirements.txt
     before: *project
@@ -394,6 +394,7 @@ never:
   It needs a server on the Internet:
     - ansible-galaxy collection install awx.awx
     - curl -L https://dl.k8s.io/v1.37.9/bin/linux/amd64/kubelet.sha256
+    - make pins
     - make sanity
   The lab's hosts do not have the program:
     - setsebool -P haproxy_connect_any 1

@@ -2,7 +2,7 @@
 # What each file of fault tests proves. Its pass counts until the file itself or one of these paths changes.
 # An entry is a group, a file or a directory, and * also matches slashes. A file that is not listed names the product.
 groups:
-  product: [playbooks, plugins, roles, data, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt]
+  product: [playbooks, plugins, roles, data, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt, .python-version]
   addresses: [roles/shared_addresses, roles/load_balancer, plugins/*addresses*]
   backups: [roles/etcd_backup, roles/etcd_restore, playbooks/backup*, playbooks/restore*]
   checks: [roles/verify, playbooks/verify*, plugins/*/_checks, plugins/*/health.py, plugins/*/verify_*]
@@ -45,6 +45,7 @@ files:
   test_evidence.py: [roles/evidence, playbooks/collect_evidence.yml, plugins/*evidence*]
   test_explain_node.py: [nodes, versions, roles/explain, playbooks/explain_node.yml, plugins/*/_explain, plugins/*/_steps/node_*]
   test_habits.py: [hosts, hardening, network, tests/faults/habits.py]
+  test_host_python.py: [plugins/modules, plugins/module_utils, roles/*/files]
   test_hosts_come_and_go.py:
     [procedures, etcd, roles/remove_node, roles/reset, playbooks/remove_node.yml, plugins/*removal*, plugins/*reset*, plugins/*/_record]
   test_ingress_controllers.py:
@@ -63,8 +64,7 @@ files:
   test_new_component.py: [transaction, playbooks/site.yml, roles/cluster, plugins/data/component.schema.json, tests/unit/greeter.py]
   test_newcomer.py:
     [hosts, nodes, versions, meta, plugins/*artifacts*, docs/install.md, docs/examples/demo.yml, tests/faults/internet.py]
-  # Any task, template or plugin can use something that an older Ansible lacks.
-  test_old_ansible.py: [product]
+  test_old_controller.py: [playbooks, plugins/lookup/_require_versions.py, Makefile, .python-version]
   test_old_etcd.py: [plugins/*etcd*, tests/integration/etcd]
   test_own_network.py: [network, nodes, checks, plugins/*kube_proxy*]
   test_production_days.py: [control-plane, nodes, network, keys, checks, roles/etcd]
@@ -72,7 +72,7 @@ files:
   test_running_cluster.py: [transaction, control-plane, nodes, etcd, keys, versions, tests/faults/kube-bench-config.yaml]
   test_single_host.py: [hosts, keys, backups, plugins/*artifacts*]
   test_slow_disk.py: [etcd, checks]
-  test_stored_samples.py: [etcd, keys, transaction, plugins/*/_record, plugins/*/formats.py, tools/stored-samples]
+  test_stored_samples.py: [etcd, keys, transaction, plugins/*/_record, plugins/*/formats.py, tools/stored-samples, tools/api_samples.py]
   test_surroundings.py: [transaction, nodes, network, checks, plugins/*/_explain, plugins/*/_api, plugins/*/_procedures, tests/faults/surroundings.py]
   test_three_hosts.py: [addresses, procedures, roles/api_proxy, roles/ingress_traefik, tests/faults/sick.py, tests/faults/limits.py]
   test_twin.py: [backups, roles/twin, roles/compare_clusters, playbooks/*twin.yml, playbooks/compare_clusters.yml, plugins/*twin*]

@@ -10,16 +10,16 @@ from __future__ import annotations
 import json
 import os
 import threading
-from pathlib import Path
 
 import nginx_corrections
 import nginx_image
 import pytest
-from faults_lab import FOLDER, Lab, fill_mirror, program, take_over, wait_for
+from faults_lab import FOLDER, Lab, fill_mirror, take_over, wait_for
 from ingress_cases import Cases, example, headless, posts
 from ingress_changes import NAME, Authority
-from ingress_cluster import NAMESPACE, Cluster, describe
+from ingress_cluster import NAMESPACE, Cluster
 from life import KUBECTL, asking_for_pages, pages_served
+from playbook_output import description
 from procedures import said
 from releases import checkout_of
 from updates import install_with
@@ -47,7 +47,7 @@ def authority(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def app(lab, authority):
-    cluster = Cluster("", describe(lab.inventory, Path(program("ansible-playbook"))), secure_edge=False)
+    cluster = Cluster("", description(lab.inventory), secure_edge=False)
     cluster.pause = 0.3
     cluster.begin(authority.issue())
     return cluster

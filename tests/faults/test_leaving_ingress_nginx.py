@@ -20,11 +20,12 @@ import leaving_ingress_nginx as leaving
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import NGINX
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from faults_lab import FOLDER, Lab, program, wait_for
+from faults_lab import FOLDER, Lab, wait_for
 from ingress_changes import NAME, REPLICAS, STEADY_SECONDS, Authority, load, status_of
-from ingress_cluster import CODE, MANAGER, NAMESPACE, Cluster, describe
+from ingress_cluster import CODE, MANAGER, NAMESPACE, Cluster
 from ingress_nginx_rules import Rules
 from ingress_processes import program as found_program
+from playbook_output import description
 
 OLD_HOST, NEW_HOST, EDGE = "alpha", "beta", "front"
 OLD_CLASS, OWN_CLASS = "nginx", "traefik"
@@ -170,7 +171,7 @@ def move(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Move]:
 @pytest.fixture(scope="module")
 def cluster(move: Move) -> Iterator[Leaving]:
     """The application, served by the old controller's stand-in and by Traefik."""
-    found = Leaving("leaving", describe(move.lab.inventory, Path(program("ansible-playbook"))), False)
+    found = Leaving("leaving", description(move.lab.inventory), False)
     # The IngressClass that ingress-nginx would have installed.
     old_class = {"metadata": {"name": OLD_CLASS}, "spec": {"controller": "k8s.io/ingress-nginx"}}
     found.api.apply({"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", **old_class}, MANAGER)

@@ -13,17 +13,15 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import ansible
 import pytest
 from awx_server import TOKEN, Awx, serve
 from playbook_files import playbooks
 from quick_python import quick_python
+from releases import checkout_of
 from server_ports import free_port
 
 ROOT = Path(__file__).resolve().parents[2]
 PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
-COLLECTION = Path(ansible.__file__).parents[1] / "ansible_collections" / "awx" / "awx"
-pytestmark = pytest.mark.skipif(not COLLECTION.is_dir(), reason="the ansible package has no awx.awx from version 14 on")
 PASSPHRASE = "0123456789abcdef" * 4
 SITE = {
     "awx_setup_project_url": "https://git.example.org/clusters.git",
@@ -95,8 +93,7 @@ def test_one_command_sets_awx_up_and_the_next_one_changes_nothing(awx, setup, re
     # Somebody has created this one by hand.
     credential(awx, "SSH", "Machine", user=1)
     if release:
-        subprocess.run(f"git archive {release} | tar -x -C {tmp_path}", shell=True, cwd=ROOT, check=True)
-        assert setup(root=tmp_path)[0]["failed"] == 0
+        assert setup(root=checkout_of(release, tmp_path))[0]["failed"] == 0
     other = awx.create("organizations", {"name": "Others"})["id"]
     theirs = [credential(awx, *same, organization=other) for same in (("Git", "Source Control"), ("SSH", "Machine"))]
     for kind in ("inventories", "projects"):

@@ -20,21 +20,19 @@ JOB = {
 
 @pytest.fixture
 def job(tmp_path):
-    def run(playbook, *words, callback="default", **variables):
+    def run(playbook, *words, **variables):
         (tmp_path / "extravars").write_text(extravars({**JOB, **variables}))
         command = [program("ansible-playbook"), "-i", "inventories/single-node", f"-e@{tmp_path}/extravars"]
-        settings = {**environment(), "HOME": str(tmp_path), "ANSIBLE_STDOUT_CALLBACK": callback}
+        settings = {**environment(), "HOME": str(tmp_path), "ANSIBLE_CALLBACK_RESULT_FORMAT": "json"}
         return run_command([*command, *words, str(playbook)], CHECKOUT, {**settings, "ANSIBLE_SHOW_CUSTOM_STATS": "1"})
 
     return run
 
 
 def test_a_step_refuses_another_revision_than_that_of_its_plan(job):
-    plan = job(
-        "playbooks/included/validate_inventory.yml", "--check", callback="ansible.posix.json", etcd_version="3.7.3"
-    )
+    plan = job("playbooks/included/validate_inventory.yml", "--check", etcd_version="3.7.3")
     assert "belongs to other software" not in " ".join(plan.output.split())
-    artifacts = json.JSONDecoder().raw_decode(plan.output)[0]["global_custom_stats"]
+    artifacts = json.JSONDecoder().raw_decode(plan.output.partition("RUN: ")[2])[0]
     assert job("playbooks/describe_cluster.yml", **artifacts).code == 0
     pushed = job("playbooks/describe_cluster.yml", **artifacts, awx_project_revision="b" * 40)
     assert (pushed.code != 0, "TASK" in pushed.output) == (True, False)

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import tempfile
 import time
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+import playbook_output
 import testinfra
 from kubernetes import client
 
@@ -64,24 +64,9 @@ def description() -> dict[str, Any]:
     playbook = folder / f"describe-{os.getpid()}.yml"
     playbook.write_text(json.dumps(play))
     try:
-        done = subprocess.run(
-            ["ansible-playbook", "-i", str(inventory()), str(playbook)],
-            cwd=CHECKOUT,
-            env={
-                **os.environ,
-                "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json",
-                "ANSIBLE_DEPRECATION_WARNINGS": "False",
-            },
-            capture_output=True,
-            text=True,
-            check=True,
-        )
+        return playbook_output.messages("-i", inventory(), playbook)
     finally:
         playbook.unlink()
-    # Ignore the collection's run summary, which follows the JSON.
-    plays = json.JSONDecoder().raw_decode(done.stdout[done.stdout.index("{") :])[0]["plays"]
-    found: dict[str, Any] = {host: result["msg"] for host, result in plays[0]["tasks"][-1]["hosts"].items()}
-    return found
 
 
 def members(group: str) -> list[str]:

@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import json
-import subprocess
 from pathlib import Path
 
+import playbook_output
 import pytest
 from all_options import ELSEWHERE, OFF, PLAYBOOKS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.states import optional
-from faults_lab import CHECKOUT, environment, program
+from faults_lab import CHECKOUT
 
 SCENARIO, FAULTS = "molecule/external-etcd/inventory", "tests/faults/inventories/faults-options"
 LIFE = "tests/faults/inventories/faults-life"
@@ -40,14 +40,10 @@ def wanted(inventory: str, folder: Path, variables: dict) -> set[str]:
     (folder / "lookup_plugins").mkdir()
     (folder / "lookup_plugins/wanted.py").write_text(LOOKUP)
     (folder / "plays.yml").write_text(PLAYS)
-    command = [program("ansible-playbook"), "-i", inventory, "-e", json.dumps(variables), str(folder / "plays.yml")]
+    command = ["-i", inventory, "-e", json.dumps(variables), str(folder / "plays.yml")]
     # The run looks for a sealed state on the hosts. Their lab does not exist, so SSH would take the default route.
     command += ["-e", '{"plainkube_state_passphrase": ""}', "--ssh-extra-args=-o ProxyCommand=false"]
-    settings = {**environment(), "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json"}
-    done = subprocess.run(command, cwd=CHECKOUT, env=settings, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    results = json.loads(done.stdout[done.stdout.index("{") :])["plays"][-1]["tasks"][-1]["hosts"]
-    return {name for result in results.values() for name in result["msg"]}
+    return {name for names in playbook_output.messages(*command).values() for name in names}
 
 
 @pytest.mark.parametrize("inventory", [SCENARIO, FAULTS])

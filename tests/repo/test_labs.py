@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import json
-import os
 import re
 import subprocess
 import sys
 from pathlib import Path
 
+import playbook_output
 import pytest
 import yaml
 from ansible_collections.plainkube.cluster.tests.lab.plainkube_lab import kernel
@@ -51,21 +50,7 @@ def test_the_lab_loads_the_modules_that_a_host_would() -> None:
 
 def description(inventory: str, *options: str) -> dict:
     """Return what playbooks/describe_cluster.yml says about an inventory."""
-    program = str(Path(sys.executable).with_name("ansible-playbook"))
-    done = subprocess.run(
-        [program, "-i", f"inventories/{inventory}", "playbooks/describe_cluster.yml", *options],
-        cwd=CHECKOUT,
-        env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json", "ANSIBLE_DEPRECATION_WARNINGS": "False"},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    tasks = json.loads(done.stdout[done.stdout.index("{") :])["plays"][0]["tasks"]
-    [described] = [
-        result["msg"] for task in tasks for result in task["hosts"].values() if isinstance(result.get("msg"), dict)
-    ]
-    return described
+    return playbook_output.description(f"inventories/{inventory}", *options)
 
 
 def artifacts_of(inventory: str, *options: str) -> set[str]:

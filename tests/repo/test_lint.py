@@ -5,10 +5,9 @@
 from __future__ import annotations
 
 import os
-import re
 import subprocess
 import sys
-from collections import Counter
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -22,6 +21,16 @@ SCRIPTS = sorted(
     for path in (ROOT / "tools").iterdir()
     if path.is_file() and not path.suffix and "python" in path.read_text(encoding="utf-8").partition("\n")[0]
 )
+SOURCES = ("plugins", "roles")
+
+
+def of_hosts(*folders: str) -> list[str]:
+    """Return the files in these folders that ruff checks for Python 3.9."""
+    settings = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["ruff"]
+    files = {
+        str(path.relative_to(ROOT)) for pattern in settings["per-file-target-version"] for path in ROOT.glob(pattern)
+    }
+    return sorted(name for name in files if name.startswith(folders))
 
 
 def lint(command: tuple[str, ...]) -> None:
@@ -45,7 +54,7 @@ def test_a_quick_linter_has_nothing_to_say(command: tuple[str, ...]) -> None:
 @pytest.mark.parametrize(
     "command",
     [
-        ("vermin", "--target=3.9-", "--violations", "--no-tips", "plugins/module_utils", "plugins/modules", "roles"),
+        ("vermin", "--target=3.9-", "--violations", "--no-tips", *of_hosts(*SOURCES)),
         ("yamllint", "--strict", "."),
         ("ansible-lint", "--offline", "--strict"),
         ("python", "tests/sanity/run.py", "--quick"),
@@ -60,12 +69,3 @@ def test_no_lint_rule_is_skipped_as_a_whole() -> None:
     settings = yaml.safe_load((ROOT / ".ansible-lint").read_text(encoding="utf-8"))
     assert settings["profile"] == "production"
     assert not {"skip_list", "warn_list"} & set(settings)
-
-
-def test_each_release_of_ansible_has_the_same_exceptions() -> None:
-    """Only the Python versions differ. ansible-test reads just its own release's file, so drift would go unnoticed."""
-    first, *others = [
-        Counter(re.sub(r"import-3\.\d+", "import", line) for line in path.read_text(encoding="utf-8").splitlines())
-        for path in sorted((ROOT / "tests" / "sanity").glob("ignore-*.txt"))
-    ]
-    assert [line for other in others for line in (first - other) + (other - first)] == []

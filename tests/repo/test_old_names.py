@@ -153,9 +153,9 @@ def test_derived_variables_and_filters_have_their_old_values(expected: dict[str,
     play = playbook(tmp_path, {"hosts": "control_plane", "tasks": [CONTRACT, write]})
     inventory = ("-i", "tests/released/503e27b5/inventories/ha")
     _said, warnings = run(*inventory, *LOCAL[2:], play, ansible_become=False, cluster_versions=VERSIONS)
-    found = dict(zip(expected, json.loads((tmp_path / "values").read_text())))
+    found = dict(zip(expected, json.loads((tmp_path / "values").read_text()), strict=True))
     # Instances have gained keys.
-    instances = zip(found["cluster_ingress_instances"], expected["cluster_ingress_instances"])
+    instances = zip(found["cluster_ingress_instances"], expected["cluster_ingress_instances"], strict=True)
     found["cluster_ingress_instances"] = [{key: now[key] for key in then} for now, then in instances]
     assert found == expected
     filters = {f"The filter {name}" for name in re.findall(r"plainkube\.cluster\.\w+", values)}

@@ -110,4 +110,4 @@ def test_an_execution_environment_has_the_packages_of_the_virtual_environment() 
         lines = (ROOT / path).read_text(encoding="utf-8").splitlines()
         return {re.split(r"[<>=]", line)[0] for line in lines if line and not line.startswith("#")}
 
-    assert packages("meta/ee-requirements.txt") == packages("requirements.txt") - {"ansible"}
+    assert packages("meta/ee-requirements.txt") == packages("requirements.txt") - {"ansible-core"}

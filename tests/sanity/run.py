@@ -6,7 +6,7 @@
     tests/sanity/run.py --quick         what CI runs: quick tests of ansible-test
     tests/sanity/run.py --test pylint   one test of ansible-test, or antsibull-docs, or galaxy-importer
 
-Exceptions are listed in ignore-*.txt, one file for each release of ansible-core, each line with its reason.
+Exceptions are listed in ignore-2.22.txt, each line with its reason.
 What the tools install is kept in ~/.cache/plainkube/sanity.
 """
 
@@ -29,7 +29,7 @@ WORK = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plain
 COPY = WORK / "ansible_collections" / "plainkube" / "cluster"
 HOME = WORK / "home"
 BIN = Path(sys.executable).parent
-TOOLS = WORK / "tools" / "bin"
+TOOLS = WORK / f"tools-{sys.implementation.cache_tag}" / "bin"
 # Use the checkout's ansible-doc: its environment has the collections that ours depends on.
 PATH = os.pathsep.join([str(BIN), str(TOOLS), os.environ["PATH"]])
 QUICK = ("action-plugin-docs", "no-assert", "runtime-metadata", "shebang", "validate-modules")
@@ -52,8 +52,9 @@ def install_tools() -> None:
     """Install the tools whose dependencies conflict with the checkout's."""
     if not (TOOLS / "pip").exists():
         subprocess.run([sys.executable, "-m", "venv", TOOLS.parent], check=True)
-    options = ["--quiet", "--no-compile", "--no-deps", "--disable-pip-version-check"]
-    subprocess.run([TOOLS / "pip", "install", *options, "-r", CHECKOUT / "tests/sanity/requirements.txt"], check=True)
+    options = ["--quiet", "--no-compile", "--disable-pip-version-check"]
+    files = ["-r", "requirements.txt", "-c", "constraints.txt"]
+    subprocess.run([TOOLS / "pip", "install", *options, *files], cwd=Path(__file__).parent, check=True)
 
 
 def configure_pip() -> None:

@@ -1,4 +1,4 @@
 ---
-# For the lookup _require_ansible. Ansible would warn about an empty file.
+# For the lookup _require_versions. Ansible would warn about an empty file.
 - name: Do nothing
   block: []

@@ -8,7 +8,7 @@ import importlib.util
 import json
 import os
 import sys
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
 from typing import Any
@@ -136,7 +136,7 @@ def test_the_demo_has_none_of_the_faults_that_the_audit_finds() -> None:
     cluster = Cluster()
     for thing in demo():
         cluster.add(thing["kind"], thing)
-    audit = evaluate(cluster.subjects(), rules_of(shipped_rules(), []), datetime(2026, 12, 1, tzinfo=timezone.utc))
+    audit = evaluate(cluster.subjects(), rules_of(shipped_rules(), []), datetime(2026, 12, 1, tzinfo=UTC))
     found = {finding.rule for finding in audit.findings if finding.namespace == "demo"}
     # Quotas and limits are up to the administrator, and Services only have endpoints once pods run.
     assert found == {"namespace-without-quota", "namespace-without-limits", "service-without-endpoints"}
@@ -162,3 +162,17 @@ def test_the_summary_has_only_the_versions_of_what_is_installed() -> None:
         "Versions     kubernetes 1.2.3, cni-plugins 1.2.3, containerd 1.2.3, coredns 1.2.3, etcd 1.2.3,",
         "             kube-router 1.2.3, traefik 1.2.3",
     ]
+
+
+def test_an_environment_of_another_python_is_replaced(tmp_path, monkeypatch):
+    monkeypatch.setattr(tool, "VENV", tmp_path)
+    for name in ("bin/python", "bin/pip", "lib/python3.11/site-packages/ansible"):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+    assert tool.venv_commands()[0] == [sys.executable, "-m", "venv", "--clear", tmp_path]
+
+    (tmp_path / "lib/python3.11").rename(tmp_path / "lib/python{}.{}".format(*sys.version_info))
+    install, *copies = tool.venv_commands()
+    assert install[:2] == [tmp_path / "bin/pip", "install"]
+    tool.Phases().run("Copy", *copies)
+    assert tool.venv_commands() == []

@@ -88,3 +88,9 @@ def test_a_scenario_finds_its_playbooks_in_a_copy_without_git(tmp_path, monkeypa
     # This only lists the steps.
     command.insert(command.index("test"), "matrix")
     assert b"molecule/shared/verify.yml" in stages.run(command, live=False).output
+
+
+def test_a_deprecation_of_ansible_fails_a_stage_although_its_output_is_hidden(tmp_path):
+    (tmp_path / "play.yml").write_text("[{hosts: localhost, gather_facts: false, tasks: [debug: {var: vars.groups}]}]")
+    outcome = stages.run(["sh", "-c", f"ansible-playbook -i localhost, {tmp_path}/play.yml >/dev/null 2>&1"], False)
+    assert (outcome.passed, '"vars" dictionary' in outcome.end[0]) == (False, True)

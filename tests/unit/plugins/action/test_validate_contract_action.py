@@ -5,17 +5,9 @@ from __future__ import annotations
 import pytest
 from ansible.errors import AnsibleError
 from ansible_collections.plainkube.cluster.plugins.action.validate_contract import (
-    refuse_old_ansible,
     refuse_strategy,
     tag_warnings,
 )
-
-
-def test_an_old_ansible_is_named_before_anything_else_fails() -> None:
-    with pytest.raises(AnsibleError, match=r"needs ansible-core 2.19.1 or newer, but this is 2.19.0."):
-        refuse_old_ansible("2.19.0")
-    for version in ("2.19.1", "2.22.0rc1", "3.0.0"):
-        refuse_old_ansible(version)
 
 
 def test_hosts_must_wait_for_each_other() -> None:
