@@ -83,7 +83,7 @@ def read(checkout: Path) -> dict[str, Run]:
     """Return the last run by file. Exit if the record is damaged, for example by a merge."""
     try:
         runs = {name: Run(**entry) for name, entry in yaml.safe_load((checkout / RECORD).read_bytes()).items()}
-    except (OSError, yaml.YAMLError, AttributeError, TypeError):
+    except OSError, yaml.YAMLError, AttributeError, TypeError:
         raise SystemExit(f"{RECORD} does not map files to their last runs. Restore it with git.") from None
     return {name: runs[name] for name in files(checkout) if name in runs}
 

@@ -60,7 +60,7 @@ class ActionModule(BaseAction):
             raise ArtifactsError(
                 f"the host's architecture is {hardware}, but there are artifacts only for x86_64 and aarch64"
             )
-        plans = [compare(root, item, state, arch) for item, state in zip(items, states)]
+        plans = [compare(root, item, state, arch) for item, state in zip(items, states, strict=True)]
         refuse([fault for plan in plans for fault in plan["faults"]])
 
         artifacts = [resolve(catalogue, name, version, arch) for name, version in pairs]
@@ -81,7 +81,9 @@ class ActionModule(BaseAction):
 
     def _see_available(self, items: list[Any], found: list[dict[str, Any]]) -> None:
         """Check that the files which the host itself would read or download are available."""
-        asked = [{**item, **supplied} for item, supplied in zip(items, found) if {"path", "url"} & set(supplied)]
+        asked = [
+            {**item, **supplied} for item, supplied in zip(items, found, strict=True) if {"path", "url"} & set(supplied)
+        ]
         if asked:
             refuse(*self.call(self._task_vars, partial(unavailable, asked)))
 

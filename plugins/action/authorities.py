@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from ..module_utils._base.errors import PlainkubeError
@@ -125,7 +125,7 @@ class ActionModule(BaseAction):
         )
         directory = StateDirectory(state_dir)
         check_mode = self._task.check_mode
-        maker = StateMaker(directory, datetime.now(timezone.utc), check_mode)
+        maker = StateMaker(directory, datetime.now(UTC), check_mode)
         hosts, unknown = hosts_from(arguments["hosts"] or [], task_vars["hostvars"], arguments["facts"] or "")
         comparison = Comparison()
         if arguments["hosts"] is not None:

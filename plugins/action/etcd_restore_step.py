@@ -8,7 +8,7 @@ import hashlib
 import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, fields, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -172,7 +172,7 @@ class Decision:
             # If the hosts have different files, this equals no digest, and the copies refuse them.
             sha256 = " ".join(sorted({answer.get("snapshot_sha256", "") for answer in self.answers().values()})).strip()
         again = self.arguments["again"].strip()
-        now = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
+        now = datetime.now(UTC).strftime("%Y%m%dT%H%M%SZ")
         return Run(
             token=f"{UNDO if options.undo else 'restore-'}{now}-{secrets.token_hex(2)}",
             source=source,

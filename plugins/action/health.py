@@ -26,6 +26,5 @@ class ActionModule(BaseAction):
         known = named_definitions(arguments["definitions"], arguments["checks"], self._templar, task_vars)
         definitions = pick(known, arguments["checks"])
         require_valid(definitions)
-        answer: dict[str, Any]
         [answer] = self.call(task_vars, partial(report, definitions, arguments["deadline"], self._task.check_mode))
-        return answer
+        return dict(answer)

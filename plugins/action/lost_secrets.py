@@ -24,7 +24,7 @@ ARGUMENTS = {
     "hosts": {"type": "list", "elements": "str", "required": True},
     "facts": {"type": "str", "required": True},
 }
-PLACES = {SERVICE_ACCOUNT_KEY: identity.SERVICE_ACCOUNT_KEY, ENCRYPTION_KEY: identity.ENCRYPTION}
+PLACES = frozendict({SERVICE_ACCOUNT_KEY: identity.SERVICE_ACCOUNT_KEY, ENCRYPTION_KEY: identity.ENCRYPTION})
 
 
 def secret_in(name: str, text: str, host: HostIdentity) -> str:
@@ -81,7 +81,7 @@ class ActionModule(BaseAction):
             return [name]
         try:
             key = x509.load_key(self._read(identity.SIGNER_KEY, task_vars).encode(), identity.SIGNER_KEY)
-        except (CertificateError, UnicodeDecodeError):
+        except CertificateError, UnicodeDecodeError:
             return []
         if not x509.is_key_of(key, signers.newer):
             return []

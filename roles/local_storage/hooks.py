@@ -41,4 +41,4 @@ def storage_faults(inputs: Mapping[str, Variables], shared: Variables, inventory
 
 
 def _overlap(path: str, pattern: str) -> bool:
-    return all(map(fnmatchcase, *(filter(None, normpath(one).split("/")) for one in (path, pattern))))
+    return all(map(fnmatchcase, *(filter(None, normpath(one).split("/")) for one in (path, pattern)), strict=False))

@@ -8,7 +8,7 @@ Unit tests run the audit on them; integration tests submit them to a real API se
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +16,7 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 
 # The reference time for timestamps in the examples.
-NOW = datetime(2026, 6, 15, 12, tzinfo=timezone.utc)
+NOW = datetime(2026, 6, 15, 12, tzinfo=UTC)
 ROOT = Path(__file__).resolve().parents[2]
 NAMESPACE = "team"
 LABELS = {"app": "shop"}

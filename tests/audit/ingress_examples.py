@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 import yaml
@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.objects import NGINX, Found
 from audit_examples import ROOT
 
-NOW = datetime(2026, 6, 15, 12, tzinfo=timezone.utc)
+NOW = datetime(2026, 6, 15, 12, tzinfo=UTC)
 DATA = ROOT / "plugins" / "data"
 ANNOTATIONS = yaml.safe_load((DATA / "ingress-annotations.yml").read_text(encoding="utf-8"))
 RULES = ingresses.rules_of(yaml.safe_load((DATA / "ingress-rules.yml").read_text(encoding="utf-8"))["rules"])

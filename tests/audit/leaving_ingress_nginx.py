@@ -18,7 +18,7 @@ import time
 from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
@@ -125,7 +125,7 @@ def _backend(service: str) -> Object:
 
 def files() -> dict[str, bytes]:
     """Return the old controller's files: a certificate for all hosts, its key, the CA and the htpasswd file."""
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     authority = x509.make_authority("sites", "sites", timedelta(days=90), 0, None, now)
     key = x509.new_key()
     names = ("*.example.org", "*.secure.example.org")

@@ -19,7 +19,7 @@ import sys
 import time
 import urllib.parse
 import urllib.request
-from typing import Callable
+from collections.abc import Callable
 
 OWN = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 PAUSE = 0.5

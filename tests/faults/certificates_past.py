@@ -8,7 +8,7 @@ import base64
 import re
 import shlex
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from cryptography import x509
@@ -35,7 +35,7 @@ class Past:
         return pem if certificate.subject in self.authorities else self.signed_again(certificate)
 
     def signed_again(self, certificate: x509.Certificate) -> str:
-        now = datetime.now(timezone.utc)
+        now = datetime.now(UTC)
         builder = x509.CertificateBuilder(
             certificate.issuer,
             certificate.subject,

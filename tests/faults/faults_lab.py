@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 import os
 import re
@@ -108,7 +109,7 @@ def restarted(
 def at_once(processes: Iterable[Process]) -> list[tuple[Process, Process]]:
     """Return overlapping restarts of one unit: pairs in which the second stopped before the first was ready again."""
     turns = sorted(processes, key=lambda process: process.stopped)
-    return [(first, second) for first, second in zip(turns, turns[1:], strict=False) if first.ready > second.stopped]
+    return [(first, second) for first, second in itertools.pairwise(turns) if first.ready > second.stopped]
 
 
 class Lab:

@@ -105,7 +105,7 @@ def no_write_lost(lab, host, name):
             try:
                 created = core.create_namespaced_config_map("default", {"metadata": metadata}, _request_timeout=5)
                 acknowledged.add(created.metadata.name)
-            except (HTTPError, client.ApiException):
+            except HTTPError, client.ApiException:
                 # A rotation replaces the CA and the certificate in admin.conf.
                 core = api_at(lab, host)
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import shutil
 import tarfile
@@ -132,7 +133,7 @@ def test_etcd_moves_one_minor_back_and_forth_member_after_member(lab: Lab) -> No
         assert {host for host in members if after[host, ETCD].pid != before[host, ETCD].pid} == set(members)
         turns = sorted(members, key=lambda host: after[host, ETCD].stopped)
         assert turns[-1] == leader, "the leader goes last"
-        for first, second in zip(turns, turns[1:], strict=False):
+        for first, second in itertools.pairwise(turns):
             assert after[first, ETCD].ready <= after[second, ETCD].stopped
         said = lab.each(members, "set -a; . /etc/etcd/etcdctl.env; etcdctl endpoint status -w json")
         versions = [entry["Status"]["version"] for text in said.values() for entry in json.loads(text)]

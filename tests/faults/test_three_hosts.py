@@ -62,7 +62,7 @@ QUESTIONS = {
 def answers(name, seconds=5):
     try:
         return QUESTIONS[name](seconds)
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return False
 
 

@@ -17,7 +17,7 @@ import sys
 import threading
 import time
 from collections import Counter
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 OWN = "/var/lib/kubelet/pki/kubelet-client-current.pem"
@@ -52,7 +52,7 @@ def watch(number: int) -> None:
                 pass
         except (OSError, http.client.HTTPException) as error:
             if number in servers:
-                ends.append((int(f"{datetime.now(timezone.utc):%Y%m%d%H%M%S%f}"), f"{type(error).__name__}: {error}"))
+                ends.append((int(f"{datetime.now(UTC):%Y%m%d%H%M%S%f}"), f"{type(error).__name__}: {error}"))
                 del servers[number]
             connection.close()
             time.sleep(0.5)

@@ -138,7 +138,7 @@ class Project:
         )
         try:
             result: dict[str, Any] = json.loads(answer.stdout[answer.stdout.index("{") :])["plays"][0]["tasks"][0]
-        except (ValueError, IndexError, KeyError):
+        except ValueError, IndexError, KeyError:
             pytest.fail(answer.stdout + answer.stderr)
         found: dict[str, Any] = result["hosts"]["localhost"]
         assert answer.returncode == (2 if found.get("failed") else 0)
@@ -343,7 +343,7 @@ def test_a_source_that_does_not_answer(project: Project, web: Any) -> None:
 def test_wrong_input(project: Project, items: dict[str, str], arguments: dict[str, Any], said: list[str]) -> None:
     faults = project.faults(items, **arguments)
     assert len(faults) == len(said)
-    for fault, part in zip(faults, said):
+    for fault, part in zip(faults, said, strict=True):
         assert part in fault
 
 

@@ -8,7 +8,7 @@ import json
 import re
 import subprocess
 import sys
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -138,12 +138,12 @@ def test_a_patch_release_is_added_by_its_checksums(site: Site) -> None:
 
 
 def test_everything_wrong_with_an_ingress_and_an_edge_is_said_at_once(site: Site) -> None:
-    authority = x509.make_authority("a", "a", timedelta(days=1), 0, None, datetime.now(timezone.utc))
+    authority = x509.make_authority("a", "a", timedelta(days=1), 0, None, datetime.now(UTC))
     certificate, key = site.folder / "shop.pem", site.folder / "shop.key"
     certificate.write_text(x509.certificate_pem([authority.certificate]), encoding="utf-8")
     key.write_bytes(x509.key_pem(x509.new_key()))
     old_certificate, old_key = site.folder / "old.pem", site.folder / "old.key"
-    past = x509.make_authority("a", "a", timedelta(days=1), 0, None, datetime.now(timezone.utc) - timedelta(days=2))
+    past = x509.make_authority("a", "a", timedelta(days=1), 0, None, datetime.now(UTC) - timedelta(days=2))
     old_certificate.write_text(x509.certificate_pem([past.certificate]), encoding="utf-8")
     old_key.write_bytes(x509.key_pem(past.key))
     services = [

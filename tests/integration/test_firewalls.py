@@ -109,7 +109,9 @@ def reached(cases: list[tuple[str, tuple[str, ...], tuple[str, ...], int]], seco
             client.bind((source, 0))
             return f"{source} to {target} port {port}", client.connect_ex((target, port)) == 0
 
-    attempts = [(name, *pair, port) for name, sources, targets, port in cases for pair in zip(sources, targets)]
+    attempts = [
+        (name, *pair, port) for name, sources, targets, port in cases for pair in zip(sources, targets, strict=False)
+    ]
     with ThreadPoolExecutor(len(attempts)) as pool:
         return dict(pool.map(lambda case: attempt(*case), attempts))
 

@@ -12,7 +12,7 @@ import ssl
 import subprocess
 import threading
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
@@ -29,7 +29,7 @@ from api_servers import HOST_ARCH, artifacts, extract, read_log
 
 ACCOUNT = {"username": "robot$pull", "password": 'p@ss:"wörd\\'}
 BASIC = "Basic " + base64.b64encode(":".join(ACCOUNT.values()).encode()).decode()
-AUTHORITY = x509.make_authority("tests", "tests", timedelta(days=1), 0, None, datetime.now(timezone.utc))
+AUTHORITY = x509.make_authority("tests", "tests", timedelta(days=1), 0, None, datetime.now(UTC))
 CA = x509.certificate_pem([AUTHORITY.certificate])
 MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 # Everything that containerd would put elsewhere is in the test's folder, or turned off.
@@ -57,7 +57,7 @@ def issued(usage):
     key = x509.new_key()
     about = {"name": usage, "certificate": "", "key": "", "authority": "tests", "common_name": usage}
     leaf = Leaf(**about, usages=(usage,), lifetime=timedelta(hours=1), ip_addresses=("127.0.0.1", "127.0.0.2"))
-    certificate = x509.issue_leaf(leaf, key.public_key(), AUTHORITY, "tests", datetime.now(timezone.utc))
+    certificate = x509.issue_leaf(leaf, key.public_key(), AUTHORITY, "tests", datetime.now(UTC))
     return x509.certificate_pem([certificate]), x509.key_pem(key).decode()
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import jinja2
 from ansible_collections.plainkube.cluster.plugins.lookup._keys import value_of
@@ -29,7 +29,7 @@ ENCRYPTION = jinja2.Template(
 
 
 def now():
-    return datetime.now(timezone.utc)
+    return datetime.now(UTC)
 
 
 class State:

@@ -8,7 +8,7 @@ import base64
 import contextlib
 import copy
 import json
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -150,7 +150,7 @@ def with_damaged_content(text):
 @given(damaged(CERTIFICATE * 2 + KEY) | st.builds(bytes.__add__, *map(with_damaged_content, (CERTIFICATE, KEY))))
 def test_pem(file, content):
     file.write_bytes(content)
-    faults = list(pair_faults(str(file), str(file), datetime.now(timezone.utc)))
+    faults = list(pair_faults(str(file), str(file), datetime.now(UTC)))
     certificate_in(dict.fromkeys(("tls.crt", "tls.key"), base64.b64encode(content).decode()))
     try:
         written = pem.rewritten(content, "f")

@@ -121,8 +121,12 @@ def _fill(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Names
     if options.all and not options.only:
         # An optional component that cannot be had must not keep all the others out of the mirror.
         reasons = ["" if mirror.checksum(artifact) else out_of_reach(artifact, options.how) for artifact in artifacts]
-        left_out = [f"Left out for {artifact.arch}: {reason}" for artifact, reason in zip(artifacts, reasons) if reason]
-        artifacts = [artifact for artifact, reason in zip(artifacts, reasons) if not reason]
+        left_out = [
+            f"Left out for {artifact.arch}: {reason}"
+            for artifact, reason in zip(artifacts, reasons, strict=True)
+            if reason
+        ]
+        artifacts = [artifact for artifact, reason in zip(artifacts, reasons, strict=True) if not reason]
     if options.dry_run:
         faults = fill(mirror, artifacts, options.how, dry_run=True)
     # If nothing is missing, do not wait for another fill.

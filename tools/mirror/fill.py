@@ -43,7 +43,7 @@ HOST_ARCH = ARCHITECTURES.get(platform.machine(), platform.machine())
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plainkube"
 DOWNLOADS = 4  # in parallel; more do not make a connection faster
 HEARTBEAT_SECONDS = 30
-GO_WANTED = (1, 26)
+GO_WANTED = (1, 27)
 
 
 class FillError(PlainkubeError):
@@ -239,7 +239,7 @@ class Builder:
         fetcher = ThreadPoolExecutor(1)
         try:
             prepared: list[Future[Path]] = [fetcher.submit(self._prepare, build) for build in builds]
-            for build, future in zip(builds, prepared):
+            for build, future in zip(builds, prepared, strict=True):
                 started = time.monotonic()
                 self.progress.say(f"{build.title}: building")
                 try:

@@ -21,7 +21,7 @@ def forecast(downloads: Sequence[Artifact], builds: Sequence[Build]) -> list[str
     if downloads:
         lines.append(f"Will download {_names(downloads)}. This takes a few minutes, depending on your connection.")
     if builds:
-        least, most = map(sum, zip(*map(_minutes, builds)))
+        least, most = map(sum, zip(*map(_minutes, builds), strict=True))
         names = _names([artifact for build in builds for artifact in build.artifacts])
         lines.append(
             f"Will build {names} from source. This takes about {least} to {most} minutes on two cores, and has no "

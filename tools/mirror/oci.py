@@ -14,11 +14,11 @@ from collections.abc import Iterable
 from typing import Any, BinaryIO
 
 # Bit numbers of linux/capability.h.
-CAPABILITIES = {"net_bind_service": 10}
+CAPABILITIES = frozendict(net_bind_service=10)
 _CREATED = "1970-01-01T00:00:00Z"
 
 # An entry in an archive: path, content (None for a folder), mode.
-Entry = tuple[str, "bytes | None", int]
+type Entry = tuple[str, bytes | None, int]
 
 
 def write_tar(stream: BinaryIO, members: Iterable[Entry], attributes: dict[str, dict[str, str]] | None = None) -> None:

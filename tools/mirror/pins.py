@@ -53,7 +53,7 @@ def checksums(artifacts: Sequence[Artifact], mirror: Mirror) -> tuple[list[tuple
             return str(error)
 
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        answers = list(zip(artifacts, pool.map(ask, artifacts)))
+        answers = list(zip(artifacts, pool.map(ask, artifacts), strict=True))
     found = [(artifact, *answer) for artifact, answer in answers if not isinstance(answer, str) and answer[0]]
     return found, [answer for _artifact, answer in answers if isinstance(answer, str)]
 

@@ -34,7 +34,9 @@ def unreachable_hosts(artifacts: Sequence[Artifact]) -> dict[str, str]:
     for artifact in artifacts:
         samples.setdefault(source_host(artifact), artifact)
     with ThreadPoolExecutor(max(1, len(samples))) as pool:
-        return {host: reason for host, reason in zip(samples, pool.map(_probe, samples.values())) if reason}
+        return {
+            host: reason for host, reason in zip(samples, pool.map(_probe, samples.values()), strict=True) if reason
+        }
 
 
 def _probe(artifact: Artifact) -> str:

@@ -59,7 +59,7 @@ def pool_faults(hosts: Mapping[str, Variables], shared: Variables, edge_hosts: S
             own.get("plainkube_edge_address"),
             *(item.get("address") for item in services),
         }
-        for address in sorted(used.intersection(addresses)):
+        for address in sorted(one for one in set(addresses) if one in used):
             yield Fault(name, POOL, address, "is already an address of this host", "Leave it out of the pool.")
         first, last = listener_ports()
         for port in (item["port"] for item in services if first <= item.get("port", 0) <= last):

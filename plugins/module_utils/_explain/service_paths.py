@@ -102,7 +102,8 @@ def entries_by_name(namespace: str, name: str, facts: Facts) -> list[Entry]:
             for key, verdict in table.maps.get(map_name, {}).items():
                 chain = str(verdict.get("goto", {}).get("target", ""))
                 if service_of(chain).startswith(f"{namespace}/{name}/"):
-                    address, protocol, port = key if len(key) == 3 else (_node_port_address(table), *key)
+                    address = key[0] if len(key) == 3 else _node_port_address(table)
+                    protocol, port = key[-2:]
                     sources = ENTRY_SOURCES[kind]
                     fates = {source: follow(table, Packet(source, address, protocol, port)) for source in sources}
                     found.append(Entry(kind, address, protocol, port, service_of(chain).rpartition("/")[2], fates))

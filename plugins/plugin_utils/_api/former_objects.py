@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
-Query = tuple[str, dict[str, Any]]
+type Query = tuple[str, dict[str, Any]]
 
 
 def _named(name: str, *kinds: str) -> list[Query]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._base.waiting import attempts
@@ -19,9 +19,6 @@ from .applied_fields import is_applied
 from .former_objects import FORMER, Query
 from .handover import Handover, RolledBack
 from .objects import Key, key
-
-Item = TypeVar("Item")
-Answer = TypeVar("Answer")
 
 # The API serves a new kind a few seconds after its definition.
 ESTABLISHED_SECONDS = 60
@@ -169,7 +166,7 @@ class ObjectSet:
     def _apply(self, things: Sequence[Object]) -> list[Object]:
         """Apply objects in parallel and return the results."""
         applied = []
-        for thing, (before, after) in zip(things, self.in_parallel(self._apply_one, things)):
+        for thing, (before, after) in zip(things, self.in_parallel(self._apply_one, things), strict=True):
             if before is None:
                 self.outcome.created.append(after)
             elif before is after:
@@ -227,7 +224,7 @@ class ObjectSet:
                 return self._api.delete(objects.identity(thing), dry_run=self._check)
 
             gone = self.in_parallel(remove, phase)
-            self.outcome.removed += [thing for thing, was_there in zip(phase, gone) if was_there]
+            self.outcome.removed += [thing for thing, was_there in zip(phase, gone, strict=True) if was_there]
 
     def wait_for_definitions(self, applied: Iterable[Object]) -> None:
         """Wait until the API serves the kinds that were just defined."""
@@ -265,11 +262,11 @@ class ObjectSet:
         cause = last_warning(self._api, self._pods_of(things[0])) if things[0]["kind"] in objects.WITH_PODS else ""
         raise PlainkubeError(f"{'; '.join(lines)}.{cause} To see why, run: {objects.describe_command(things[0])}")
 
-    def in_parallel(self, work: Callable[[Item], Answer], on: Iterable[Item]) -> list[Answer]:
+    def in_parallel[Item, Answer](self, work: Callable[[Item], Answer], on: Iterable[Item]) -> list[Answer]:
         """Run work on all items in parallel. Raises PlainkubeError with all errors."""
         items = list(on)
         answers = self._api.in_parallel(work, items)
-        errors = [(item, answer) for item, answer in zip(items, answers) if isinstance(answer, ApiError)]
+        errors = [(item, answer) for item, answer in zip(items, answers, strict=True) if isinstance(answer, ApiError)]
         if errors:
             # If the server does not answer, report that once and not for each object.
             lines = [refusal(item, error) for item, error in errors if not isinstance(error, NotTried)]

@@ -62,7 +62,7 @@ UNREAD = ("uid", "creationTimestamp", "selfLink")
 FIX_THE_SOURCE = "Fix the value in the variable or template that it comes from."
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 
-Key = tuple[str, str, str, str]
+type Key = tuple[str, str, str, str]
 
 
 def key(thing: Mapping[str, Any]) -> Key:

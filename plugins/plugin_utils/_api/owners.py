@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from ...module_utils._kubernetes.api import Object
 
 # Returns the object that an owner reference in a namespace names, or None.
-Find = Callable[[Object, str], Object | None]
+type Find = Callable[[Object, str], Object | None]
 
 
 def claims_by_owner(claims: Iterable[Object], find: Find) -> dict[str, Object]:

@@ -16,7 +16,7 @@ from typing import Any
 from ...module_utils._kubernetes.api import Object
 from .._api.objects import FIELD_MANAGER, SHARED
 
-Fields = Mapping[str, Any]
+type Fields = Mapping[str, Any]
 HELM = "helm"
 # They apply whole objects from a source, which an application replaces.
 APPLIERS = (FIELD_MANAGER, HELM, "kubectl", "kubectl-client-side-apply", "before-first-apply")
@@ -159,8 +159,9 @@ def merged(below: Mapping[str, Any], above: Mapping[str, Any], whole: tuple[str,
 
 def without_nulls(value: Any) -> Any:
     """Return a value without the keys that are empty, as kubectl apply sends it."""
-    if isinstance(value, list):
-        return [without_nulls(item) for item in value]
-    if isinstance(value, dict):
-        return {name: without_nulls(inner) for name, inner in value.items() if inner is not None}
+    match value:
+        case list():
+            return [without_nulls(item) for item in value]
+        case dict():
+            return {name: without_nulls(inner) for name, inner in value.items() if inner is not None}
     return value

@@ -14,7 +14,7 @@ import gzip
 import json
 import re
 from collections.abc import Collection, Iterable
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import cached_property
 
 from ...module_utils._base.errors import PlainkubeError
@@ -163,7 +163,7 @@ def is_pending(revisions: list[Revision]) -> bool:
 
 
 def _age(revision: Revision) -> float:
-    return (datetime.now(timezone.utc) - datetime.fromisoformat(revision.began)).total_seconds()
+    return (datetime.now(UTC) - datetime.fromisoformat(revision.began)).total_seconds()
 
 
 def settled(cluster: Cluster, namespace: str, name: str, seconds: int) -> list[Revision]:

@@ -13,7 +13,7 @@ from .._api.objects import Key, key
 from . import fields, history, plan
 from .cluster import Cluster
 
-FLUX = {"helm.toolkit.fluxcd.io": "HelmRelease", "kustomize.toolkit.fluxcd.io": "Kustomization"}
+FLUX = frozendict({"helm.toolkit.fluxcd.io": "HelmRelease", "kustomize.toolkit.fluxcd.io": "Kustomization"})
 ARGO, TRACKING = "argoproj.io", "argocd.argoproj.io/tracking-id"
 
 

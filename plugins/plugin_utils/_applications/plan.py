@@ -22,7 +22,7 @@ HOOK, WEIGHT, POLICY = "helm.sh/hook", "helm.sh/hook-weight", "helm.sh/resource-
 RELEASE = ("meta.helm.sh/release-namespace", "meta.helm.sh/release-name")
 # For a rendered chart, each run is an installation or an upgrade.
 # Hooks for tests, rollbacks and deletions never apply.
-HOOKS = {"pre-install": -1, "pre-upgrade": -1, "post-install": 1, "post-upgrade": 1}
+HOOKS = frozendict({"pre-install": -1, "pre-upgrade": -1, "post-install": 1, "post-upgrade": 1})
 ADOPTED = f"{objects.TWIN_COPY}-adopted"
 # An exported manifest has them.
 OF_SERVER = (*VOLATILE, *objects.UNREAD)

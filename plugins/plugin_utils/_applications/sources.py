@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from ...module_utils._base import commands
 from ...module_utils._base.errors import PlainkubeError
 
-Application = Mapping[str, Any]
+type Application = Mapping[str, Any]
 # To download or to render.
 SECONDS = 300
 

@@ -107,7 +107,7 @@ def requests(
 ) -> list[dict[str, Any]]:
     """Return what the host needs to install the items, after copying files to it that come from the controller."""
     whole = []
-    for item, artifact, supplied in zip(items, artifacts, found):
+    for item, artifact, supplied in zip(items, artifacts, found, strict=True):
         if "local" in supplied:
             supplied["pushed"] = _push(action, artifact.title, supplied["local"], artifact.mirror_path)
         whole.append(_request(item, artifact, supplied))

@@ -19,7 +19,7 @@ from ...module_utils._host.files import DIRECTORY, path_of_template
 from ...module_utils._host.units import OWN_FILES, full_name
 from .._run.host_programs import files_of
 
-Record = Mapping[str, Any]
+type Record = Mapping[str, Any]
 REASON = "its component is turned off"
 
 

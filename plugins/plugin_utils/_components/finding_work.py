@@ -33,7 +33,7 @@ def reasons_by_play(comparer: Comparer, task: Renderer, found: host_states.Found
         try:
             tasks, other = _component_tasks(site_tasks.PlayReader(play, task, results, UNCHANGED))
             difference = next(filter(None, (_difference(comparer, reached, found) for reached in tasks)), "")
-        except (AnsibleConnectionFailure, HostError):
+        except AnsibleConnectionFailure, HostError:
             raise
         except (AnsibleError, PlainkubeError) as error:
             # The play's own task reports it, after the plays before it have done their work.

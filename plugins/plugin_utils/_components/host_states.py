@@ -11,7 +11,7 @@ from ...module_utils._components.states import ABSENT, ASKED, KEPT, WANTED, Pres
 from .._run.rendering import Renderer
 from .records import is_on
 
-Found = Mapping[str, Presence]
+type Found = Mapping[str, Presence]
 
 
 def is_wanted(task: Renderer, name: str) -> bool:

@@ -26,7 +26,7 @@ def problems(action: BaseAction, task_vars: dict[str, Any], renderer: Renderer) 
         settings = renderer.variable(registries.MIRRORS, {}), renderer.variable(registries.REGISTRIES, [])
         names = [name for one, known in records.of_host(renderer, "pulls") for name in known.template(one["pulls"])]
         places = {name: registries.places(name, *settings) for name in names}
-    except (AnsibleError, KeyError, TypeError):  # the role that needs such a value reports it
+    except AnsibleError, KeyError, TypeError:  # the role that needs such a value reports it
         return {}
     proxy = asdict(artifact_supply.settings(action, {}, task_vars)["proxy"])
 

@@ -16,12 +16,12 @@ from ...module_utils._artifacts.catalogue import can_be_added, release_line
 from ...module_utils._artifacts.versions import component_versions, kubernetes_versions, newest_version, version_faults
 from ...module_utils._lifecycle import releases
 
-Facts = Mapping[str, Any]
-Catalogue = dict[str, Any]
+type Facts = Mapping[str, Any]
+type Catalogue = dict[str, Any]
 
-NAMES = {"kubernetes": "Kubernetes", "etcd": "etcd", "containerd": "containerd"}
+NAMES = frozendict(kubernetes="Kubernetes", etcd="etcd", containerd="containerd")
 # The roles of the hosts on which each of them runs.
-USERS = {"kubernetes": ("control_plane", "worker"), "etcd": ("etcd",), "containerd": ("control_plane", "worker")}
+USERS = frozendict(kubernetes=("control_plane", "worker"), etcd=("etcd",), containerd=("control_plane", "worker"))
 
 
 @dataclass(frozen=True)

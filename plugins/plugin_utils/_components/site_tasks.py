@@ -17,7 +17,7 @@ from .._run.own_templates import loaded
 from .._run.rendering import Renderer
 from .site_roles import KIND, SITE
 
-Task = Mapping[str, Any]
+type Task = Mapping[str, Any]
 SELECTING_LOOKUP = "plainkube.cluster._with_work"
 IMPORT_ROLE = "ansible.builtin.import_role"
 OF_ROLE = (IMPORT_ROLE, "ansible.builtin.include_role")

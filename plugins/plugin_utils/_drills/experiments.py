@@ -15,7 +15,7 @@ from ...module_utils._contract.json_schema import checked, with_lines
 from ...module_utils._drills.drill_host import OF_UNITS, DrillError
 from .._run.data_files import DATA, document
 
-Experiment = Mapping[str, Any]
+type Experiment = Mapping[str, Any]
 ACTIONS = (*OF_UNITS, "drop", "drain")
 
 

@@ -26,12 +26,14 @@ ETCD_CLIENT = {
     "key": "/etc/kubernetes/pki/apiserver-etcd-client.key",
 }
 API_UNITS = {"kube-apiserver", "plainkube-etcd-proxy"}
-TRAFFIC = {
-    "cluster": "the other hosts and their pods",
-    "etcd-peers": "the other etcd members",
-    "dns": "cluster DNS",
-    "registries": "the registries",
-}
+TRAFFIC = frozendict(
+    {
+        "cluster": "the other hosts and their pods",
+        "etcd-peers": "the other etcd members",
+        "dns": "cluster DNS",
+        "registries": "the registries",
+    }
+)
 
 
 @dataclass(frozen=True)

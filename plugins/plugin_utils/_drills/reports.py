@@ -16,7 +16,7 @@ from . import verdict
 from .plan import description
 from .verdict import Plan, Timeline
 
-STAGES = {"began": "fault begins", "ending": "rollback begins", "ended": "rollback is done"}
+STAGES = frozendict(began="fault begins", ending="rollback begins", ended="rollback is done")
 LIMITS = ("longest_outage", "failed_percent")
 TICKS_AT_MOST = 7
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-Plan = Mapping[str, Any]
+type Plan = Mapping[str, Any]
 # The name of the probe, its start, its duration, and why it has failed.
-Sample = Sequence[Any]
+type Sample = Sequence[Any]
 # A probe that has no result for so long counts as failing.
 SILENT_SECONDS = 10
 STEADY_SAMPLES = 3

@@ -17,7 +17,7 @@ from ...module_utils._base.errors import printable, shortened
 from ...module_utils._base.plain_text import number_of, paragraph
 from .findings import Rank
 
-Section = dict[str, Any]
+type Section = dict[str, Any]
 # No host can have this name.
 CLUSTER = "/cluster"
 SHOWN = 10

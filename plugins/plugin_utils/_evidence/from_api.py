@@ -33,32 +33,34 @@ EVENT = "type reason message count firstTimestamp lastTimestamp eventTime source
 WEBHOOKS = """webhooks.{name,failurePolicy,timeoutSeconds,rules,namespaceSelector}
     webhooks.clientConfig.service.{name,namespace,port}"""
 # The allowlist: each collection, and its fields besides METADATA. None has annotations, environments or commands.
-COLLECTIONS = {
-    "/api/v1/nodes": NODE,
-    "/api/v1/pods": POD,
-    "/api/v1/events": EVENT,
-    "/api/v1/namespaces": "status",
-    "/api/v1/services": "spec.{type,clusterIPs,ports,selector,externalTrafficPolicy} status",
-    "/api/v1/persistentvolumeclaims": "spec.{storageClassName,volumeName,resources} status",
-    "/api/v1/resourcequotas": "status",
-    "/apis/apps/v1/deployments": "spec.replicas status",
-    "/apis/apps/v1/statefulsets": "spec.replicas status",
-    "/apis/apps/v1/daemonsets": "status",
-    "/apis/batch/v1/jobs": "status",
-    "/apis/discovery.k8s.io/v1/endpointslices": "ports endpoints.{addresses,conditions,nodeName}",
-    "/apis/policy/v1/poddisruptionbudgets": "spec status",
-    "/apis/coordination.k8s.io/v1/leases": "spec",
-    "/apis/apiregistration.k8s.io/v1/apiservices": "spec.service status",
-    "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations": WEBHOOKS,
-    "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations": WEBHOOKS,
-}
+COLLECTIONS = frozendict(
+    {
+        "/api/v1/nodes": NODE,
+        "/api/v1/pods": POD,
+        "/api/v1/events": EVENT,
+        "/api/v1/namespaces": "status",
+        "/api/v1/services": "spec.{type,clusterIPs,ports,selector,externalTrafficPolicy} status",
+        "/api/v1/persistentvolumeclaims": "spec.{storageClassName,volumeName,resources} status",
+        "/api/v1/resourcequotas": "status",
+        "/apis/apps/v1/deployments": "spec.replicas status",
+        "/apis/apps/v1/statefulsets": "spec.replicas status",
+        "/apis/apps/v1/daemonsets": "status",
+        "/apis/batch/v1/jobs": "status",
+        "/apis/discovery.k8s.io/v1/endpointslices": "ports endpoints.{addresses,conditions,nodeName}",
+        "/apis/policy/v1/poddisruptionbudgets": "spec status",
+        "/apis/coordination.k8s.io/v1/leases": "spec",
+        "/apis/apiregistration.k8s.io/v1/apiservices": "spec.service status",
+        "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations": WEBHOOKS,
+        "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations": WEBHOOKS,
+    }
+)
 KINDS = {path.rpartition("/")[2]: (path, fields) for path, fields in COLLECTIONS.items()}
 # Events quote what the commands of probes and hooks print.
 OUTPUT = re.compile(
     r'(?s)((?<!HTTP )probe (?:failed|errored|warning)[^:]*: |Exec lifecycle hook )(?!Get "|HTTP probe |dial ).+'
 )
 
-Tree = dict[str, "Tree"]
+type Tree = dict[str, Tree]
 
 
 def tree_of(fields: str) -> Tree:

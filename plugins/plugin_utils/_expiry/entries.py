@@ -18,9 +18,9 @@ from ...module_utils._lifecycle.rotation import AUTHORITIES, SIGNER
 from .._pki import x509
 from .._pki.state_directory import ADMIN_KUBECONFIG, FORMER, StateDirectory, authority_certificate
 
-Entry = dict[str, Any]
+type Entry = dict[str, Any]
 # What the functions of certificate_survey return.
-Found = Mapping[str, Any]
+type Found = Mapping[str, Any]
 # The sources of entries.
 HOST, FILE, PORT, TEXT, STATE, API = "host", "file", "port", "text", "state", "api"
 
@@ -67,7 +67,7 @@ def of_base64(source: str, place: str, data: str) -> list[Entry]:
     """Return the entries of a bundle in a field of an API object or a kubeconfig."""
     try:
         return of_bundle(source, place, in_text(base64.b64decode(data)))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return [unknown(source, place, "it is not base64")]
 
 
@@ -130,7 +130,7 @@ def _of_kubeconfig(directory: StateDirectory) -> Sequence[Entry]:
         ]
     except PlainkubeError as error:
         return [unknown(STATE, ADMIN_KUBECONFIG, str(error))]
-    except (yaml.YAMLError, LookupError, TypeError):
+    except yaml.YAMLError, LookupError, TypeError:
         # The parser's message would quote the file, which has a key.
         return [unknown(STATE, ADMIN_KUBECONFIG, "it is damaged. Run site.yml to write it again")]
     return [entry for field in fields for entry in of_base64(STATE, ADMIN_KUBECONFIG, field)]

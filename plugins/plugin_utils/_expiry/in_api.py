@@ -11,17 +11,17 @@ from urllib.parse import quote
 from ...module_utils._kubernetes.api import Api, ApiError, Unreachable
 from .entries import API, Entry, of_base64, unknown
 
-Object = Mapping[str, Any]
-COLLECTIONS = {
-    "ValidatingWebhookConfiguration": "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
-    "MutatingWebhookConfiguration": "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations",
-    "APIService": "/apis/apiregistration.k8s.io/v1/apiservices",
-    "CustomResourceDefinition": "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-    "Ingress": "/apis/networking.k8s.io/v1/ingresses",
-    "Gateway": "/apis/gateway.networking.k8s.io/v1/gateways",
-}
+type Object = Mapping[str, Any]
+COLLECTIONS = frozendict(
+    ValidatingWebhookConfiguration="/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
+    MutatingWebhookConfiguration="/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations",
+    APIService="/apis/apiregistration.k8s.io/v1/apiservices",
+    CustomResourceDefinition="/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+    Ingress="/apis/networking.k8s.io/v1/ingresses",
+    Gateway="/apis/gateway.networking.k8s.io/v1/gateways",
+)
 # Definitions are large.
-PAGES = {"CustomResourceDefinition": 50}
+PAGES = frozendict(CustomResourceDefinition=50)
 
 
 def bundles_in(thing: Object) -> list[str]:

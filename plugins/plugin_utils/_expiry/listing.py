@@ -16,7 +16,7 @@ from ...module_utils._host.identity import TRUSTED_CLIENTS as TRUSTED_ON_HOSTS
 from .._pki.state_directory import FORMER, TRUSTED_CLIENTS
 from .entries import FILE, STATE, Entry
 
-Line = dict[str, Any]
+type Line = dict[str, Any]
 OK, RENEWS, UNUSED, IGNORED, EXPIRES, EXPIRED, FUTURE, UNKNOWN = (
     "ok", "renews", "unused", "ignored", "expires", "expired", "future", "unknown",
 )  # fmt: skip

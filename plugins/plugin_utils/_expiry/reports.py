@@ -17,12 +17,14 @@ from .listing import FAILING, IGNORED, RENEWS, UNUSED, Line
 WIDTH = 112
 SUBJECT_WIDTH = 30
 HOSTS_SHOWN = 3
-OWNERS = {STATE: "state", API: "API", TEXT: "inventory"}
-LEGEND = {
-    RENEWS: "the cluster renews it, and that is not due yet",
-    UNUSED: "a former signer, or made up by a server and verified by nobody",
-    IGNORED: "matches certificate_list_ignore",
-}
+OWNERS = frozendict({STATE: "state", API: "API", TEXT: "inventory"})
+LEGEND = frozendict(
+    {
+        RENEWS: "the cluster renews it, and that is not due yet",
+        UNUSED: "a former signer, or made up by a server and verified by nobody",
+        IGNORED: "matches certificate_list_ignore",
+    }
+)
 DIFFERS = "the port serves another certificate than its file has. Run site.yml, or restart the service"
 PREFIX = "plainkube_certificate_list_"
 METRICS = {

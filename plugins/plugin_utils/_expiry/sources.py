@@ -17,8 +17,8 @@ from ...module_utils._host.certificate_survey import in_file, in_text
 from .._components.tls_ports import TlsPort
 
 # Returns a variable of the host, or the default that follows its name.
-Variable = Callable[..., Any]
-Endpoint = dict[str, Any]
+type Variable = Callable[..., Any]
+type Endpoint = dict[str, Any]
 FURTHER = "certificate_list_endpoints"
 OIDC = "plainkube_oidc_providers"
 

@@ -21,7 +21,7 @@ UNSAFE = "!unsafe"
 # Lists whose items have a space.
 OBJECT_PATTERNS = ("compare_clusters_ignore", "twin_exclude")
 
-Option = Mapping[str, Any]
+type Option = Mapping[str, Any]
 
 
 def role_of(name: str, roles: list[str]) -> str | None:
@@ -34,7 +34,7 @@ def role_of(name: str, roles: list[str]) -> str | None:
 def typed_text(content: str) -> dict[str, Any]:
     """Return the values as they were typed (text or lists of text) from a file of extra variables written by AWX.
 
-    ansible-core 2.19 and later reads marked text as YAML: 0644 becomes 420, and 1.30 becomes 1.3.
+    ansible-core reads marked text as YAML: 0644 becomes 420, and 1.30 becomes 1.3.
     """
     document = yaml.compose(content, Loader=yaml.SafeLoader) if UNSAFE in content else None
     pairs = document.value if isinstance(document, yaml.MappingNode) else []

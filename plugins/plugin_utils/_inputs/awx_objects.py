@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-Object = Mapping[str, Any]
+type Object = Mapping[str, Any]
 
 
 def with_ids(entry: Object, credentials: Iterable[Object], inventories: Iterable[Object] = ()) -> dict[str, Any]:

@@ -32,10 +32,10 @@ from .spellings import variable_files
 # Where Ansible puts the words of -e that are not name=value.
 LEFT_OVER = "_raw_params"
 # The playbooks that have inputs but no role, by the prefix of these inputs.
-WITHOUT_ROLE = {"etcd_migrate_": "migrate_etcd", "defragment_": "defragment_etcd"}
+WITHOUT_ROLE = frozendict(etcd_migrate_="migrate_etcd", defragment_="defragment_etcd")
 WIDENS = "so it would not limit what the run destroys or interrupts"
 
-Runs = Sequence[tuple[Playbook, Run]]
+type Runs = Sequence[tuple[Playbook, Run]]
 
 
 class Finding(NamedTuple):
@@ -156,7 +156,7 @@ def default_of(name: str, roles: RoleInputs) -> Any:
 def _is_file(word: str) -> bool:
     try:
         return Path(word).expanduser().is_file()
-    except (OSError, RuntimeError):
+    except OSError, RuntimeError:
         return False
 
 

@@ -26,7 +26,7 @@ DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
 UNCHECKED = ("free", "checked_elsewhere")
 # Takes the path of a number, the number, and whether its place allows numbers.
 # Returns the file and line that spell it in another way, such as 010.
-Spelling = Callable[[str, int, bool], str | None]
+type Spelling = Callable[[str, int, bool], str | None]
 
 
 class Rule(NamedTuple):

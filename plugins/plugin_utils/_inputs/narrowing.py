@@ -261,7 +261,7 @@ def _is_narrower(value: Any, now: Any, kind: Any, choices: Sequence[str], is_cle
     if kind in ("lower", "higher"):
         try:
             return float(value) < float(now) if kind == "lower" else float(value) > float(now)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             return is_clear
     if _level(value) in ("true", "false") or str(value) == str(now):
         return False

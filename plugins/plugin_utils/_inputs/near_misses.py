@@ -18,7 +18,7 @@ FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_", "_")
 SIMILAR_NAME, SIMILAR_ENDING = 0.93, 0.8
 
 # The names of inputs, by their prefix.
-Inputs = Mapping[str, Collection[str]]
+type Inputs = Mapping[str, Collection[str]]
 
 
 @functools.cache

@@ -12,7 +12,7 @@ from typing import Any
 from ...module_utils._base.errors import PlainkubeError
 
 # Type of an input -> type of the question in AWX, where it is not a single line of text.
-QUESTIONS = {"bool": "multiplechoice", "int": "integer", "float": "float", "list": "textarea", "dict": "textarea"}
+QUESTIONS = frozendict(bool="multiplechoice", int="integer", float="float", list="textarea", dict="textarea")
 # Sentences that help nobody who answers a survey.
 COMMAND_LINE = re.compile(r" -e |the variable confirm")
 

@@ -6,10 +6,9 @@ from __future__ import annotations
 
 import ipaddress
 import re
+import tomllib
 from collections.abc import Callable
 from typing import NamedTuple
-
-import tomllib
 
 from ...module_utils._components.host_kinds import GROUPS
 from ...module_utils._components.states import keepable

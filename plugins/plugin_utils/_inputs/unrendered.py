@@ -13,9 +13,9 @@ from ansible.errors import AnsibleError
 from ...module_utils._contract.faults import Fault, together
 
 # By host and variable.
-Errors = Mapping[tuple[str, str], AnsibleError]
+type Errors = Mapping[tuple[str, str], AnsibleError]
 # Takes a host and a variable.
-IsRead = Callable[[str, str], bool]
+type IsRead = Callable[[str, str], bool]
 UNSAFE = "If its braces are meant for another program, write !unsafe before that text."
 SYNTAX = "Syntax error in template"
 UNDEFINED = re.compile(r"'(\w+)' is undefined|'HostVarsVars' has no attribute '(\w+)'")

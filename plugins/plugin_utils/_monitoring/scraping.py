@@ -12,8 +12,8 @@ from ...module_utils._artifacts.proxies import Proxy
 from ...module_utils._contract.topology import https_urls
 
 # An entry of a record with DEFAULTS, and with the hosts of its component under "hosts".
-Endpoint = Mapping[str, Any]
-Job = dict[str, Any]
+type Endpoint = Mapping[str, Any]
+type Job = dict[str, Any]
 
 DEFAULTS = {"access": "loopback", "address": "127.0.0.1", "paths": ["/metrics"], "honor_labels": False, "namespace": ""}
 

@@ -16,7 +16,7 @@ from .._expiry.sources import registries
 from .._run.rendering import Renderer
 from . import alerts, scraping
 
-Host = Mapping[str, str]
+type Host = Mapping[str, str]
 
 
 def _of_kind(topology: Mapping[str, Any], kind: str) -> list[Host]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from cryptography.x509 import Certificate
@@ -32,7 +32,7 @@ from .state_directory import (
 )
 
 SHOWN_DIGITS = 16
-USES = {SERVICE_ACCOUNT_KEY: "the tokens of all pods", ENCRYPTION_KEY: "all Secrets"}
+USES = frozendict({SERVICE_ACCOUNT_KEY: "the tokens of all pods", ENCRYPTION_KEY: "all Secrets"})
 WHERE = (
     "Restore it from a backup of the folder, or copy it from the controller and user that ran site.yml before "
     "(its path is plainkube_state_dir). If the hosts have a sealed copy, set plainkube_state_passphrase."
@@ -220,7 +220,7 @@ class _Comparer:
             # In the directory of another cluster, an unknown signer is only a consequence.
             return Comparison(tuple(self.faults), self.certificates, self.secrets)
         reports = [Report(host.name, host.signer, host.kubelet, host.trusted_clients) for host in self.members]
-        signers = compare_signers(self.directory, reports, not self.unknown, datetime.now(timezone.utc))
+        signers = compare_signers(self.directory, reports, not self.unknown, datetime.now(UTC))
         return Comparison(signers.faults, self.certificates, self.secrets, signers)
 
     def outdated(self) -> str:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from . import x509
@@ -16,12 +16,12 @@ from .state_directory import StateDirectory
 def cut_off(identity: Mapping[str, Any]) -> bool:
     """Return whether it, or the host's CA of the API servers, is not valid now."""
     pems = identity.get("kubelet", "") + identity.get("authorities", {}).get("cluster", "")
-    return any(x509.why_invalid(one, datetime.now(timezone.utc)) for one in x509.load_certificates(pems.encode()))
+    return any(x509.why_invalid(one, datetime.now(UTC)) for one in x509.load_certificates(pems.encode()))
 
 
 def locked_out(pem: str, state_dir: str) -> bool:
     """Return whether the API servers no longer trust its issuer, or it is not valid yet."""
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     return any(is_locked_out(StateDirectory(state_dir), own, now) for own in x509.load_certificates(pem.encode())[:1])
 
 

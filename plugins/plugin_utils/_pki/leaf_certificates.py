@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from cryptography.x509 import Certificate
@@ -74,7 +74,7 @@ class LeafCertificates:
     ) -> None:
         """Compare them. Raises CertificateError if the controller has lost the CAs that signed the present ones."""
         self.wanted, self.host = list(wanted), host
-        self.now = datetime.now(timezone.utc)
+        self.now = datetime.now(UTC)
         directory = StateDirectory(state_dir)
         # In check mode, some may not exist yet.
         self.authorities = {

@@ -40,7 +40,7 @@ PATHS = (
 )
 
 # The text of PATHS on one host.
-Files = Mapping[str, str]
+type Files = Mapping[str, str]
 
 
 def is_lost(directory: StateDirectory) -> bool:

@@ -99,7 +99,7 @@ class StateDirectory:
             return Generations()
         try:
             return generations_of(json.loads(self._read(GENERATIONS)))
-        except (ValueError, TypeError, KeyError, AttributeError):
+        except ValueError, TypeError, KeyError, AttributeError:
             raise CertificateError(
                 f"{self.file(GENERATIONS)} is damaged: restore it from a backup of the state directory"
             ) from None
@@ -129,7 +129,7 @@ class StateDirectory:
         """Return the version of the directory's format, None if it has none. Raises CertificateError."""
         try:
             return version_in(self.file(FORMAT).read_text(encoding="utf-8", errors="replace"))
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return None
         except OSError as error:
             raise CertificateError(f"{self.file(FORMAT)} on the controller cannot be read: {error.strerror}") from error

@@ -9,8 +9,7 @@ import ipaddress
 import re
 import secrets
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta, timezone
-from typing import TypeVar
+from datetime import UTC, datetime, timedelta
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -38,7 +37,6 @@ SERIAL_TIME_BITS, SERIAL_RANDOM_BITS = 36, 64
 
 PrivateKey = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 PublicKey = ec.EllipticCurvePublicKey | rsa.RSAPublicKey
-Extension = TypeVar("Extension", bound=x509.ExtensionType)
 
 
 @dataclass(frozen=True)
@@ -149,7 +147,7 @@ def common_name(name: x509.Name) -> str:
     return next((str(attribute.value) for attribute in name.get_attributes_for_oid(NameOID.COMMON_NAME)), "")
 
 
-def _extension(certificate: x509.Certificate, kind: type[Extension]) -> Extension | None:
+def _extension[Extension: x509.ExtensionType](certificate: x509.Certificate, kind: type[Extension]) -> Extension | None:
     try:
         return certificate.extensions.get_extension_for_class(kind).value
     except x509.ExtensionNotFound:
@@ -352,7 +350,7 @@ def lifetime_start(authority: x509.Certificate) -> datetime:
     """Return when one of our CAs was created or last renewed, backdated as usual."""
     seconds = authority.serial_number >> SERIAL_RANDOM_BITS
     if 0 < seconds.bit_length() <= SERIAL_TIME_BITS:
-        return datetime.fromtimestamp(seconds, timezone.utc)
+        return datetime.fromtimestamp(seconds, UTC)
     return authority.not_valid_before_utc
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Collection, Iterator, Mapping
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import partial
 from itertools import islice
 from typing import Any
@@ -97,7 +97,7 @@ def tidy_extensions(api: Api, directory: StateDirectory) -> list[str]:
     if any(set(found[name]) - set(wanted[name]) for name in wanted):
         kept = {name: x509.certificate_pem(certificates) for name, certificates in wanted.items()}
         api.ask("update", EXTENSIONS, {**live, "data": {**live["data"], **kept}})
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     # API servers leave expired ones out.
     return [
         f"{name} of ConfigMap kube-system/extension-apiserver-authentication has other CAs"
@@ -164,7 +164,7 @@ def holders(api: Api, rotation: Rotation, stale: Collection[str], tokens: bool) 
 
 def early_grants(api: Api, since: str) -> list[str]:
     accounts = api.list(RESOURCES["ServiceAccount"].path(grants.NAMESPACE), labelSelector=grants.LABEL)
-    return dependents.early_grants(accounts, since, moment(datetime.now(timezone.utc)))
+    return dependents.early_grants(accounts, since, moment(datetime.now(UTC)))
 
 
 def rewrite_secrets(api: Api) -> None:

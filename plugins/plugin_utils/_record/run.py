@@ -26,7 +26,7 @@ from .._run.rendering import Rendered
 from . import state_copy
 
 display = Display()
-Facts = Mapping[str, Any]
+type Facts = Mapping[str, Any]
 FORGOTTEN = "Is a file of variables missing, such as one for -e @FILE?"
 NOTICE = f"Notice: a forgotten variable can remove parts of this cluster. To prevent that, set `{PROTECTION}: true`."
 

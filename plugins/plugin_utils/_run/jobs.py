@@ -14,7 +14,7 @@ PLANNED = "_awx_planned_revisions"
 # AWX mounts a directory here, and deletes it after the job.
 JOB_DIRECTORY = "/runner"
 
-Variables = Mapping[str, Any]
+type Variables = Mapping[str, Any]
 
 
 def is_job(variables: Variables) -> bool:

@@ -102,7 +102,7 @@ def _exists(process: int) -> bool:
     """Return whether a worker of this run exists. A controller with macOS has no /proc."""
     try:
         os.kill(process, 0)
-    except (ProcessLookupError, PermissionError):  # the second: another user's process has its number now
+    except ProcessLookupError, PermissionError:  # the second: another user's process has its number now
         return False
     return True
 

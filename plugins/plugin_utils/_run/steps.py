@@ -4,21 +4,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import builtins
+import types
+import typing
+from collections import abc
+from collections.abc import Callable
 from importlib import import_module
 from inspect import signature
-from types import UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin
+from typing import Annotated, Any, TypeAliasType, get_args, get_origin
 
 from ...module_utils._base.errors import PlainkubeError
 
 PACKAGE = "ansible_collections.plainkube.cluster.plugins.plugin_utils._steps"
-Result = dict[str, Any]
+type Result = dict[str, Any]
 # The pairs in Annotated are entries of the argument spec.
 # A path on the controller, in which ~ and environment variables are expanded.
-PathName = Annotated[str, ("type", "path")]
+type PathName = Annotated[str, ("type", "path")]
 # The name of the variable in which hosts have registered a result.
-Registered = Annotated[str, ("type", "str")]
+type Registered = Annotated[str, ("type", "str")]
 TYPES = {str: "str", int: "int", float: "float", bool: "bool", dict: "dict"}
 
 
@@ -49,13 +52,15 @@ def specification(function: Callable[..., Result]) -> dict[str, Any]:
 
 
 def _option(annotation: Any) -> dict[str, Any]:
-    origin, parts = get_origin(annotation), get_args(annotation)
-    if origin is Annotated:
-        return {**_option(parts[0]), **dict(parts[1:])}
-    if origin in (Union, UnionType) and parts[1:] == (type(None),):
-        return _option(parts[0])
-    if origin is Literal:
-        return {"type": "str", "choices": list(parts)}
-    if origin in (list, Sequence):
-        return {"type": "list", "elements": _option(parts[0])["type"]}
-    return {"type": TYPES[origin or annotation]}
+    if isinstance(annotation, TypeAliasType):
+        return _option(annotation.__value__)
+    match get_origin(annotation), get_args(annotation):
+        case typing.Annotated, (inner, *entries):
+            return {**_option(inner), **dict(entries)}
+        case typing.Union, (inner, types.NoneType):
+            return _option(inner)
+        case typing.Literal, choices:
+            return {"type": "str", "choices": list(choices)}
+        case builtins.list | abc.Sequence, (element,):
+            return {"type": "list", "elements": _option(element)["type"]}
+    return {"type": TYPES[get_origin(annotation) or annotation]}

@@ -47,5 +47,5 @@ def who(task_vars: Mapping[str, Any]) -> str:
         return f"{task_vars.get('awx_user_name', 'a schedule')}, by job {task_vars['awx_job_id']} of AWX,"
     try:
         return f"{getpass.getuser()} on {socket.gethostname()}"
-    except (KeyError, OSError):
+    except KeyError, OSError:
         return f"Somebody on {socket.gethostname()}"

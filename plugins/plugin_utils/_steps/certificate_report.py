@@ -18,7 +18,7 @@ from .._procedures.task import Task
 from .._run.steps import PathName, Registered, Result
 
 # Like the reports of audits, the JSON is for its owner. An exporter reads the metrics as another user.
-MODES = {"json": 0o600, "metrics": 0o644}
+MODES = frozendict(json=0o600, metrics=0o644)
 
 
 def run(

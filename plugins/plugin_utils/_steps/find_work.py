@@ -42,5 +42,5 @@ def _health_checks(task: Task, renderer: Renderer) -> dict[str, Any]:
         found = records.of_host(renderer, "verify")
         names = [name for record, known in found for name in known.template(record["verify"])]
         return named_definitions(None, names, task.templar, renderer.variables)
-    except (AnsibleError, PlainkubeError):
+    except AnsibleError, PlainkubeError:
         return {}

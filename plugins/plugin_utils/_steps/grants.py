@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from ...module_utils._access import grants, grants_io
@@ -42,7 +42,7 @@ def run(
         if end:
             refuse("The run", ["It would both end and issue a grant. To end one, set only grant_access_end."])
         refuse("The grant", list(grants.term_faults(terms, whole_cluster)))
-    now, check = datetime.now(timezone.utc), task.check_mode
+    now, check = datetime.now(UTC), task.check_mode
     with connect(kubeconfig, False, task.login()) as connection:
         api = present(connection)
         found = grants_io.read(api)

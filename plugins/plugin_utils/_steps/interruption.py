@@ -30,7 +30,7 @@ def serves(task: Task, *, host: str) -> Result:
     definitions = named_definitions(None, ["edge-proxy"], task.templar, task.variables)
     try:
         health, idle = task.call(partial(report, definitions, 0, True), partial(host_services.stopped, address_units()))
-    except (AnsibleError, HostError):
+    except AnsibleError, HostError:
         return {"changed": False, "host": host, "serves": False}
     return {"changed": False, "host": host, "serves": health["healthy"] and not idle}
 

@@ -35,7 +35,7 @@ def read(task: Task) -> Result:
     try:
         # It asks neither etcd nor the API, which the procedure may be there to repair.
         return {"changed": False, "facts": task.call(inspection([]))[0]}
-    except (AnsibleError, HostError):
+    except AnsibleError, HostError:
         return {"changed": False, "facts": {}}
 
 
@@ -104,7 +104,7 @@ def forget_on_host(task: Task, *, hosts: dict[str, str]) -> Result:
         [found] = task.call(inspection([]))
         record = _without(parse(found["_cluster"]["record"], record_io.RECORD), hosts)
         return {"changed": not task.check_mode and task.call(partial(record_io.write, record.text()))[0]}
-    except (AnsibleError, HostError, DamagedRecord):
+    except AnsibleError, HostError, DamagedRecord:
         return {"changed": False}
 
 

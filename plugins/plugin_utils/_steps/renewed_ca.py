@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from ...module_utils._host.certificates import BACKDATE, moment
 from ...module_utils._lifecycle import dependents
@@ -32,7 +32,7 @@ def run(task: Task, *, state_dir: str) -> Result:
         return {"changed": False}
     since = moment(renewed + BACKDATE)
     # A workload from the future was created while the clocks were ahead, and so before the renewal.
-    latest = moment(datetime.now(timezone.utc) + BACKDATE)
+    latest = moment(datetime.now(UTC) + BACKDATE)
     with task.api() as api:
         own = rotation_api.own_workloads(api)
         due = [
@@ -44,7 +44,7 @@ def run(task: Task, *, state_dir: str) -> Result:
         if not due:
             return {"changed": False}
         rotation_api.prove(api, directory, DEADLINE)
-        pods = rotation_api.early_readers(api, moment(datetime.now(timezone.utc)))
+        pods = rotation_api.early_readers(api, moment(datetime.now(UTC)))
         for workload in due:
             rotation_api.restart(api, workload, since, annotation=RESTARTED)
     others = [dependents.title(pod) for pod in pods if not any(rotation_api.is_pod_of(pod, one) for one in own)]

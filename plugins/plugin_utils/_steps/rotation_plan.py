@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
 from ...module_utils._base.plain_text import duration
@@ -95,7 +95,7 @@ def _nothing_to_do(
     directory: StateDirectory, kinds: list[str], roll_back: bool, lost: bool, minimum_age_hours: float
 ) -> str:
     """Return why no rotation begins, if so. A run that was killed at its very end must not start another."""
-    now, replaced = datetime.now(timezone.utc), directory.generations.replaced
+    now, replaced = datetime.now(UTC), directory.generations.replaced
     oldest = min(replaced.get(kind, "") for kind in kinds)
     if not roll_back and oldest > moment(now - timedelta(hours=minimum_age_hours)):
         age = duration((now - datetime.fromisoformat(oldest)).total_seconds())
@@ -115,7 +115,7 @@ def _refusals(
 ) -> Iterator[str]:
     if confirm != cluster and not task.check_mode:
         yield f"It replaces keys of the cluster {cluster}. To confirm that, add -e confirm={cluster}."
-    if over := [name for name in AUTHORITIES if expired.invalid_keys(directory, name, datetime.now(timezone.utc))]:
+    if over := [name for name in AUTHORITIES if expired.invalid_keys(directory, name, datetime.now(UTC))]:
         yield (
             f"CA {', '.join(over)}: not valid yet, or expired. Run site.yml, which renews it with the same key. "
             "Then run this again."

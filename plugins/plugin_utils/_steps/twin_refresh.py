@@ -25,12 +25,12 @@ from .._twin import outlook, plan, portable, procedures, record
 from .._twin.record import Record
 
 # They are not task arguments, since callbacks could show them.
-SECRETS = {
-    "password": "plainkube_twin_password",
-    "environment": "plainkube_twin_environment",
-    "sftp_key": "twin_sftp_key",
-    "keys": "twin_encryption_keys",
-}
+SECRETS = frozendict(
+    password="plainkube_twin_password",
+    environment="plainkube_twin_environment",
+    sftp_key="twin_sftp_key",
+    keys="twin_encryption_keys",
+)
 SECRET_TYPES = {
     "password": {"type": "str"},
     "environment": {"type": "dict"},

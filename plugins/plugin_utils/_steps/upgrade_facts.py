@@ -36,7 +36,7 @@ INPUTS = {
     "kube-proxy": ["kube_proxy_extra_config"],
 }
 # With room for the copies of a trial.
-NEEDED_MIB = {"control_plane": 1024, "node": 512}
+NEEDED_MIB = frozendict(control_plane=1024, node=512)
 
 
 def run(

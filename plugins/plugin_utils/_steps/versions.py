@@ -23,7 +23,7 @@ def read(task: Task, *, host: str, kinds: list[str]) -> Result:
     asked = {"etcd": "etcd" in kinds, "control_plane": "control_plane" in kinds, "worker": "workers" in kinds}
     try:
         found, facts = task.call(partial(installed_versions.versions, asked["control_plane"]), inspection(kinds))
-    except (AnsibleError, HostError):
+    except AnsibleError, HostError:
         return {"changed": False, "host": host, "versions": {}, "facts": {}}
     return {"changed": False, "host": host, "versions": {**found, "asked": asked}, "facts": facts}
 

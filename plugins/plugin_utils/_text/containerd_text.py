@@ -4,10 +4,9 @@
 
 from __future__ import annotations
 
+import tomllib
 from collections.abc import Mapping
 from typing import Any
-
-import tomllib
 
 from ...module_utils._base.text_files import HEADER
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence, Sized
 from math import ceil
 
-Host = Mapping[str, str]
+type Host = Mapping[str, str]
 
 # Each further group of this many nodes makes all nodes check less often.
 NODES_PER_STEP = 100

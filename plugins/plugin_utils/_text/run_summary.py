@@ -15,7 +15,7 @@ from ...module_utils._host.files import PROGRAMS
 from .host_groups import by_cause, host_list
 
 # Actions on processes, the most important first.
-DONE = {"restart": "restarted", "reload": "reloaded", "stop": "stopped", "start": "started"}
+DONE = frozendict(restart="restarted", reload="reloaded", stop="stopped", start="started")
 REASONS_SHOWN = 2
 PROCESSES_SHOWN = 3
 OUR_PROGRAMS = "Plainkube's programs"

@@ -11,7 +11,7 @@ from ...module_utils._base.plain_text import at, columns, duration, number_of, p
 from ...module_utils._explain.proxy_rules import SOURCES, Verdict
 from ...module_utils._explain.service_paths import Entry, View, pod_words, state_of
 
-Result = Mapping[str, Any]
+type Result = Mapping[str, Any]
 
 
 def text(service: str, view: View, node: str, result: Result, whole: bool = True, enforced: bool = True) -> str:

@@ -23,7 +23,7 @@ ESCAPE = re.compile(r"(\\ud[89ab]..\\ud[c-f]..)|\\.")
 
 def scalar(text: str) -> str:
     """Return the text, in quotes only if it needs them: a file that changes restarts the service that reads it."""
-    in_python = yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False))  # type: ignore[no-untyped-call]
+    in_python = yaml.resolver.Resolver().resolve(yaml.ScalarNode, text, (True, False))
     is_plain = PLAIN.fullmatch(text) and in_python == TEXT and not _is_other_in_go(text)
     return text if is_plain else from_json(json.dumps(text))
 

@@ -17,13 +17,13 @@ from .writer import listing
 
 # The role control_plane writes there what the API does not show.
 SETTINGS = RESOURCES["ConfigMap"].path("kube-system", "plainkube-settings")
-OF_NODES = {
-    "kubeletVersion": "kubelet",
-    "containerRuntimeVersion": "container runtime",
-    "osImage": "operating system",
-    "kernelVersion": "kernel",
-    "architecture": "architecture",
-}
+OF_NODES = frozendict(
+    kubeletVersion="kubelet",
+    containerRuntimeVersion="container runtime",
+    osImage="operating system",
+    kernelVersion="kernel",
+    architecture="architecture",
+)
 # Settings of the kubelet that follow from the address, the role or the size of its host.
 OF_ONE_HOST = ("address", "registerWithTaints", "resolvConf", "kubeReserved", "systemReserved", "providerID")
 ABSENT = object()

@@ -12,7 +12,7 @@ from . import holding
 from .portable import is_a, labels
 
 # Its namespace and its name.
-Service = tuple[str, str]
+type Service = tuple[str, str]
 
 
 def called_by(thing: Object) -> set[Service]:

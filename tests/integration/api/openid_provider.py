@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import ssl
 import threading
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -60,7 +60,7 @@ class OpenIdProvider:
     """url: the issuer. ca: the CA of its certificate, as PEM."""
 
     def __init__(self, folder: Path, users: dict[str, dict[str, Any]], clients: list[str]) -> None:
-        now, key = datetime.now(timezone.utc), x509.new_key()
+        now, key = datetime.now(UTC), x509.new_key()
         authority = x509.make_authority("provider", "tests", timedelta(days=1), 0, None, now)
         names = {"name": "provider", "common_name": "provider", "certificate": "", "key": "", "authority": "provider"}
         leaf = Leaf(**names, usages=("server",), lifetime=timedelta(hours=12), ip_addresses=("127.0.0.1",))

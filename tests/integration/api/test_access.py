@@ -16,7 +16,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
@@ -35,7 +35,7 @@ from cryptography import x509 as requests
 from cryptography.hazmat.primitives import hashes, serialization
 
 CONTROL_PLANE = CHECKOUT / "roles/control_plane/templates"
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 YEARS = timedelta(days=3650)
 SECONDS = 60
 NODES = ("system:nodes",)

@@ -70,7 +70,7 @@ class Controller:
             "cluster_facts": {"topology": {"control_plane": members}},
         }
         names = [f"result_{number}" for number in range(len(steps))]
-        tasks = [{**task, "register": name, "ignore_errors": True} for task, name in zip(steps, names)]
+        tasks = [{**task, "register": name, "ignore_errors": True} for task, name in zip(steps, names, strict=True)]
         show = {"content": f"{{{{ [{', '.join(names)}] | to_json }}}}", "dest": str(self.folder / "report")}
         play = {"hosts": "two", "gather_facts": False, "tasks": [*tasks, {"copy": show, **HERE}]}
         (self.folder / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts, "vars": shared}}))

@@ -171,7 +171,10 @@ TUNNELS = [f'{{"VNI":1,"VtepMAC":"{MAC}"}}', f'{{"PublicKey":"{KEY}","Port":5182
 def publish(api: Api, name: str, *tunnels: str) -> str:
     """Set a node's flannel tunnel annotations. Return the denial message, or an empty string on success."""
     keys = ("backend-data", "backend-v6-data")
-    metadata = {"name": name, "annotations": dict(zip((f"flannel.alpha.coreos.com/{key}" for key in keys), tunnels))}
+    metadata = {
+        "name": name,
+        "annotations": dict(zip((f"flannel.alpha.coreos.com/{key}" for key in keys), tunnels, strict=False)),
+    }
     path = RESOURCES["Node"].path(name=name) + "/status"
     thing = {"apiVersion": "v1", "kind": "Node", "metadata": metadata}
     status, answer = api.ask("patch", path, thing, fieldManager="flannel", force="true")

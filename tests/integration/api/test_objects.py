@@ -100,7 +100,7 @@ class Playbook:
         """Return the result of each task, including failed ones."""
         report = self.folder / "report.json"
         names = [f"result_{number}" for number in range(len(steps))]
-        tasks = [{**task, "register": name, "ignore_errors": True} for task, name in zip(steps, names)]
+        tasks = [{**task, "register": name, "ignore_errors": True} for task, name in zip(steps, names, strict=True)]
         show = {"content": f"{{{{ [{', '.join(names)}] | to_json }}}}", "dest": str(report), "mode": "0600"}
         play = {"hosts": "all", "gather_facts": False, "tasks": [*tasks, {"ansible.builtin.copy": show}]}
         (self.folder / "play.yml").write_text(json.dumps([play]))

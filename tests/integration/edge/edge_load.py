@@ -71,7 +71,7 @@ class Load:
                 if fields.get("connection") == "close":
                     streams[1].close()
                     streams = None
-            except (OSError, EOFError, asyncio.TimeoutError) as error:
+            except (TimeoutError, OSError, EOFError) as error:
                 self.failed.append(f"{begin} {method}: {error!r}")
                 if streams:
                     streams[1].close()
@@ -88,7 +88,7 @@ class Load:
                 writer.write(b"ping\n")
                 if await asyncio.wait_for(reader.readline(), PATIENCE) != b"ping\n":
                     raise EOFError("closed")
-            except (OSError, EOFError, asyncio.TimeoutError) as error:
+            except (TimeoutError, OSError, EOFError) as error:
                 self.cut.append(f"{time.strftime('%H:%M:%S')} {error!r}")
                 return
             self.echoes += 1

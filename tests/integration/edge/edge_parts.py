@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
 from typing import Any
@@ -74,7 +74,7 @@ class Identities:
         def named(common: str) -> x509.Name:
             return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common)])
 
-        now = datetime.now(timezone.utc)
+        now = datetime.now(UTC)
         begin, end = now - timedelta(hours=1), now + timedelta(hours=1)
         serial = x509.random_serial_number()
         builder = x509.CertificateBuilder(named("authority"), named(name), public, serial, begin, end)

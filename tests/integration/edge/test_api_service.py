@@ -104,7 +104,9 @@ def wait_for_more(clients: list[Client], number: int) -> None:
     """Wait until each client has received this many more responses."""
     wanted = [len(client.retries) + number for client in clients]
     wait_until(
-        lambda: all(len(client.retries) >= count for client, count in zip(clients, wanted)), "all go on", PATIENCE
+        lambda: all(len(client.retries) >= count for client, count in zip(clients, wanted, strict=True)),
+        "all go on",
+        PATIENCE,
     )
 
 

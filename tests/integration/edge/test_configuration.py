@@ -112,7 +112,7 @@ def test_a_share_gets_its_part_and_one_without_weight_nothing(made: Any, tmp_pat
     try:
         shares = [
             {"address": address, "port": port, "weight": weight}
-            for (address, port), weight in zip(places.values(), (0, 1, 3))
+            for (address, port), weight in zip(places.values(), (0, 1, 3), strict=True)
         ]
         edge = made(service("http", backends="addresses", balance="roundrobin", shares=shares))
         edge.start()

@@ -113,7 +113,7 @@ def busiest(nodes):
     """Return the most packets that a node sends in a second."""
     before = [node.packets() for node in nodes]
     time.sleep(5)
-    return max(node.packets() - count for node, count in zip(nodes, before)) / 5
+    return max(node.packets() - count for node, count in zip(nodes, before, strict=True)) / 5
 
 
 def test_no_address_moves_after_the_failover_or_has_two_holders(start):

@@ -26,7 +26,7 @@ import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -184,7 +184,7 @@ class Pki:
         if not authority:
             signer = serialization.load_pem_private_key((self.folder / f"{issuer}.key").read_bytes(), None)
             issuer_name = x509.load_pem_x509_certificate((self.folder / f"{issuer}.crt").read_bytes()).subject
-        now = datetime.now(timezone.utc)
+        now = datetime.now(UTC)
         names: list[x509.GeneralName] = [
             x509.IPAddress(ipaddress.ip_address(san)) if san[0].isdigit() else x509.DNSName(san) for san in sans
         ]

@@ -91,7 +91,7 @@ def test_two_clusters_with_one_name_never_see_each_other_s_backups(program: Path
             for host in hosts:
                 revisions.append(host.servers.put("/a", "1"))
                 host.good("backup", "--now")
-        for host, revision in zip(hosts, revisions):
+        for host, revision in zip(hosts, revisions, strict=True):
             (found,) = host.listed()
             assert found["revision"] == revision
             assert json.loads(host.good("find"))["id"] == found["id"]

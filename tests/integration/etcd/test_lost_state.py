@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import shutil
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -135,7 +135,7 @@ def test_a_lost_folder_is_not_made_anew(cluster: Cluster) -> None:
 
 def test_a_folder_from_before_the_signer_takes_over_that_of_the_hosts(cluster: Cluster) -> None:
     whole = cluster.files()
-    born = datetime.now(timezone.utc) - timedelta(days=300)
+    born = datetime.now(UTC) - timedelta(days=300)
     old = x509.make_authority("signer", "lab signer", timedelta(days=365), 0, None, born, ("client",))
     (cluster.state / "pki/signer.crt").write_text(x509.certificate_pem([old.certificate]))
     (cluster.state / "pki/signer.key").write_bytes(x509.key_pem(old.key))

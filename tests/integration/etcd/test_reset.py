@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -32,7 +32,7 @@ class ClusterPki(Pki):
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         folder.mkdir(parents=True)
-        now = datetime.now(timezone.utc)
+        now = datetime.now(UTC)
         self.authority = x509.make_authority("etcd", "lab etcd", timedelta(days=1), 0, None, now)
         certificate = folder / "etcd.crt"
         certificate.write_text(x509.certificate_pem([self.authority.certificate]))

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import getpass
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -216,7 +216,7 @@ def test_a_copied_inventory_and_a_changed_data_folder_are_refused(
     servers.put("/kept", "1")
     snapshot = tmp_path / "etcd.db"
     servers.member(0).etcdctl("snapshot", "save", str(snapshot))
-    authority = x509.make_authority("etcd", "production etcd", timedelta(days=1), 0, None, datetime.now(timezone.utc))
+    authority = x509.make_authority("etcd", "production etcd", timedelta(days=1), 0, None, datetime.now(UTC))
     files = {"/etc/etcd/pki/ca.crt": x509.certificate_pem([authority.certificate])}
     with monkeypatch.context() as patch:
         patch.setattr(etcd_restore_info, "text_of", lambda path: files.get(path, ""))

@@ -196,5 +196,5 @@ def wait_until_ready(nodes: list[Node], is_alive: Callable[[Node], bool], deadli
         return ""
 
     with ThreadPoolExecutor(max_workers=max(1, len(nodes))) as pool:
-        answers = dict(zip(nodes, pool.map(wait, nodes)))
+        answers = dict(zip(nodes, pool.map(wait, nodes), strict=True))
     return {node: answer for node, answer in answers.items() if answer}

@@ -198,7 +198,7 @@ def status(lab: Lab) -> int:
 
     with ThreadPoolExecutor(max_workers=len(lab.nodes)) as pool:
         states = list(pool.map(describe, lab.nodes))
-    for node, state in zip(lab.nodes, states):
+    for node, state in zip(lab.nodes, states, strict=True):
         print(f"{node.name:20} {node.kind:10} {node.suite:10} {node.address:15} {state}")
     return 0 if all(state in ("running", "degraded") for state in states) else 1
 

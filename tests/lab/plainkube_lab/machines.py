@@ -63,7 +63,7 @@ def running_pid(folder: Path) -> int | None:
     try:
         pid = int(pid_file.read_text())
         command = Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     return pid if os.fsencode(pid_file) in command else None
 

@@ -120,7 +120,7 @@ class Load:
             raise Lost("reset before an answer", connection.age) from error
         try:
             head, answer = await asyncio.wait_for(connection.answer(), self.settings.patience)
-        except asyncio.TimeoutError as error:
+        except TimeoutError as error:
             raise Lost("time-out", connection.age) from error
         if head.status != 200:
             raise Lost(f"status {head.status}", head.headers.get("server", ""))
@@ -221,7 +221,7 @@ class Load:
     async def _in_time(self, work: Coroutine[Any, Any, Any], reason: str) -> Any:
         try:
             return await asyncio.wait_for(work, self.settings.patience)
-        except asyncio.TimeoutError as error:
+        except TimeoutError as error:
             raise Lost(reason) from error
 
     async def _listen(self, connection: Connection) -> None:
@@ -275,7 +275,7 @@ class Load:
         work = connection.answer()
         try:
             head, body = await asyncio.wait_for(work, self.settings.slow_seconds * 1.5 + self.settings.patience)
-        except asyncio.TimeoutError as error:
+        except TimeoutError as error:
             raise Lost("time-out") from error
         if head.status != 200:
             raise Lost(f"status {head.status}")

@@ -87,7 +87,7 @@ async def connect(target: Target, name: str, trust: ssl.SSLContext, seconds: flo
             server_hostname=name if tls else None,
         )
         reader, writer = await asyncio.wait_for(opening, seconds)
-    except asyncio.TimeoutError as error:
+    except TimeoutError as error:
         raise Lost("no connection: time-out") from error
     except ssl.SSLError as error:
         raise Lost("no TLS", str(error)) from error

@@ -102,7 +102,7 @@ class Outcomes:
         phases = []
         total: dict[str, Tally] = {}
         ends = [begin for _name, begin, _tallies in self.phases[1:]] + [seconds]
-        for (name, begin, tallies), end in zip(self.phases, ends):
+        for (name, begin, tallies), end in zip(self.phases, ends, strict=False):
             for kind, tally in tallies.items():
                 total.setdefault(kind, Tally()).add(tally)
             if tallies:

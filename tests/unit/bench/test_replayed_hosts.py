@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -44,7 +44,7 @@ HOSTS = {"one": "198.51.100.1", "two": "198.51.100.2"}
 
 @pytest.fixture
 def state(tmp_path: Path) -> Path:
-    maker = authorities.StateMaker(StateDirectory(str(tmp_path / "state")), datetime.now(timezone.utc), False)
+    maker = authorities.StateMaker(StateDirectory(str(tmp_path / "state")), datetime.now(UTC), False)
     maker.make_directory()
     maker.make_parts()
     maker.make_authorities([authorities.AuthoritySpec("cluster", "bench cluster", timedelta(days=3650))])

@@ -203,7 +203,7 @@ class Cluster(World):
                     self.before_write(one.name)
                     one.running.add(API)
                     one.enabled.add(API)
-        except (OSError, PowerCut):
+        except OSError, PowerCut:
             return False
         return self.has_quorum() and not self.silent
 

@@ -93,8 +93,8 @@ def pod_template(kind: str, thing: Object) -> Object | None:
         made: Object = spec["jobTemplate"]["spec"]["template"]
         return made
     if kind in WORKLOADS and kind != "Pod" and "template" in spec:
-        made = spec["template"]
-        return made
+        template: Object = spec["template"]
+        return template
     # A pod also stands for a controller of another kind, or one that was not found.
     return thing if "containers" in spec else None
 

@@ -9,8 +9,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from api_servers import CHECKOUT
 from application_runs import CLAIM, KEY, LOGIN, custom, definition, job, thing, workload
+from releases import checkout_of
 
 pytestmark = pytest.mark.long
 RUN = """import json, sys, types
@@ -29,9 +29,7 @@ def versions(site):
 
 
 def test_its_releases_converge_unchanged_and_no_pod_restarts(site, tmp_path_factory):
-    old = tmp_path_factory.mktemp("release")
-    archive = subprocess.run(["git", "archive", "4161572c"], cwd=CHECKOUT, stdout=subprocess.PIPE, check=True)
-    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=old, check=True)
+    old = checkout_of("4161572c", tmp_path_factory.mktemp("release"))
     environment = {**os.environ, "PYTHONPATH": f"{old}/collections:{Path(__file__).parents[1]}"}
     things = [KEY, LOGIN, thing("PersistentVolumeClaim", "data", spec=CLAIM), job("a:1", hook="pre-upgrade")]
     things += [custom("Till", "one", spec={"size": 1}), thing("Secret", "plain", stringData={"a": "b"})]

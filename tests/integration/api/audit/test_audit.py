@@ -10,7 +10,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -72,13 +72,13 @@ def make(server: ApiServer, things: list[Object]) -> None:
 
 def moved(value: Any) -> Any:
     """Return an example with its timestamps shifted from the examples' reference time to now."""
-    by = datetime.now(timezone.utc) - NOW
+    by = datetime.now(UTC) - NOW
 
     def time(match: re.Match[str]) -> str:
         return (datetime.strptime(match[0], "%Y-%m-%dT%H:%M:%SZ") + by).strftime("%Y-%m-%dT%H:%M:%SZ")
 
     def day(match: re.Match[str]) -> str:
-        days = datetime.now(timezone.utc).date() - NOW.date()
+        days = datetime.now(UTC).date() - NOW.date()
         return (datetime.strptime(match[0], "%Y-%m-%d").date() + days).isoformat()
 
     text = re.sub(r"20\d\d-\d\d-\d\dT\d\d:\d\d:\d\dZ", time, json.dumps(value))
@@ -510,7 +510,7 @@ def test_an_api_that_answers_badly_now_and_then(
 
 def test_times_of_the_window(api_server: ApiServer, namespace: str, audit: Audit) -> None:
     """An old crash is not reported by default, but is reported with a wider window."""
-    started = datetime.now(timezone.utc) - timedelta(days=3)
+    started = datetime.now(UTC) - timedelta(days=3)
     ended = (started + timedelta(hours=1)).strftime("%Y-%m-%dT%H:%M:%SZ")
     status = {
         "startTime": started.strftime("%Y-%m-%dT%H:%M:%SZ"),

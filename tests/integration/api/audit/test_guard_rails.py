@@ -105,14 +105,14 @@ def test_each_guard_says_what_its_rule_says(guarded: ApiServer, make_namespaces:
     near = [named(cases[rule]["near_miss"].objects[0], f"{rule}-near") for rule in GUARDED]
 
     def known() -> list[str]:
-        return [rule for rule, lines in zip(GUARDED, warnings_of(guarded, found)) if of_rule(lines, rule)]
+        return [rule for rule, lines in zip(GUARDED, warnings_of(guarded, found), strict=True) if of_rule(lines, rule)]
 
     until(lambda: known() == GUARDED)
-    for rule, lines in zip(GUARDED, warnings_of(guarded, found)):
+    for rule, lines in zip(GUARDED, warnings_of(guarded, found), strict=True):
         (line,) = of_rule(lines, rule)
         for part in cases[rule]["found"].parts or []:
             assert part.partition(" (")[0] in line, rule
-    for rule, lines in zip(GUARDED, warnings_of(guarded, near)):
+    for rule, lines in zip(GUARDED, warnings_of(guarded, near), strict=True):
         assert of_rule(lines, rule) == [], rule
 
 

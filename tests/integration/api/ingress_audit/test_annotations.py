@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, unquote
@@ -32,7 +32,7 @@ from plainkube_load.teller import serve
 from witness import Witness, server_context
 
 LIVE = [case for case in cases() if not case.unseen]
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 HEADERS = {"X-Team": "shop"}
 MIRRORED_SECONDS = 3
 

@@ -10,7 +10,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -113,7 +113,7 @@ def service(namespace: str, name: str = "web") -> Object:
 
 def tls_secret(namespace: str, name: str, *hosts: str, days: int = 90, kind: str = "kubernetes.io/tls") -> Object:
     """Return a TLS Secret whose certificate expires in `days` days, which may be negative."""
-    now = datetime.now(timezone.utc)
+    now = datetime.now(UTC)
     begin = now + timedelta(days=days - 365)
     authority = x509.make_authority("tests", "tests", timedelta(days=3650), 0, None, begin)
     key = x509.new_key()

@@ -12,7 +12,7 @@ import random
 import ssl
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -32,7 +32,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._extras.audit_da
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from moved_ingresses import CLASS, Moved, Object, backend, ingress
 
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 AUTHORITY = x509.make_authority("clients", "clients", timedelta(days=1), 0, None, NOW)
 SPECIFIC = "ImplementationSpecific"
 USERS = "joe:$apr1$lZL6V/ci$eIMz/iKDkbtys/uU7LEK00\n"

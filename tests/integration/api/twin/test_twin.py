@@ -12,7 +12,7 @@ import socket
 import subprocess
 import sys
 from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -56,7 +56,7 @@ class World:
         backup_io.initialize(self.backups, replaced=False)
 
     def back_up(self):
-        backup_io.back_up(self.backups, datetime.now(timezone.utc))
+        backup_io.back_up(self.backups, datetime.now(UTC))
 
     def play(self, playbook, *words, code=0, **more):
         variables = {

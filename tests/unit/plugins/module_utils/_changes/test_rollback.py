@@ -366,7 +366,7 @@ def together(host, monkeypatch, third):
     monkeypatch.setattr(host, "start", starting)
     monkeypatch.setattr(units_io, "newest_change", changed)
     switches = []
-    for (unit, conf), content in zip(confs.items(), ("better", "better", third), strict=True):
+    for (unit, conf), content in zip(confs.items(), ("better", "better", third)):
         conf.write_text("good")
         host.start(unit)
         host.passing.setdefault(unit, lambda host, unit=unit: host.read[unit] != "bad")

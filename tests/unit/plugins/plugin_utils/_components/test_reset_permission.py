@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from rotating_state import State, host_with
 
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 ETCD = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3"}
 
 

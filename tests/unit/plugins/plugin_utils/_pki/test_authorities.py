@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -15,7 +15,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificat
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import authorities as a
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import state_directory
 
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 YEARS = timedelta(days=3650)
 SPECS = [
     a.AuthoritySpec("cluster", "lab cluster", YEARS),

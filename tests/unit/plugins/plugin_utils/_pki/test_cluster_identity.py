@@ -7,7 +7,7 @@ from __future__ import annotations
 import shutil
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import jinja2
@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import auth
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_identity import Comparison, HostIdentity
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 YEARS = timedelta(days=3650)
 
 

@@ -3,7 +3,7 @@
 """A CA that is not valid gets a new certificate for its key, once, and whichever controller comes first."""
 
 import shutil
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from unittest.mock import MagicMock
 
 import pytest
@@ -24,7 +24,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.cluster_ide
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_directory import StateDirectory
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import renewed_ca
 
-NOW = datetime.now(timezone.utc).replace(microsecond=0)
+NOW = datetime.now(UTC).replace(microsecond=0)
 YEAR = timedelta(days=365)
 SPEC = AuthoritySpec("cluster", "lab cluster", YEAR)
 LEAF = Leaf("peer", "", "", "cluster", "peer", ("client",), YEAR)

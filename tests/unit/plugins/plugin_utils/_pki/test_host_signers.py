@@ -7,7 +7,7 @@ from __future__ import annotations
 import shutil
 import subprocess
 from collections.abc import Collection
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from unittest.mock import patch
 
@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
 )
 from cryptography.hazmat.primitives.asymmetric import ec
 
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 YEAR = timedelta(days=365)
 CONTROL_PLANE = ("n1", "n2")
 CLIENT_CA, NODES_COPY = identity.TRUSTED_CLIENTS

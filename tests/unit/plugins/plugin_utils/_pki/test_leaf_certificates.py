@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +23,7 @@ EMPTY_HOST = dict.fromkeys(("certificate", "certificate_file", "key", "key_file"
 
 def state_with_a_ca(path: Path, name: str = "lab etcd") -> str:
     """Create a state folder with a new CA, and return its path."""
-    maker = StateMaker(StateDirectory(str(path)), datetime.now(timezone.utc), check_mode=False)
+    maker = StateMaker(StateDirectory(str(path)), datetime.now(UTC), check_mode=False)
     maker.make_directory()
     maker.make_parts()
     maker.make_authorities([AuthoritySpec("etcd", name, timedelta(days=3650))])

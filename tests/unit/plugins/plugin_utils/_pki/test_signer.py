@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.state_direc
 )
 from cryptography.x509 import Certificate
 
-NOW = datetime.now(timezone.utc)
+NOW = datetime.now(UTC)
 YEARS = timedelta(days=3650)
 ROOT = authorities.AuthoritySpec("cluster", "lab cluster", YEARS)
 SPEC = authorities.AuthoritySpec("signer", "lab signer", timedelta(days=365))

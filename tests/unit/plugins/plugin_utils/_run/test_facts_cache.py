@@ -9,6 +9,9 @@ from pathlib import Path
 import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import facts_cache
 
+# These tests fork, as Ansible does, and a worker of pytest-xdist has a second thread.
+pytestmark = pytest.mark.filterwarnings("ignore:This process .* is multi-threaded")
+
 
 def test_workers_share_what_the_first_one_makes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(facts_cache.C, "DEFAULT_LOCAL_TMP", str(tmp_path))

@@ -18,6 +18,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rolling_loc
 )
 
 # Fork, as Ansible does for its workers.
+
+# These tests fork, as Ansible does, and a worker of pytest-xdist has a second thread.
+pytestmark = pytest.mark.filterwarnings("ignore:This process .* is multi-threaded")
 CONTEXT = multiprocessing.get_context("fork")
 
 

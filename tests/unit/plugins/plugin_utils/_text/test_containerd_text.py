@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Drop-ins of containerd."""
 
-import pytest
 import tomllib
+
+import pytest
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import SYNTAXES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.containerd_text import drop_ins
 
