@@ -86,7 +86,7 @@
     - name: Allow writes again if a full database has room now
       plainkube.cluster._etcd_alarm:
         quota: "{{ etcd_quota_bytes | default(8589934592) }}"
-        fail_if_full: true
+        must_end: true
       run_once: true
       # In check mode, nothing was defragmented.
       when: not ansible_check_mode

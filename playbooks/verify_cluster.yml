@@ -14,6 +14,16 @@
     - name: Leave out workers that do not answer
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: answering, public: true}
 
+# Before the smoke test, which only fails if a member has damaged data. site.yml leaves these out: they read the whole database.
+- name: Compare the members of etcd
+  hosts: _plainkube_etcd
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the members of etcd
+      ansible.builtin.import_role: {name: plainkube.cluster.verify, tasks_from: _etcd, rolespec_validate: false, public: true}
+
 - name: Verify the cluster
   hosts: _plainkube_hosts
   gather_facts: false
@@ -36,8 +46,8 @@
     - name: Verify the hosts outside the cluster
       ansible.builtin.import_role: {name: plainkube.cluster.edge, tasks_from: verify, public: true}
 
-# site.yml has no such play: it repairs the hardening, and must also work while the log server does not.
-- name: Verify the hardening and the log server
+# site.yml has no such play: it repairs the hardening, and must also work while the backups or the log server do not.
+- name: Verify the hardening, the backups and the log server
   hosts: _plainkube_and_edge
   gather_facts: false
   order: sorted
@@ -48,6 +58,9 @@
     - name: Verify the hardening
       ansible.builtin.import_role: {name: plainkube.cluster.host_hardening, tasks_from: _verify, rolespec_validate: false, public: true}
       when: plainkube_hardening | bool
+    - name: Check the backups of etcd
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: _verify, rolespec_validate: false, public: true}
+      when: cluster_is_etcd
     - name: Check the log server
       plainkube.cluster.health:
         checks: [log-server]

@@ -68,6 +68,7 @@ FUNCTIONS = {
     "routers": "module_utils._contract.shared_addresses.routers",
     "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
     "text_values": "plugin_utils._text.yaml_text.text_values",
+    "way_out": "module_utils._etcd_members.split.way_out",
     "with_checksum": "module_utils._host.firewall_table.with_checksum",
     "wrong_signer": "plugin_utils._pki.kubelet_certificate.wrong_signer",
 }

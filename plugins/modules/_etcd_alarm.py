@@ -6,9 +6,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _etcd_alarm
-short_description: "[INTERNAL] Disarm the alarm NOSPACE of etcd if every member has room again"
+short_description: "[INTERNAL] Disarm the alarms of etcd if their causes are gone"
 description:
-  - Internal. Do not use it in a task.
+  - Internal. Do not use it in a task. NOSPACE ends if every member has room, and CORRUPT if all hold the same data.
 version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 extends_documentation_fragment:
@@ -18,7 +18,7 @@ options:
     description: The size limit in bytes, for members that do not report theirs (before etcd 3.6).
     type: int
     required: true
-  fail_if_full:
+  must_end:
     description: Fail if the alarm has to stay. Otherwise this only warns, so that a run can repair other things.
     type: bool
     default: false
@@ -57,7 +57,7 @@ from ..module_utils._etcd_members.members import disarm_refusal
 ARGUMENTS: dict[str, dict[str, Any]] = {
     **CONNECTION_ARGUMENTS,
     "quota": {"type": "int", "required": True},
-    "fail_if_full": {"type": "bool", "default": False},
+    "must_end": {"type": "bool", "default": False},
 }
 
 
@@ -66,21 +66,23 @@ def main() -> None:
     try:
         connection = connection_from(module.params)
         view = survey(connection, hashes=False)
-        full = view.is_full
-        refusal = disarm_refusal(view, module.params["quota"]) if full else ""
+        # Hashing a database of several gigabytes takes long.
+        view = survey(connection, seconds=60) if view.is_corrupt else view
+        alarmed = bool(view.alarms)
+        refusal = disarm_refusal(view, module.params["quota"]) if alarmed else ""
         if refusal:
-            message = f"etcd refuses writes (alarm NOSPACE), and {refusal}"
-            if module.params["fail_if_full"]:
+            message = f"etcd refuses writes (alarm {'CORRUPT' if view.is_corrupt else 'NOSPACE'}), and {refusal}"
+            if module.params["must_end"]:
                 module.fail_json(msg=message)
             module.warn(message)
-        elif full and not module.check_mode:
+        elif alarmed and not module.check_mode:
             Etcdctl(connection).text("alarm", "disarm")
     except PlainkubeError as error:
         if not module.check_mode:
             module.fail_json(msg=str(error))
         # The real run may have started the members by now.
         module.exit_json(changed=False)
-    module.exit_json(changed=full and not refusal)
+    module.exit_json(changed=alarmed and not refusal)
 
 
 if __name__ == "__main__":

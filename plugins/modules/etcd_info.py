@@ -234,6 +234,11 @@ members:
     hash:
       description: HashKV at RV(hash_revision).
       type: int
+    unconnected:
+      description: The names of the healthy members to which this healthy member has no connection.
+      type: list
+      elements: str
+      version_added: 2.0.0
     safe_to_stop:
       description: Whether the remaining members keep a quorum with the same data if this one stops.
       type: bool

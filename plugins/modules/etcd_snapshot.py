@@ -295,6 +295,8 @@ def main() -> None:
         if module.check_mode:
             module.exit_json(**announce(decide(connection, wanted)))
         taken = take_snapshot(connection, wanted)
+        if taken.doubt:
+            module.warn(f"Two members agree on the snapshot, but {taken.doubt}")
     except PlainkubeError as error:
         module.fail_json(msg=str(error))
     module.exit_json(

@@ -63,6 +63,9 @@ options:
         C(etcd_older_member): a member runs a minor release before C(version). Both with C(endpoints), C(ca),
         C(certificate), C(key)."
       - "C(etcd_leads): the member at C(endpoint) is the leader; with C(ca), C(certificate), C(key)."
+      - "C(etcd_links): each member at C(endpoints) is connected to every other one; with the options for TLS."
+      - "C(etcd_backup): the host's last backup has succeeded, and is younger than C(hours) or three
+        runs of C(calendar)."
       - "C(etcd_agreement): the members at C(endpoints) have the same data, compared with HashKV at one revision; with
         C(ca), C(certificate), C(key)."
       - "C(etcd_figures): C(endpoint) returns metrics. Warns if the disk of C(member) is slow, its leader changes often,

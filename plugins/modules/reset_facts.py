@@ -71,6 +71,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._base.text_files import text_of
 from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
+from ..module_utils._etcd.cluster import unconnected
 from ..module_utils._etcd.cluster_io import survey
 from ..module_utils._etcd.unit_file import data_directory, member_name
 from ..module_utils._host.identity import AUTHORITIES, of_this_host
@@ -89,6 +90,7 @@ def etcd_facts(params: dict[str, Any]) -> dict[str, Any]:
             "peer_urls": list(seen.member.peer_urls) if seen.member else [],
             "learner": seen.learner,
             "healthy": seen.healthy,
+            "unconnected": unconnected(view, seen),
         }
         for seen in view.members
     ]

@@ -30,7 +30,9 @@ from .dns import attempt_dns, attempt_dns_chain, attempt_outside_names
 from .etcd import (
     ETCD_EXPECTATIONS,
     attempt_etcd_agreement,
+    attempt_etcd_backup,
     attempt_etcd_leads,
+    attempt_etcd_links,
     attempt_etcd_members,
     attempt_etcd_metrics,
     attempt_etcd_older_member,
@@ -327,6 +329,8 @@ KINDS: dict[str, Kind] = {
     "etcd_older_member": Kind(attempt_etcd_older_member, frozenset({"endpoints", "version"}), TLS_KEYS),
     "etcd_leads": Kind(attempt_etcd_leads, frozenset({"endpoint"}), TLS_KEYS),
     "etcd_agreement": Kind(attempt_etcd_agreement, frozenset({"endpoints"}), TLS_KEYS),
+    "etcd_links": Kind(attempt_etcd_links, frozenset({"endpoints"}), TLS_KEYS),
+    "etcd_backup": Kind(attempt_etcd_backup, frozenset({"calendar", "hours"})),
     "etcd_figures": Kind(attempt_etcd_metrics, frozenset({"endpoint", "member"}), frozenset({"seconds"})),
     "node_ready": Kind(attempt_nodes_ready, frozenset({"url", "name"}), TLS_KEYS),
     "node_reports": Kind(attempt_node_reports, frozenset({"url", "name", "unit"}), TLS_KEYS),

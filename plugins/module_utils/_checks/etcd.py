@@ -79,12 +79,37 @@ def judge_restart(view: View, own: str, endpoints: Sequence[str]) -> tuple[str, 
 
 def judge_all(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
     """Return which members are not healthy, and what to do. Both are empty if all are healthy."""
+    if (found := judge_split(view) or judge_damage(view)) is not None:
+        return found
     gone, advice = judge_gone(view, endpoints)
     missing = [endpoint for endpoint in endpoints if endpoint not in {seen.endpoint for seen in view.members}]
     ill = [seen.title for seen in view.members if not seen.healthy]
     if missing:
         return f"etcd's member list has no member at {', '.join(missing)}", advice or ADD_MEMBER
     return gone or (f"{', '.join(ill)} is not healthy" if ill else ""), advice
+
+
+def judge_split(view: View) -> tuple[str, str] | None:
+    """Return which hosts run which of several clusters, and what to do. None if there is one cluster."""
+    from .._etcd_members.split import two_clusters
+
+    answered = [seen for seen in (*view.members, *view.strangers) if seen.status]
+    names = {member.id: member.name for seen in answered for member in seen.known or ()}
+    return two_clusters(
+        {
+            names.get(seen.id, seen.endpoint): (seen.status.cluster_id, seen.status.revision)
+            for seen in answered
+            if seen.status
+        }
+    )
+
+
+def judge_damage(view: View) -> tuple[str, str] | None:
+    """Return whose data is damaged, and what to do. None if nothing shows that."""
+    from .._etcd.cluster import damaged
+    from .._etcd_members.split import corruption
+
+    return corruption([seen.name for seen in damaged(view)], view.is_corrupt, view.members[0].name)
 
 
 def judge_gone(view: View, endpoints: Sequence[str]) -> tuple[str, str]:
@@ -162,8 +187,33 @@ def attempt_etcd_agreement(definition: Definition) -> Result:
     hashed = [seen.title for seen in view.members if seen.hash]
     if data_agree(view) and len(hashed) == len(view.voters):
         return Result(True, f"identical at revision {view.revision}", expected)
+    if found := judge_split(view) or judge_damage(view):
+        return Result(False, found[0], expected, advice=found[1])
     answered = f"only {', '.join(hashed)} returned a hash" if hashed else "no member returned a hash"
     return Result(False, "; ".join(problems(view)) or answered, expected)
+
+
+def attempt_etcd_links(definition: Definition) -> Result:
+    """Check that each member is connected to every other one. Otherwise the loss of the leader costs the quorum."""
+    from .._base.errors import EtcdError
+    from .._etcd.cluster import broken_links, link_fault
+    from .._etcd.cluster_io import survey
+
+    expected = "each etcd member is connected to every other one"
+    try:
+        view = survey(connection_of(definition), hashes=False)
+    except EtcdError as error:
+        return Result(False, str(error), expected)
+    fault, _colon, advice = link_fault((one.name, two.name) for one, two in broken_links(view.voters)).partition(": ")
+    return Result(not fault, fault or "all are connected", expected, advice=advice)
+
+
+def attempt_etcd_backup(definition: Definition) -> Result:
+    """Check that this host's last backup has succeeded, and is recent."""
+    from .._etcd_backup.condition import fault_of_host
+
+    fault = fault_of_host(definition["calendar"], float(definition["hours"]))
+    return Result(not fault, fault or "it has", "the last backup of etcd has succeeded, and is recent")
 
 
 def attempt_etcd_metrics(definition: Definition) -> Result:

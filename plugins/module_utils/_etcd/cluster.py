@@ -9,8 +9,10 @@ at one revision, and revisions that fit the raft log, show that the members hold
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import combinations
 from typing import Any
 
 from .._base.errors import EtcdError
@@ -97,6 +99,8 @@ class Seen:
     hash: Hash | None = None
     # The member list as this member knows it, without asking the others.
     known: tuple[Member, ...] | None = None
+    # The IDs of the members to which it reports a connection. None: it has no such report.
+    peers: frozenset[int] | None = None
 
     @property
     def id(self) -> int:
@@ -196,6 +200,11 @@ class View:
         return any(alarm.kind == "NOSPACE" for alarm in self.alarms)
 
     @property
+    def is_corrupt(self) -> bool:
+        """Whether the cluster refuses writes, because it has found wrong data on a member."""
+        return any(alarm.kind == "CORRUPT" for alarm in self.alarms)
+
+    @property
     def alarms(self) -> list[Alarm]:
         """Alarms that any member reports."""
         found = {alarm for seen in self.answered for alarm in (seen.status.alarms if seen.status else None) or ()}
@@ -291,6 +300,12 @@ def parse_hash(answer: Mapping[str, Any], revision: int) -> Hash:
     return Hash(as_int(answer.get("hash")), as_int(answer.get("hash_revision"), revision) or revision, compacted)
 
 
+def parse_peers(metrics: str) -> frozenset[int] | None:
+    """Return the IDs of the members to which a page of metrics shows a connection, None if it does not tell."""
+    found = re.findall(r'(?m)^etcd_network_active_peers\{.*Remote="([0-9a-f]+)".*\} (\S+)$', metrics)
+    return frozenset(int(remote, 16) for remote, value in found if float(value) > 0) if found else None
+
+
 def assemble(
     found: Mapping[str, Seen],
     endpoints: Sequence[str],
@@ -353,22 +368,54 @@ def fragmentation(status: Status) -> float | None:
     return max(0.0, 1 - status.db_size_in_use / status.db_size)
 
 
-def best_snapshot_member(view: View, lag_at_most: int = LAG_AT_MOST, without_quorum: bool = False) -> Seen:
-    """Return the member to take a snapshot from: healthy, voting, up to date, and preferably a follower.
+def broken_links(members: Iterable[Seen]) -> list[tuple[Seen, Seen]]:
+    """Return the pairs of healthy members that are not connected. Both may well be connected to the leader."""
+
+    def lacks(one: Seen, other: Seen) -> bool:
+        return one.peers is not None and other.id not in one.peers
+
+    pairs = combinations([seen for seen in members if seen.healthy], 2)
+    return [(one, other) for one, other in pairs if lacks(one, other) or lacks(other, one)]
+
+
+def unconnected(view: View, seen: Seen) -> list[str]:
+    """Return the names of the healthy voting members to which a healthy member has no connection."""
+    return [other.name for pair in broken_links(view.voters) if seen in pair for other in pair if other is not seen]
+
+
+def link_fault(pairs: Iterable[tuple[str, str]]) -> str:
+    """Return which members, given by their names, are not connected, and what to do. Empty without any."""
+    faults = ", ".join(f"{one} has no connection to {other}" for one, other in pairs)
+    return faults and f"{faults}: allow etcd's peer port, 2380, between these hosts in both directions"
+
+
+def damaged(view: View) -> list[Seen]:
+    """Return the members with wrong data: they have the alarm CORRUPT, or a majority has another hash."""
+    named = {alarm.member_id for alarm in view.alarms if alarm.kind == "CORRUPT"}
+    hashes = Counter(seen.hash for seen in view.voters if seen.hash)
+    right = [one for one, count in hashes.items() if count >= view.quorum and data_agree(view) is False]
+    return [seen for seen in view.members if seen.id in named or (seen.hash and right and seen.hash not in right)]
+
+
+def snapshot_members(view: View, lag_at_most: int = LAG_AT_MOST, without_quorum: bool = False) -> list[Seen]:
+    """Return the members that can provide a snapshot: healthy, voting, up to date and undamaged. The best comes first.
 
     without_quorum: if none is healthy, return the most advanced member that answers. Raises EtcdError with the reasons.
     """
-    able = [seen for seen in view.members if seen.status and not seen.learner]
+    wrong = damaged(view)
+    able = [seen for seen in view.members if seen.status and not seen.learner and seen not in wrong]
     fit = [seen for seen in able if seen.healthy and (lag(view, seen) or 0) <= lag_at_most]
     if fit:
-        return min(fit, key=lambda seen: (seen.leads, lag(view, seen) or 0, seen.id))
+        return sorted(fit, key=lambda seen: (seen.leads, lag(view, seen) or 0, seen.id))
     if able and without_quorum:
-        return max(able, key=lambda seen: (seen.status.applied_index if seen.status else 0, seen.id))
+        return [max(able, key=lambda seen: (seen.status.applied_index if seen.status else 0, seen.id))]
     reasons = [
         f"{seen.title}: "
         + (
             "is a learner"
             if seen.learner
+            else "has the alarm CORRUPT"
+            if seen in wrong
             else f"is {lag(view, seen)} raft entries behind"
             if seen.healthy
             else seen.health_reason or "is not healthy"
@@ -462,7 +509,8 @@ def problems(view: View) -> list[str]:
     if not view.has_quorum:
         found.append(
             f"no quorum: only {view.healthy_voters} of {len(view.voters)} voting members are healthy, and "
-            f"{view.quorum} are needed: start the others, or restore from a surviving member"
+            f"{view.quorum} are needed: start the others. If they are lost, run plainkube.cluster.restore_etcd -e "
+            f"etcd_restore_from_member={next((seen.name for seen in view.answered if seen.name), 'HOST')}"
         )
     found += [
         f"{seen.title} is not healthy: {seen.health_reason or 'unknown reason'}"
@@ -479,7 +527,7 @@ def problems(view: View) -> list[str]:
         advice = (
             "compact and defragment the database, then disarm the alarm"
             if alarm.kind == "NOSPACE"
-            else "replace the data of this member, then disarm the alarm"
+            else "rebuild this member with plainkube.cluster.replace_etcd_member, which also disarms the alarm"
         )
         found.append(f"alarm {alarm.kind} on {names.get(alarm.member_id, format(alarm.member_id, 'x'))}: {advice}")
     if data_agree(view) is False and len(view.cluster_ids) < 2:

@@ -32,6 +32,7 @@ from .cluster import (
     parse_alarms,
     parse_hash,
     parse_members,
+    parse_peers,
     parse_status,
     revision_faults,
 )
@@ -242,7 +243,7 @@ class _Survey:
             thread.start()
 
     def _ask(self, endpoint: str) -> None:
-        """Ask a member for its status, member list, cluster version and health."""
+        """Ask a member for its status, member list, cluster version, connections and health."""
         api = MemberApi(self.connection, endpoint)
         try:
             try:
@@ -259,7 +260,7 @@ class _Survey:
             # Without a quorum the health check takes long.
             asking = threading.Thread(target=self._ask_health, args=(endpoint,), daemon=True)
             asking.start()
-            for ask in (self._ask_list, self._ask_version, self._ask_alarms):
+            for ask in (self._ask_list, self._ask_version, self._ask_alarms, self._ask_peers):
                 ask(endpoint, api)
             asking.join(self.deadline.left)
         finally:
@@ -299,6 +300,15 @@ class _Survey:
                 self._note(endpoint, status=replace(status, alarms=api.alarms(self.deadline.left)))
             except EtcdError as error:
                 self._fault("alarms", endpoint, error)
+
+    def _ask_peers(self, endpoint: str, api: MemberApi) -> None:
+        try:
+            _status, page = api.get("/metrics", self.deadline.left)
+        except EtcdError as error:
+            # A connection that nobody has confirmed must not count.
+            self._fault("connections", endpoint, error, peers=frozenset())
+            return
+        self._note(endpoint, peers=parse_peers(page.decode(errors="replace")))
 
     def _ask_health(self, endpoint: str) -> None:
         try:

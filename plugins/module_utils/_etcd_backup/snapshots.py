@@ -290,7 +290,7 @@ def restore_faults(proof: SnapshotProof, revision: int, key_count: int, found: H
     if found.value != wanted.value:
         faults.append(
             f"the restored copy's HashKV at revision {proof.revision} is {found.value}, but that of the member is "
-            f"{wanted.value}: the member's file differs from the data that the member serves"
+            f"{wanted.value}"
         )
     return faults
 

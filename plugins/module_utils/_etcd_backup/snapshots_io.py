@@ -16,7 +16,7 @@ import socket
 import stat
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -24,9 +24,10 @@ from typing import Any, NamedTuple
 from .._base.atomic_files import locked_within, write_atomically
 from .._base.errors import EtcdError
 from .._base.formats import SNAPSHOT_MANIFEST
+from .._base.waiting import wait_for
 from .._etcd.bbolt import open_database
 from .._etcd.client import ENVIRONMENT, GRACE_SECONDS, Connection, Etcdctl, last_words, run_command
-from .._etcd.cluster import Hash, best_snapshot_member
+from .._etcd.cluster import Hash, snapshot_members
 from .._etcd.proofs import SnapshotProof, verify_snapshot
 from . import snapshots as plan
 from .snapshots import Existing, InvalidSnapshot, SnapshotError, SnapshotOptions, Source, UnknownManifest
@@ -40,24 +41,33 @@ HASH_SECONDS = 120.0
 FILE_TIME_SECONDS = 0.02
 
 
+class DifferentData(InvalidSnapshot):
+    """A snapshot is sound in itself, but does not have the data that a member serves."""
+
+
 @dataclass(frozen=True)
 class Decision:
-    """What a run would do. existing: a snapshot that makes a new one unnecessary."""
+    """What a run would do. existing: a snapshot that makes a new one unnecessary. others: who can confirm the data."""
 
     source: Source
     path: str
     needed: int
     free: int
     existing: Existing | None
+    others: tuple[Source, ...] = ()
 
 
 @dataclass(frozen=True)
 class Taken:
-    """A verified snapshot and its manifest. changed: it was taken by this run."""
+    """A verified snapshot and its manifest. changed: it was taken by this run.
+
+    doubt: which members were found to differ, before two others agreed.
+    """
 
     path: str
     manifest: dict[str, Any]
     changed: bool
+    doubt: str = ""
 
 
 # --- Decide -----------------------------------------------------------------------------------------------------------
@@ -74,7 +84,7 @@ def decide(connection: Connection, options: SnapshotOptions) -> Decision:
     if faults:
         raise SnapshotError("; ".join(faults))
     view = survey(connection, hashes=False)
-    source = plan.source_of(best_snapshot_member(view, without_quorum=options.without_quorum))
+    source, *others = map(plan.source_of, snapshot_members(view, without_quorum=options.without_quorum))
     faults = plan.source_faults(options, source, view.cluster_ids) + directory_faults(options.dest)
     now = datetime.now(timezone.utc)
     existing = plan.reusable_snapshot(options, source, read_directory(options.dest), now)
@@ -88,7 +98,7 @@ def decide(connection: Connection, options: SnapshotOptions) -> Decision:
         if existing
         else str(Path(options.dest, plan.file_name(options.name, source, source.revision, now)))
     )
-    return Decision(source, path, plan.needed_bytes(options, source.db_size), free, existing)
+    return Decision(source, path, plan.needed_bytes(options, source.db_size), free, existing, tuple(others))
 
 
 def directory_faults(dest: str) -> list[str]:
@@ -182,7 +192,7 @@ def take_snapshot(connection: Connection, options: SnapshotOptions) -> Taken:
                 taken = Taken(decision.path, dict(decision.existing.manifest), changed=False)
             else:
                 _require_space(options, decision)
-                taken = _take(connection, options, decision.source)
+                taken = _take_confirmed(connection, options, [decision.source, *decision.others])
             names = [path.name for path in Path(options.dest).iterdir()]
             for name in plan.files_to_prune(options, Path(taken.path).name, read_directory(options.dest), names):
                 Path(options.dest, name).unlink()
@@ -223,7 +233,20 @@ def _require_space(options: SnapshotOptions, decision: Decision) -> None:
         raise SnapshotError(fault)
 
 
-def _take(connection: Connection, options: SnapshotOptions, source: Source) -> Taken:
+def _take_confirmed(connection: Connection, options: SnapshotOptions, members: list[Source]) -> Taken:
+    """Take a snapshot of one member that the next one confirms. If they differ, either may be wrong: go round."""
+    differences = []
+    for source, witness in zip(members, [*members[1:], members[0]]):
+        try:
+            taken = _take(connection, options, source, witness)
+        except DifferentData as error:
+            differences.append(f"the snapshot of {source.name} differs from the data of {witness.name} ({error})")
+        else:
+            return replace(taken, doubt="; ".join(differences))
+    raise InvalidSnapshot("; ".join(differences))
+
+
+def _take(connection: Connection, options: SnapshotOptions, source: Source, witness: Source) -> Taken:
     work = str(Path(options.dest, f"{WORK_PREFIX}{os.getpid()}"))
     Path(work).mkdir(0o700)
     title = f"the snapshot of {source.title} at {source.endpoint}"
@@ -236,7 +259,7 @@ def _take(connection: Connection, options: SnapshotOptions, source: Source) -> T
                 raise InvalidSnapshot(f"{title}: {'; '.join(faults)}")
             found = None
             if options.verify == plan.RESTORE:
-                wanted = _hash_of(connection, source, proof.revision)
+                wanted = _hash_of(connection, witness, proof.revision)
                 if not wanted or wanted.compact_revision != proof.compact_revision:
                     if attempt < ATTEMPTS:
                         continue
@@ -248,6 +271,7 @@ def _take(connection: Connection, options: SnapshotOptions, source: Source) -> T
             break
         name = plan.file_name(options.name, source, proof.revision, moment)
         manifest = plan.manifest_of(source, proof, name, moment, time.monotonic() - began, socket.gethostname(), found)
+        manifest["compared_with"] = witness.name if found else None
         path = str(Path(options.dest, name))
         if stamp_of(file) != stamp:
             raise InvalidSnapshot(f"{title} changed during verification: find out what writes to {options.dest}")
@@ -299,6 +323,8 @@ def _hash_of(connection: Connection, source: Source, revision: int) -> Hash | No
 
     api = MemberApi(connection, source.endpoint)
     try:
+        # The member may not have applied this revision yet.
+        wait_for(lambda: api.status().revision < revision, HASH_SECONDS, 0.05)
         return api.hash(revision, HASH_SECONDS)
     except EtcdError as error:
         if "has been compacted" in str(error):
@@ -319,7 +345,7 @@ def rehearse(
 ) -> Hash:
     """Restore a verified snapshot below the private directory work, read the copy, and return its HashKV.
 
-    wanted: HashKV of the member that the snapshot is from, at the same compact revision, if known. serve: read the copy
+    wanted: HashKV of a member, at the same compact revision, if known. serve: read the copy
     through a server in any case. Raises SnapshotError if the copy is wrong, EtcdError if it could not be made.
     """
     from .._etcd.cluster_io import MemberApi
@@ -357,5 +383,6 @@ def rehearse(
         shutil.rmtree(directory, ignore_errors=True)
     faults = plan.restore_faults(proof, revision, key_count, found, wanted or found)
     if faults:
-        raise InvalidSnapshot(f"the snapshot file is valid, but its restored copy is not: {'; '.join(faults)}")
+        kind = DifferentData if wanted and wanted.value != found.value else InvalidSnapshot
+        raise kind(f"the snapshot file is valid, but its restored copy is not: {'; '.join(faults)}")
     return found

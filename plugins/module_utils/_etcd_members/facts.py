@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._etcd.cluster import Seen, View, data_agree, fragmentation, hexadecimal, lag, problems
+from .._etcd.cluster import Seen, View, data_agree, fragmentation, hexadecimal, lag, problems, unconnected
 from .quorum import stop_refusal
 
 
@@ -39,6 +39,7 @@ def member_facts(view: View, seen: Seen) -> dict[str, Any]:
         "raft_applied_index": status.applied_index if status else None,
         "lag": lag(view, seen),
         "hash": seen.hash.value if seen.hash else None,
+        "unconnected": unconnected(view, seen),
         "safe_to_stop": not refusal,
         "unsafe_reason": refusal,
     }

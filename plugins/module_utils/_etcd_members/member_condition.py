@@ -8,6 +8,7 @@ import contextlib
 import json
 import time
 from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 from .._base import commands
@@ -55,6 +56,20 @@ def listed_members(endpoint: str, tls: Tls = HEALTH) -> list[str]:
         _status, body = ask(f"{endpoint}/v3/cluster/member/list", 2, tls, "{}")
         return [str(urlsplit(url).hostname) for member in json.loads(body)["members"] for url in member["peerURLs"]]
     return []
+
+
+def status(endpoint: str, tls: Tls = HEALTH) -> dict[str, Any]:
+    """Return the cluster ID, the revision and the alarm CORRUPT of the member with this client URL. Empty if silent."""
+    with contextlib.suppress(OSError, ValueError, KeyError):
+        answer = json.loads(ask(f"{endpoint}/v3/maintenance/status", 2, tls, "{}")[1])
+        header, alarms = answer["header"], [text for text in answer.get("errors", ()) if "CORRUPT" in text]
+        return {
+            "cluster": int(header["cluster_id"]),
+            "revision": int(header["revision"]),
+            "has_alarm": bool(alarms),
+            "is_damaged": any(f"memberID:{header['member_id']} " in text for text in alarms),
+        }
+    return {}
 
 
 def connected_members(peer_port: int, endpoint: str, tls: Tls = HEALTH) -> list[str]:

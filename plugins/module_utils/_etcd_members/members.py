@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._base.errors import EtcdError
-from .._etcd.cluster import LAG_AT_MOST, Member, Seen, View, data_agree, fragmentation, lag, minor_of
-from .quorum import add_refusal, promote_refusal, remove_refusal, replace_refusal
+from .._etcd.cluster import LAG_AT_MOST, Member, Seen, View, damaged, data_agree, fragmentation, lag, minor_of
+from .quorum import add_refusal, promote_refusal, rebuild_advice, remove_refusal, replace_refusal
 
 PRESENT, PROMOTED, ABSENT, REPLACED = "present", "promoted", "absent", "replaced"
 FIRST_WITH_LEARNERS = (3, 4)
@@ -82,7 +82,7 @@ def plan_member(view: View, wanted: Wanted) -> Step:
 def _plan_replacement(view: View, wanted: Wanted, seen: Seen | None) -> Step:
     """Return the step that lets a member start again without data. Raises EtcdError if the others still need it."""
     if seen and seen.member and set(seen.member.peer_urls) == set(wanted.peer_urls):
-        if seen.healthy and not seen.learner and data_agree(view) is not False:
+        if seen.healthy and not seen.learner and data_agree(view) is not False and seen not in damaged(view):
             return Step("")
         # A learner with a name has started, so the data that it fetched since is good.
         if seen.learner and seen.name:
@@ -222,10 +222,24 @@ def next_leader(view: View) -> Seen:
     return min(able, key=lambda seen: (lag(view, seen) or 0, seen.name))
 
 
+def corruption_refusal(view: View) -> str:
+    """Return why the alarm CORRUPT should stay, empty if all members are known to hold the same data."""
+    if wrong := damaged(view):
+        return f"the data of {wrong[0].name} is damaged: {rebuild_advice(wrong[0].name)}"
+    if not (data_agree(view) and all(seen.hash for seen in view.voters)):
+        return "the members' data could not be compared: run this again when all members answer"
+    return ""
+
+
 def disarm_refusal(view: View, quota: int) -> str:
-    """Return why the alarm NOSPACE should stay, empty if every member has room. quota: of members that report none."""
-    if any(alarm.kind != "NOSPACE" for alarm in view.alarms):
-        return "another alarm is active: see etcd_info"
+    """Return why the alarms should stay, empty if the members agree and have room.
+
+    quota: of members that report none.
+    """
+    if view.is_corrupt and (refusal := corruption_refusal(view)):
+        return refusal
+    if not view.is_full:
+        return ""
     for seen in view.members:
         if not seen.status:
             return f"{seen.title} does not answer: start it, then run this again"

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._etcd.cluster import LAG_AT_MOST, Seen, View, data_agree, hexadecimal, lag
+from .._etcd.cluster import LAG_AT_MOST, Seen, View, broken_links, damaged, data_agree, hexadecimal, lag, link_fault
 
 
 def stop_refusal(view: View, seen: Seen) -> str:
@@ -54,7 +54,13 @@ def _others_refusal(view: View, seen: Seen, wanted: int) -> str:
         return f"{', '.join(behind)} is more than {LAG_AT_MOST} raft entries behind: wait until it has caught up"
     if data_agree(view) is False:
         return "the members hold different data: repair that first"
-    return ""
+    return _links_refusal(view, seen)
+
+
+def _links_refusal(view: View, seen: Seen) -> str:
+    """Return which of the other members only reach each other through this one. One that is down connects nobody."""
+    others = [other for other in view.voters if other is not seen and seen.healthy]
+    return link_fault((one.name, other.name) for one, other in broken_links(others))
 
 
 def remove_refusal(view: View, seen: Seen) -> str:
@@ -74,7 +80,7 @@ def remove_refusal(view: View, seen: Seen) -> str:
             f"only {healthy} of the {len(stay)} remaining voting members would be healthy, and {wanted} are needed: "
             "the cluster would lose its quorum"
         )
-    return ""
+    return _links_refusal(view, seen)
 
 
 def replace_refusal(view: View, seen: Seen | None) -> str:
@@ -93,6 +99,11 @@ def replace_refusal(view: View, seen: Seen | None) -> str:
             f"{', '.join(down)} is down too: start etcd there first (systemctl start etcd). If that host is lost, "
             "remove it from etcd's member list first (etcdctl member remove ID)"
         )
+    if seen and seen.healthy:
+        if (wrong := damaged(view)) and seen not in wrong:
+            return f"its data is right, but that of {wrong[0].name} is not: {rebuild_advice(wrong[0].name)}"
+        if links := _links_refusal(view, seen):
+            return links
     learners = [other.title for other in view.learners if other is not seen]
     return f"the cluster already has a learner, {learners[0]}: promote or remove it first" if learners else ""
 
@@ -144,3 +155,8 @@ def removal_advice(gone: Sequence[Seen]) -> str:
     commands = "; ".join(f"etcdctl member remove {hexadecimal(seen.id)}" for seen in gone)
     names = ", ".join(seen.name for seen in gone)
     return f"remove {names} from etcd's member list, on this host: set -a; . /etc/etcd/etcdctl.env; {commands}"
+
+
+def rebuild_advice(member: str) -> str:
+    """Return the command that rebuilds a member from the others, for messages."""
+    return f"run plainkube.cluster.replace_etcd_member -e member={member}"

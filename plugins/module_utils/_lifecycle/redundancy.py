@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from .._etcd.cluster import link_fault
 from . import drain
 from .obstacles import Object, how_to_accept, is_ready
 
@@ -25,11 +26,15 @@ TAINTS_OF_SICKNESS = ("node.cloudprovider.kubernetes.io/", "node.cilium.io/")
 
 
 class RedundantService(NamedTuple):
-    """A service on several hosts. hosts: all that are meant to run it. working: those that are known to run it now."""
+    """A service on several hosts. hosts: all that are meant to run it. working: those that are known to run it now.
+
+    unconnected: the pairs of working hosts that do not reach each other.
+    """
 
     kind: str
     hosts: frozenset[str]
     working: frozenset[str]
+    unconnected: tuple[tuple[str, str], ...] = ()
 
     def needs(self, count: int) -> int:
         """Return how many of this number of hosts must work."""
@@ -48,8 +53,10 @@ def redundant_service(kind: str, hosts: Mapping[str, bool]) -> RedundantService:
 
 def of_etcd(members: Iterable[Mapping[str, Any]]) -> RedundantService:
     """Return the service of the members that vote. members: as etcd_info returns them."""
-    return redundant_service(
-        ETCD, {member["name"]: bool(member["healthy"]) for member in members if not member["learner"]}
+    voters = [member for member in members if not member["learner"]]
+    pairs = [(one["name"], other) for one in voters for other in one.get("unconnected", ()) if one["name"] < other]
+    return redundant_service(ETCD, {one["name"]: bool(one["healthy"]) for one in voters})._replace(
+        unconnected=tuple(pairs)
     )
 
 
@@ -140,6 +147,8 @@ def refusals(
         # A plan asks this for each host, so it only counts the hosts that stay.
         taken, size = one.working.intersection(going), len(one.hosts) - for_good * len(one.hosts.intersection(going))
         is_enough = len(one.working) - len(taken) >= one.needs(size)
+        if taken and (links := link_fault(pair for pair in one.unconnected if taken.isdisjoint(pair))):
+            found.append(f"Without {', '.join(sorted(taken))}, {OUTAGES[one.kind]}, because {links}.")
         if not taken or is_enough or not (one.has_spare or for_good) or (one.kind in accepted and one.kind != ETCD):
             continue
         down = ", ".join(sorted(one.hosts.difference(going, one.working)))

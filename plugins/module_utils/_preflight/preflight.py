@@ -13,8 +13,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 
+from .._base.present import present
 from .._components import hooks
 from .._contract.names import DNS_LABEL
+from .._etcd_members.split import corruption, two_clusters
 from .._host import firewall
 from .._host.facts import NETWORK_DIRECTORY, OWN_NETWORK
 from .._packages import distributions
@@ -69,6 +71,7 @@ def evaluate(
     report.warnings += _together(answering, distributions.selinux)
     report.warnings += _together(answering, _images)
     _add_obstacles(report, answering)
+    _add_etcd_findings(report, answering)
     report.warnings += _together(answering, firewall.reload_warnings)
     report.faults += _stopped_api_servers(answering)
     report.faults += _twins(answering)
@@ -78,6 +81,19 @@ def evaluate(
     if inventory is not None:
         report.faults += _missing_control_plane(answering, inventory)
     return report
+
+
+def _add_etcd_findings(report: Report, hosts: Mapping[str, Facts]) -> None:
+    """Refuse two clusters. Damaged data is a warning, since the remedy may be to remove or reinstall its host."""
+    members = {name: facts["_etcd_status"] for name, facts in hosts.items() if facts.get("_etcd_status")}
+    names = ", ".join(members)
+    if found := two_clusters({name: (one["cluster"], one["revision"]) for name, one in members.items()}):
+        report.faults.append(Finding(names, found[0], f"{found[1]}."))
+    elif alarmed := [name for name, one in members.items() if one["has_alarm"]]:
+        problem, remedy = present(
+            corruption([name for name in alarmed if members[name]["is_damaged"]], True, alarmed[0])
+        )
+        report.warnings.append(Finding(names, problem, f"To repair that, {remedy}."))
 
 
 def _add_obstacles(report: Report, hosts: Mapping[str, Facts]) -> None:

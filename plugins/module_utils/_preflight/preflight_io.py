@@ -256,6 +256,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
         "etcd_peers": member_condition.connected_members(order["etcd_ports"]["peer"], own_member)
         if host["etcd"]
         else [],
+        "_etcd_status": member_condition.status(own_member) if host["etcd"] else {},
         "cluster_nodes": {name: "control_plane" in node["roles"] for name, node in cluster["nodes"].items()},
         "_cluster": cluster,
         "stopped_by_restore": host["control_plane"] and stopped_by_restore(host["etcd_data_dir"]),

@@ -17,7 +17,9 @@ import yaml
 
 from ...module_utils._base.atomic_files import TEMPORARY_SUFFIX
 from ...module_utils._components.records import ROLES
+from ...module_utils._etcd.cluster import link_fault
 from ...module_utils._host.identity import AUTHORITIES
+from ...module_utils._lifecycle.redundancy import of_etcd
 from .._pki import x509
 from .._pki.cluster_identity import HostIdentity, cluster_of, format_faults, listed, node_name, read_host, shown
 from .._pki.sealed_state import ARRIVING, DIRECTORIES, FILES, LAST
@@ -200,7 +202,12 @@ def quorum_fault(etcd: Mapping[str, str], hosts: Sequence[HostToReset], unverifi
         and not any(address in url for url in member["peer_urls"] for address in addresses)
     ]
     wanted = len(voters) // 2 + 1
-    if not stay or len(stay) == len(voters) or _healthy(stay) >= wanted:
+    if not stay or len(stay) == len(voters):
+        return ""
+    names = {member["name"] for member in stay}
+    if links := link_fault(pair for pair in of_etcd(stay).unconnected if names.issuperset(pair)):
+        return f"Without {listed(going)}, etcd would lose its quorum, because {links}. {override(going)}"
+    if _healthy(stay) >= wanted:
         return ""
     down = [member["name"] or "a member that never started" for member in stay if not member["healthy"]]
     trouble = f" Repair {listed(down)} first." if down else ""

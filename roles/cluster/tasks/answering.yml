@@ -7,7 +7,9 @@
 - name: Check that etcd and the control plane answer
   ansible.builtin.assert:
     that: __cluster_unreachable | length == 0
-    fail_msg: "{{ __cluster_unreachable | join(', ') }}: no answer. This playbook needs all etcd and control-plane hosts: start these first."
+    fail_msg: >-
+      {{ __cluster_unreachable | join(', ') }}: no answer. This playbook needs all etcd and control-plane hosts: start these first.
+      If they are lost, run {{ cluster_facts.topology.etcd | map(attribute='name') | list | plainkube.cluster._compute('way_out', __cluster_unreachable) }}
     quiet: true
   run_once: true
   vars:

@@ -83,6 +83,15 @@
     __etcd_start_wanted: {}
   when: inventory_hostname == etcd_replace_member
 
+# The alarm CORRUPT outlives the member for which it was raised.
+- name: Allow writes again if all members hold the same data
+  plainkube.cluster._etcd_alarm:
+    quota: "{{ etcd_quota_bytes }}"
+    must_end: true
+  module_defaults: {plainkube.cluster._etcd_alarm: "{{ __cluster_etcd_connection }}"}
+  run_once: true
+  when: not ansible_check_mode
+
 - name: Check that all members are healthy
   plainkube.cluster.health:
     checks: [etcd-member, etcd-members]

@@ -18,7 +18,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster im
     Unreadable,
     View,
     assemble,
-    best_snapshot_member,
     data_agree,
     fragmentation,
     hash_revision,
@@ -32,6 +31,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.cluster im
     parse_version,
     problems,
     revision_faults,
+    snapshot_members,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members.facts import cluster_facts
 from etcd_views import changed, cluster, seen
@@ -201,22 +201,22 @@ def test_members_are_compared_at_a_revision_that_all_have() -> None:
 
 
 def test_a_snapshot_is_taken_of_a_healthy_follower_that_has_caught_up() -> None:
-    assert best_snapshot_member(cluster(3)).name == "m2"
-    assert best_snapshot_member(changed(cluster(3), 2, applied_index=50)).name == "m3"
-    assert best_snapshot_member(cluster(3, down=2)).name == "m1"
-    assert best_snapshot_member(cluster(1, learners=1)).name == "m1"
+    assert snapshot_members(cluster(3))[0].name == "m2"
+    assert snapshot_members(changed(cluster(3), 2, applied_index=50))[0].name == "m3"
+    assert snapshot_members(cluster(3, down=2))[0].name == "m1"
+    assert snapshot_members(cluster(1, learners=1))[0].name == "m1"
     behind = changed(changed(changed(cluster(3), 1, raft_index=9000, applied_index=9000), 2, applied_index=8990), 3)
-    assert best_snapshot_member(behind).name == "m2"
-    assert best_snapshot_member(changed(behind, 2, applied_index=0)).name == "m1"
+    assert snapshot_members(behind)[0].name == "m2"
+    assert snapshot_members(changed(behind, 2, applied_index=0))[0].name == "m1"
 
 
 def test_a_snapshot_is_not_taken_of_members_that_are_behind() -> None:
     # The leader has written entries that no member has applied yet.
     behind = changed(cluster(2, learners=1), 1, raft_index=100 + LAG_AT_MOST)
-    assert best_snapshot_member(behind).name == "m2"
+    assert snapshot_members(behind)[0].name == "m2"
     behind = changed(behind, 1, raft_index=101 + LAG_AT_MOST)
     with pytest.raises(EtcdError) as error:
-        best_snapshot_member(behind)
+        snapshot_members(behind)
     assert str(error.value) == (
         "no member can provide a snapshot: m1 (1): is 1001 raft entries behind; m2 (2): is 1001 raft entries behind; "
         "m3 (3): is a learner"
@@ -226,11 +226,11 @@ def test_a_snapshot_is_not_taken_of_members_that_are_behind() -> None:
 def test_without_quorum_a_snapshot_needs_to_be_wanted() -> None:
     ill = View(tuple(replace(one, healthy=False, health_reason="no leader") for one in cluster(3, down=1).members))
     with pytest.raises(EtcdError, match=r"no member can provide a snapshot: m1 \(1\): no leader; .*"):
-        best_snapshot_member(ill)
+        snapshot_members(ill)
     for name, number in (("m1", 1), ("m2", 2)):
-        assert best_snapshot_member(changed(ill, number, applied_index=200), without_quorum=True).name == name
+        assert snapshot_members(changed(ill, number, applied_index=200), without_quorum=True)[0].name == name
     with pytest.raises(EtcdError, match="no member can provide a snapshot"):
-        best_snapshot_member(cluster(3, down=3), without_quorum=True)
+        snapshot_members(cluster(3, down=3), without_quorum=True)
 
 
 # --- Combining responses into one view --------------------------------------------------------------------------------
