@@ -314,6 +314,15 @@
     - name: Write the cluster's record
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _write_record, rolespec_validate: false, public: true}
 
+- name: Take the first backup
+  hosts: _plainkube_etcd
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Back up etcd, unless there is a good and recent backup
+      ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: _ensure, rolespec_validate: false, public: true}
+
 # Last, so that a broken application or an unavailable chart does not prevent repairs of the cluster.
 - name: Apply the applications
   hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"

@@ -22,7 +22,7 @@ from ..plugin_utils._pki.cluster_identity import (
     is_in,
 )
 from ..plugin_utils._pki.host_signers import CLIENTS, SIGNER
-from ..plugin_utils._pki.sealed_state import passphrases_of, refuse_to_lose
+from ..plugin_utils._pki.passphrases import Passphrases
 from ..plugin_utils._pki.signer import ControlPlane, control_plane_of, make_signer
 from ..plugin_utils._pki.state_directory import ADMIN_KUBECONFIG, StateDirectory
 from ..plugin_utils._run.base_action import BaseAction
@@ -130,7 +130,7 @@ class ActionModule(BaseAction):
         comparison = Comparison()
         if arguments["hosts"] is not None:
             comparison = compare_or_refuse(directory, cluster, hosts, unknown)
-        refuse_to_lose(directory, passphrases_of(task_vars, self._templar)[0], task_vars)
+        Passphrases.of(directory, task_vars, self._templar).refuse_to_lose(task_vars)
         maker.make_directory()
         with contextlib.nullcontext() if check_mode else directory.lock():
             maker.name_cluster(cluster)

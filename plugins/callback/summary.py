@@ -141,6 +141,9 @@ class CallbackModule(CallbackBase):
     def _note(self, result: CallbackTaskResult) -> None:
         self.plays_with_work.update(play["name"] for play in self.plays[-1:])
         self.warnings += [str(warning.event.msg) for warning in getattr(result, "warnings", ())]
+        # What only the user can do, and what is no reason for a warning in each run.
+        if (reminder := result.result.get("_reminder")) and reminder not in self.warnings:
+            self.warnings.append(reminder)
 
     def _show(self, plays: list[dict[str, Any]], hosts: list[str], stats: Any) -> None:
         failed = any(stats.failures.values()) or (bool(self.unreachable) and not self.tasks_ran)

@@ -11,8 +11,9 @@ version_added: 1.0.0
 description:
   - Keeps an encrypted copy of the controller's state directory, with the keys of the CAs and of Secrets, on each host
     of the task, so that the controller can lose the folder. Copies are C(ansible-vault) files.
-  - Encrypts with the variable C(plainkube_state_passphrase). C(plainkube_state_former_passphrase) opens older copies
-    after the passphrase was changed. Neither leaves the controller.
+  - Encrypts with the variable C(plainkube_state_passphrase), or else with a passphrase that it writes to the folder.
+    C(plainkube_state_former_passphrase) opens older copies after the passphrase was changed. None leaves the
+    controller.
   - Each change of the folder creates a new copy with a higher number. A host refuses a copy that is not newer than its
     own, so that one of two concurrent runs stops before it changes a host.
 author:
@@ -37,6 +38,11 @@ options:
     type: str
     choices: [opened, sealed, absent]
     required: true
+  replace:
+    description: Whether copies that no passphrase opens are set aside. Otherwise they fail the task.
+    type: bool
+    default: false
+    version_added: 2.0.0
   state_dir:
     description: >-
       Absolute path of the state directory on the controller. By default, the variable C(plainkube_state_dir) is used.
@@ -100,7 +106,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._base.errors import PlainkubeError
-from ..module_utils._host.sealed_copies import ARGUMENTS, SUFFIX, copies, keep
+from ..module_utils._host.sealed_copies import ARGUMENTS, SUFFIX, copies, keep, set_aside
 
 
 def main() -> None:
@@ -121,6 +127,8 @@ def main() -> None:
         elif copy:
             result.update(changed=not (directory / (copy["name"] + SUFFIX)).exists(), name=copy["name"])
             if result["changed"] and not module.check_mode:
+                if module.params["replace"]:
+                    set_aside(directory)
                 keep(directory, copy["name"], copy["text"], module.params["keep"])
         else:
             newest = copies(directory)[:1]

@@ -24,6 +24,12 @@ etcd-backup:
     - {name: etcd-backup.timer, inputs: [/etc/systemd/system/etcd-backup.timer]}
     - {name: etcd-backup-check.timer, inputs: [/etc/systemd/system/etcd-backup-check.timer]}
     - {name: etcd-rehearsal.timer, inputs: [/etc/systemd/system/etcd-rehearsal.timer]}
+  checks:
+    etcd-backup:
+      type: etcd_backup
+      calendar: "{{ etcd_backup_calendar }}"
+      hours: "{{ etcd_backup_alert_hours }}"
+      hint: fix that, and run plainkube.cluster.backup_etcd
   cleanup:
     folders:
       - /etc/plainkube/etcd-backup

@@ -31,3 +31,8 @@ def shortened(text: str, at_most: int = 300) -> str:
     """Return the output of a program or the answer of a server as one line, shortened for a message."""
     text = " ".join(text.split())
     return text if len(text) <= at_most else text[:at_most] + "..."
+
+
+def accept(risk: str) -> str:
+    """Return the option that overrules a refusal."""
+    return f"""-e '{{"plainkube_accept_risks": ["{risk}"]}}'"""

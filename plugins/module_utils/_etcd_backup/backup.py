@@ -20,10 +20,13 @@ from typing import Any
 from urllib.parse import quote
 
 from .._base.masking import masked
-from .stored import KEEP_RULES, BackupError
+from .retention import KEEP_RULES
+from .stored import BackupError
 
 SNAPSHOT_NAME = "etcd.db"
 MANIFEST_NAME = SNAPSHOT_NAME + ".json"
+# The keys of the cluster, encrypted with a passphrase that no host has.
+KEYS_NAME = "sealed-state"
 
 VERIFY = ("file", "restore")
 
@@ -63,7 +66,10 @@ class Configuration:
     fresh_minutes: int = 30
     include: tuple[str, ...] = ()
     keep: Mapping[str, int] = field(default_factory=dict)
+    # 0: no limit. Negative: the limit follows the disk.
     keep_bytes: int = 0
+    # Where this host has copies of the sealed state.
+    sealed_folder: str = ""
     read_data_subset: str = "10%"
     limit_upload: int = 0
     metrics_folder: str = ""

@@ -20,13 +20,15 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Union
 
-from .._base.atomic_files import sync_directory
+from .._base.atomic_files import sync_directory, write_atomically
 from .._base.errors import EtcdError
 from .._etcd.client import Connection
 from .._etcd.cluster import Hash
 from .._etcd.pages import DamagedDatabase
 from .._etcd.proofs import SnapshotProof, digest_of
+from .._host.sealed_copies import copies
 from . import backup as plan
+from . import retention
 from . import stored as etcd_stored
 from .backup import Configuration, RepositoryMissing
 from .local_repository import LocalRepository
@@ -41,7 +43,7 @@ from .restic_repository import (
     say,
 )
 from .snapshots import InvalidSnapshot, SnapshotOptions
-from .snapshots_io import prove_with_manifest, rehearse, take_snapshot
+from .snapshots_io import Taken, prove_with_manifest, rehearse, take_snapshot
 from .stored import BackupError, Cluster, Lineage, Stored, moment_text
 
 # Where backups are stored. Both classes have the same methods.
@@ -79,9 +81,10 @@ class UnverifiedSnapshot(BackupError):
     """A snapshot that failed verification."""
 
 
-def back_up(configuration: Configuration, since: datetime) -> Outcome:
+def back_up(configuration: Configuration, since: datetime, on_demand: bool = False) -> Outcome:
     """Take a snapshot and store it, unless a snapshot taken after `since` or of the same revision is stored already.
 
+    Only a snapshot with the present keys counts, and on demand only one that was also taken on demand.
     Raises UnverifiedSnapshot, BackupError, EtcdError, OSError.
     """
     store = open_repository(configuration)
@@ -103,25 +106,52 @@ def back_up(configuration: Configuration, since: datetime) -> Outcome:
         name = line.name if line else etcd_stored.new_lineage(cluster, moment)
         notes, old_files = store_files(configuration, store, name)
         line = etcd_stored.of_quorum(line, cluster) if line else None
-        needless = reason_to_skip(line, cluster, moment, since) if line else None
+        keys = newest_keys(configuration)
+        own_tags = [*keys_tags(keys), *([etcd_stored.ON_DEMAND_TAG] if on_demand else [])]
+        needless = reason_to_skip(line, own_tags, cluster, moment, since) if line else None
         if needless:
             return replace(needless, text=needless.text + notes, changed=bool(notes))
+        if line and cluster.quorum and not configuration.environment_file:
+            # On a full disk, what has expired since the last backup makes room for this one.
+            notes += forget(configuration, store, stored, name, [])[0]
+            stored = store.snapshots(etcd_stored.SNAPSHOT_TAG)
         with scratch(configuration, "stage") as directory:
-            manifest = take(configuration, connection, directory, cluster.quorum)
-            tags = etcd_stored.snapshot_tags(manifest, configuration.host, name, cluster)
-            stored_now = stored_safely(store, tags, directory, manifest)
+            taken = take(configuration, connection, directory, cluster.quorum)
+            manifest = taken.manifest
+            tags = [*etcd_stored.snapshot_tags(manifest, configuration.host, name, cluster), *own_tags]
+            stored_now = stored_safely(store, tags, directory, manifest, keys)
+        witness = manifest["compared_with"]
         text = (
             f"stored snapshot {stored_now.short_id}: revision {manifest['revision']}, {manifest['key_count']} keys, "
-            f"{manifest['size']} bytes, verified, taken from {manifest.get('endpoint', 'a member')}"
+            f"{manifest['size']} bytes, verified, taken from {manifest['endpoint']}"
+            + (f", compared with {witness}" if witness not in (None, manifest["member"]) else "")
         )
+        if taken.doubt:
+            advice = "To find the damaged member, run plainkube.cluster.verify_cluster"
+            return Outcome(text + notes, stored_now, f"the backup is stored, but {taken.doubt}. {advice}")
         # A member that is cut off does not know what the others have stored.
-        fault = forget(configuration, store, [*stored, stored_now], name, old_files) if cluster.quorum else ""
-        return Outcome(text + notes, stored_now, fault)
+        removed, fault = (
+            forget(configuration, store, [*stored, stored_now], name, old_files) if cluster.quorum else ("", "")
+        )
+        return Outcome(text + notes + removed, stored_now, fault)
 
 
-def reason_to_skip(line: Lineage, cluster: Cluster, moment: datetime, since: datetime) -> Outcome | None:
-    """Return the result of a run that needs no new snapshot because the newest one is good enough, None otherwise."""
-    young = etcd_stored.fresh(line, moment, since)
+def newest_keys(configuration: Configuration) -> Path | None:
+    """Return this host's newest copy of the sealed state, if it has one."""
+    return next(iter(copies(Path(configuration.sealed_folder))), None) if configuration.sealed_folder else None
+
+
+def keys_tags(keys: Path | None) -> list[str]:
+    """Return the tags of a snapshot that carries this copy of the sealed state."""
+    return [f"sealed={keys.stem}"] if keys else []
+
+
+def reason_to_skip(
+    line: Lineage, tags: Sequence[str], cluster: Cluster, moment: datetime, since: datetime
+) -> Outcome | None:
+    """Return the result of a run that needs no new snapshot because one with these tags is good enough, else None."""
+    alike = line.with_tags(tags)
+    young = alike and etcd_stored.fresh(alike, moment, since)
     if young:
         text = f"nothing to do: {_title(young, moment)}, is recent enough"
         return Outcome(text, young, as_of=young.time.timestamp())
@@ -129,15 +159,21 @@ def reason_to_skip(line: Lineage, cluster: Cluster, moment: datetime, since: dat
     if newest.revision > cluster.revision:
         text = f"nothing newer: {_title(newest, moment)}, has revision {newest.revision}, and this member is behind"
         return Outcome(text, newest, as_of=newest.time.timestamp())
-    recent = etcd_stored.fresh(line, moment, moment - UNCHANGED)
+    recent = alike and etcd_stored.fresh(alike, moment, moment - UNCHANGED)
     if recent and (recent.tag("cluster-id"), recent.revision) == (cluster.id, cluster.revision):
         return Outcome(f"nothing new: {_title(recent, moment)}, has the current revision {recent.revision}", recent)
     return None
 
 
-def stored_safely(store: Store, tags: Sequence[str], directory: str, manifest: dict[str, Any]) -> Stored:
-    """Store a verified snapshot and its manifest, and return it. Raises UnverifiedSnapshot if it has changed."""
-    stored = store.store(tags, directory, [plan.SNAPSHOT_NAME, plan.MANIFEST_NAME])
+def stored_safely(
+    store: Store, tags: Sequence[str], directory: str, manifest: dict[str, Any], keys: Path | None = None
+) -> Stored:
+    """Store a verified snapshot, its manifest and the keys. Raises UnverifiedSnapshot if the snapshot has changed."""
+    names = [plan.SNAPSHOT_NAME, plan.MANIFEST_NAME]
+    if keys:
+        write_atomically(str(Path(directory, plan.KEYS_NAME)), keys.read_bytes(), 0o600)
+        names.append(plan.KEYS_NAME)
+    stored = store.store(tags, directory, names)
     found = digest_of(str(Path(directory, plan.SNAPSHOT_NAME))).file
     if found == manifest["sha256"]:
         return stored
@@ -152,8 +188,8 @@ def stored_safely(store: Store, tags: Sequence[str], directory: str, manifest: d
     )
 
 
-def take(configuration: Configuration, connection: Connection, directory: str, quorum: bool) -> dict[str, Any]:
-    """Take a verified snapshot into a directory and return its manifest. Raises UnverifiedSnapshot, EtcdError."""
+def take(configuration: Configuration, connection: Connection, directory: str, quorum: bool) -> Taken:
+    """Take a verified snapshot into a directory. Raises UnverifiedSnapshot, EtcdError."""
     disk, stays = os.statvfs(directory), not configuration.environment_file
     asked = SnapshotOptions(
         dest=directory,
@@ -165,7 +201,7 @@ def take(configuration: Configuration, connection: Connection, directory: str, q
         etcd=configuration.etcd,
     )
     try:
-        return take_snapshot(connection, asked).manifest
+        return take_snapshot(connection, asked)
     except (DamagedDatabase, InvalidSnapshot) as error:
         raise UnverifiedSnapshot(f"the snapshot was discarded: {error}") from error
 
@@ -177,22 +213,26 @@ def _title(stored: Stored, moment: datetime) -> str:
 
 def forget(
     configuration: Configuration, store: Store, stored: Sequence[Stored], lineage: str, files: Sequence[Stored]
-) -> str:
+) -> tuple[str, str]:
     """Apply the retention rules to the cluster's own snapshots, and remove old versions of this host's files.
 
-    Returns what failed, empty if nothing did.
+    Returns a note that names what was removed, and what failed. Either may be empty.
     """
     if not any(configuration.keep.values()):
-        return ""
+        return "", ""
     (line,) = (line for line in etcd_stored.lineages(stored) if line.name == lineage)
-    gone = etcd_stored.to_forget(line, configuration.keep)
+    now, limit = datetime.now(timezone.utc), configuration.keep_bytes
+    gone = retention.to_forget(line, configuration.keep, now)
+    if limit < 0:
+        disk = shutil.disk_usage(configuration.folder)
+        limit = retention.size_limit(disk.total, disk.free, sum(item.number("size") for item in stored))
     if configuration.keep_bytes:
-        gone += etcd_stored.over_size_limit([item for item in stored if item not in gone], configuration.keep_bytes)
+        gone += retention.over_size_limit([item for item in stored if item not in gone], limit, now)
     try:
         store.forget([*gone, *files])
     except (BackupError, OSError) as error:
-        return f"the backup is stored, but old snapshots could not be removed: {error}"
-    return ""
+        return "", f"the backup is stored, but old snapshots could not be removed: {error}"
+    return retention.named([*gone, *files]), ""
 
 
 def store_files(configuration: Configuration, store: Store, lineage: str) -> tuple[str, list[Stored]]:
@@ -212,7 +252,7 @@ def store_files(configuration: Configuration, store: Store, lineage: str) -> tup
     if there and there[-1].tag("digest") == digest:
         return "", []
     stored = store.store([*tags, etcd_stored.FORMAT_TAG, f"digest={digest}", f"lineage={lineage}"], "/", paths)
-    old = etcd_stored.files_to_forget([*there, stored])
+    old = retention.files_to_forget([*there, stored])
     return f"; stored this host's files ({', '.join(paths)}) as {stored.short_id}", old
 
 
@@ -373,12 +413,6 @@ def repository(configuration: Configuration, replaced: bool, required: bool) -> 
             "must be on a file system that all etcd hosts share. Is it mounted here?"
         )
     return Outcome(found.id, changed=False)
-
-
-# --- Records of runs --------------------------------------------------------------------------------------------------
-
-
-# --- Command line -----------------------------------------------------------------------------------------------------
 
 
 def connection_of(configuration: Configuration) -> Connection:

@@ -136,8 +136,10 @@ def parser() -> argparse.ArgumentParser:
     commands = main.add_subparsers(dest="command", required=True)
     backup = commands.add_parser("backup", help="store a verified snapshot, unless a recent one has the same data")
     when = backup.add_mutually_exclusive_group()
-    when.add_argument("--now", action="store_true", help="even if the newest snapshot is recent")
-    when.add_argument("--since", metavar="TIME", help="unless there is a snapshot taken after this time")
+    when.add_argument(
+        "--now", action="store_true", help="on demand: even if the newest one is recent, and keep it for a week"
+    )
+    when.add_argument("--since", metavar="TIME", help="the same, unless one was taken on demand after this time")
     commands.add_parser("check", help="check the repository and part of its data")
     commands.add_parser("rehearse", help="restore the newest snapshot into a scratch server and compare the data")
     commands.add_parser("list", help="list the stored snapshots, one JSON line each")
@@ -185,8 +187,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     os.umask(0o077)
     try:
         there = load_configuration(options.config)
+        on_demand = options.command == "backup" and bool(options.now or options.since)
         work: dict[str, Callable[[], Outcome]] = {
-            "backup": lambda: recorded(there, "backup", lambda: back_up(there, _since(there, options))),
+            "backup": lambda: recorded(there, "backup", lambda: back_up(there, _since(there, options), on_demand)),
             "check": lambda: recorded(there, "check", lambda: check(there)),
             "rehearse": lambda: recorded(there, "rehearsal", lambda: try_restore(there)),
             "list": lambda: listing(there),

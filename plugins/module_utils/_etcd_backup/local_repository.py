@@ -59,15 +59,18 @@ class LocalRepository:
         sync_directory(str(self.path))
         return stored
 
+    def directory_of(self, identity: str) -> Path:
+        """Return where the snapshot with this ID is. Raises BackupError."""
+        for directory, item in self._found():
+            if item.id == identity:
+                return directory
+        raise BackupError(f"it is no longer in {self.path}")
+
     def restore(self, stored: Stored, target: str) -> None:
         """Copy a snapshot's files into a directory. Raises BackupError, OSError."""
-        for directory, item in self._found():
-            if item.id == stored.id:
-                for path in directory.iterdir():
-                    if path.name != NOTE:
-                        shutil.copyfile(path, Path(target, path.name))
-                return
-        raise BackupError(f"it is no longer in {self.path}")
+        for path in self.directory_of(stored.id).iterdir():
+            if path.name != NOTE:
+                shutil.copyfile(path, Path(target, path.name))
 
     def forget(self, stored: Sequence[Stored]) -> None:
         """Remove snapshots."""

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Stored backups of etcd: which cluster each one is from, which one to restore, and which ones may be removed.
+"""Stored backups of etcd: which cluster each one is from, and which one to restore.
 
 Backups from several clusters can have the same cluster name: from a lost cluster and its replacement, or from two
 clusters with the same name. etcd's cluster ID does not always distinguish them, since it is derived from the members'
@@ -27,13 +27,9 @@ PROVEN_TAG = "proven"
 FILES_TAG = "plainkube-files"
 # The snapshot is from a member that was cut off from the others.
 WITHOUT_QUORUM_TAG = "without-quorum"
+# Somebody has asked for the snapshot, so it stays for a week.
+ON_DEMAND_TAG = "on-demand"
 FORMAT_TAG = f"format={BACKUP.version}"
-
-# The time format for each retention period; the newest snapshot of each period is kept.
-PERIODS = {"hourly": "%Y%m%d%H", "daily": "%Y%m%d", "weekly": "%G%V", "monthly": "%Y%m", "yearly": "%Y"}
-KEEP_RULES = ("last", *PERIODS)
-# A host's files change when it is reinstalled, and then the versions before that are worth as much as the newest.
-KEEP_FILES = 10
 
 # Snapshots from hosts whose clock is further ahead would prevent new ones until that time.
 CLOCK_TOLERANCE = timedelta(minutes=5)
@@ -138,6 +134,8 @@ class Stored:
             "kube_system_uid": self.tag("kube-system"),
             "lineage": self.lineage,
             "node": self.tag("node"),
+            "sealed": self.tag("sealed"),
+            "on_demand": ON_DEMAND_TAG in self.tags,
         }
 
 
@@ -209,6 +207,11 @@ class Lineage:
             return datetime.strptime(self.name.partition("-")[0], LINEAGE_TIME).replace(tzinfo=timezone.utc)
         except ValueError:
             return min(item.time for item in self.snapshots)
+
+    def with_tags(self, tags: Iterable[str]) -> Lineage | None:
+        """Return the lineage with only the snapshots that have all these tags, None if there is none."""
+        found = tuple(item for item in self.snapshots if set(tags) <= set(item.tags))
+        return Lineage(self.name, found) if found else None
 
     @property
     def ended(self) -> datetime:
@@ -399,49 +402,3 @@ def choice(lines: Iterable[Lineage]) -> str:
     return "Choose a snapshot by its ID. The newest of each cluster:" + "".join(
         f"\n  {line.described()}" for line in lines
     )
-
-
-# --- Retention --------------------------------------------------------------------------------------------------------
-
-
-def to_forget(line: Lineage, keep: Mapping[str, int]) -> list[Stored]:
-    """Return the snapshots of a lineage that no retention rule keeps. Without rules, all are kept.
-
-    The newest one always stays, and so does the newest of each cluster ID: a restore changes the cluster ID, so that is
-    the state before the restore.
-    """
-    rules = {name: number for name, number in keep.items() if number}
-    if not rules:
-        return []
-    kept = last_of_each_cluster(line)
-    for name, number in rules.items():
-        periods: dict[str, str] = {}
-        for item in reversed(line.snapshots):
-            period = item.time.strftime(PERIODS[name]) if name in PERIODS else item.id
-            if len(periods) < number:
-                periods.setdefault(period, item.id)
-        kept |= set(periods.values())
-    return [item for item in line.snapshots if item.id not in kept]
-
-
-def last_of_each_cluster(line: Lineage) -> set[str]:
-    """Return the IDs of a lineage's newest snapshot for each cluster ID."""
-    return set({item.tag("cluster-id"): item.id for item in line.snapshots}.values())
-
-
-def over_size_limit(stored: Iterable[Stored], size: int) -> list[Stored]:
-    """Return the oldest snapshots that exceed a total size, but never the newest of a cluster ID."""
-    lines = lineages(stored)
-    items = sorted((item for line in lines for item in line.snapshots), key=lambda item: item.time)
-    kept = {identity for line in lines for identity in last_of_each_cluster(line)}
-    total, gone = sum(item.number("size") for item in items), []
-    for item in items:
-        if total > size and item.id not in kept:
-            gone.append(item)
-            total -= item.number("size")
-    return gone
-
-
-def files_to_forget(stored: Sequence[Stored]) -> list[Stored]:
-    """Return the versions of one host's files that are no longer kept. stored: all versions, oldest first."""
-    return list(stored[:-KEEP_FILES])

@@ -19,6 +19,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "cluster_name": {"type": "str"},
     "folder": {"type": "path", "required": True},
     "known": {"type": "str", "default": ""},
+    "replace": {"type": "bool", "default": False},
     "keep": {"type": "int", "default": 9},
 }
 SUFFIX = ".vault"
@@ -46,3 +47,9 @@ def keep(directory: Path, name: str, text: str, former: int) -> None:
             path.unlink()
     finally:
         os.close(descriptor)
+
+
+def set_aside(directory: Path) -> None:
+    """Rename all copies, whose passphrase is lost, so that they no longer count."""
+    for path in copies(directory):
+        path.rename(path.with_name(f"former-{path.name}"))

@@ -35,11 +35,12 @@ SHOWN_DIGITS = 16
 USES = frozendict({SERVICE_ACCOUNT_KEY: "the tokens of all pods", ENCRYPTION_KEY: "all Secrets"})
 WHERE = (
     "Restore it from a backup of the folder, or copy it from the controller and user that ran site.yml before "
-    "(its path is plainkube_state_dir). If the hosts have a sealed copy, set plainkube_state_passphrase."
+    "(its path is plainkube_state_dir). Or set plainkube_state_passphrase, which opens the hosts' sealed copy. If you "
+    "have never chosen one, it is the content of the file passphrase in that folder."
 )
 GONE = (
-    "If no copy is left, plainkube.cluster.rotate_keys gives the running cluster new keys: see "
-    '"Replace lost keys" in docs/certificates.md.'
+    "If no copy is left, plainkube.cluster.rotate_keys -e rotate_keys_lost=true gives the running cluster new keys: "
+    'see "Replace lost keys" in docs/certificates.md.'
 )
 
 

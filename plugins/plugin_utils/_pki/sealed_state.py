@@ -14,7 +14,6 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 import yaml
 from ansible.errors import AnsibleError
@@ -26,7 +25,6 @@ from ...module_utils._base.formats import SEALED_STATE, STATE_DIRECTORY, version
 from ...module_utils._host.certificates import CertificateError
 from ...module_utils._host.identity import AUTHORITIES
 from ...module_utils._lifecycle.rotation import generations_of
-from .._run import jobs
 from . import x509
 from .state_directory import ADMIN_KUBECONFIG, CLUSTER_NAME, FORMAT, GENERATIONS, StateDirectory, authority_key
 
@@ -42,6 +40,10 @@ AUTHORITY_KEYS = tuple(map(authority_key, AUTHORITIES))
 
 class SealedStateError(PlainkubeError):
     """An encrypted copy cannot be decrypted, or must not replace the files in the directory."""
+
+
+class Undecryptable(SealedStateError):
+    """No known passphrase opens a copy."""
 
 
 @dataclass(frozen=True)
@@ -141,9 +143,9 @@ def _history(files: Mapping[str, str]) -> set[str]:
 class SealedDirectory:
     """A state directory with its encrypted copy."""
 
-    def __init__(self, directory: StateDirectory, cluster: str, passphrase: str, former: str = "") -> None:
+    def __init__(self, directory: StateDirectory, cluster: str, passphrase: str, *former: str) -> None:
         self.directory, self.cluster, self.passphrase = directory, cluster, passphrase
-        self.passphrases = [passphrase, former]
+        self.passphrases = [passphrase, *former]
 
     def files(self) -> dict[str, str]:
         """Return the files to encrypt, as text by their path."""
@@ -177,7 +179,7 @@ class SealedDirectory:
         """
         copy = unseal(text, self.passphrases)
         if copy is None:
-            raise SealedStateError(
+            raise Undecryptable(
                 f"{where} cannot be decrypted with plainkube_state_passphrase. If you have changed it, set "
                 "plainkube_state_former_passphrase to the previous one."
             )
@@ -242,25 +244,3 @@ class SealedDirectory:
             self._write(name, text)
         self.directory.file(ARRIVING).rename(self.directory.file(LAST))
         sync_directory(str(self.directory.path))
-
-
-def passphrases_of(task_vars: Mapping[str, Any], templar: Any) -> tuple[str, str]:
-    """Return the passphrase and the previous one. They are not task arguments, since callbacks could show them."""
-    names = ("plainkube_state_passphrase", "plainkube_state_former_passphrase")
-    present, former = (str(templar.template(task_vars.get(name, "")) or "") for name in names)
-    return present, former
-
-
-def refuse_to_lose(directory: StateDirectory, passphrase: str, task_vars: Mapping[str, Any]) -> None:
-    """Raise SealedStateError if a new state would be lost together with the container of an AWX job."""
-    if (
-        jobs.is_job(task_vars)
-        and not passphrase
-        and Path.home() in directory.path.parents
-        and not directory.path.exists()
-    ):
-        raise SealedStateError(
-            f"{directory.path} is removed when this AWX job ends, and with it the only keys of the new cluster. Add a "
-            "credential with plainkube_state_passphrase to the job template, so that the hosts keep a sealed copy: "
-            "docs/awx.md."
-        )

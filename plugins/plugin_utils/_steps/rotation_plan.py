@@ -22,7 +22,7 @@ from ...module_utils._lifecycle.rotation import (
 )
 from .._pki import expired, lost_keys
 from .._pki.cluster_identity import hosts_from
-from .._pki.sealed_state import passphrases_of, refuse_to_lose
+from .._pki.passphrases import Passphrases
 from .._pki.state_directory import StateDirectory
 from .._procedures.task import Task, refuse
 from .._run.steps import Registered, Result
@@ -68,7 +68,7 @@ def run(
         *(_refusals(task, cluster_name, confirm, directory, recovers, preflight, secrets) if stages else ()),
     ]
     refuse("The rotation", refusals)
-    refuse_to_lose(directory, passphrases_of(task.variables, task.templar)[0], task.variables)
+    Passphrases.of(directory, task.variables, task.templar).refuse_to_lose(task.variables)
     ends = bool(stages) and (roll_back or stop_after == END)
     done = stages_done(rotation) if rotation and not roll_back else []
     lines = [f"Keys: {', '.join(kinds)}", *([f"Done by an earlier run: {', '.join(done)}"] if done else [])]

@@ -51,6 +51,7 @@ plainkube_no_proxy: []
 # The state folder on the controller: CA keys, shared secrets and the admin kubeconfig
 plainkube_state_dir: "{{ lookup('env', 'HOME') }}/.plainkube/{{ plainkube_cluster_name }}"
 # With a passphrase, the etcd hosts keep an encrypted copy of that folder, so the folder itself may get lost
+plainkube_sealed_state: true
 plainkube_state_passphrase: ""
 plainkube_state_former_passphrase: ""
 

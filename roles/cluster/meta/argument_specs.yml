@@ -237,11 +237,17 @@ argument_specs:
           - Anybody who has it controls the cluster. Keep a copy in a safe place.
           - With O(plainkube_state_passphrase), each run restores it from the cluster, so it does not need to be permanent.
         type: path
+      plainkube_sealed_state:
+        description:
+          - Whether each etcd host and each backup has a copy of O(plainkube_state_dir), encrypted with O(plainkube_state_passphrase).
+          - Without it, a backup can only be restored with the state directory, and the controller keeps no copy of a backup.
+        type: bool
+        default: true
       plainkube_state_passphrase:
         description:
           - >-
-            If set, each etcd host keeps a copy of O(plainkube_state_dir), encrypted by ansible-vault. Recommended everywhere, and required if runs start
-            without the files of previous runs, as in AWX.
+            The passphrase of the sealed state and of the controller's copies of backups. If empty, the first run writes one to the file C(passphrase) in
+            O(plainkube_state_dir). Required if runs start without the files of previous runs, as in AWX.
           - >-
             Create it with C(openssl rand -hex 32). Weak passphrases are refused. Keep it in a vault, and a copy in a place that survives the loss of the
             cluster and the controller.
@@ -338,10 +344,13 @@ argument_specs:
             drain that they may block. V(replicas) does not wait for evicted pods to become ready again.
           - >-
             V(rebuild) lets C(site.yml) found an empty cluster with the keys of one that was not reset, before a restore. V(downgrade) lets an older
-            release of the collection change the cluster.
+            release of the collection change the cluster. V(lost_passphrase) seals the state anew, although the copies on the hosts cannot be opened.
+          - >-
+            V(damaged_log) restores a member's database without its log, which has the latest writes. V(no_manifest) restores a file whose cluster is
+            unknown. V(production_runs) activates a twin while the cluster that it copies is still running.
         type: list
         elements: str
-        choices: [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade]
+        choices: [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade, lost_passphrase, damaged_log, no_manifest, production_runs]
         default: []
       plainkube_network:
         description:

@@ -5,8 +5,8 @@
     state: sealed
     folder: "{{ cluster_sealed_state }}"
     known: "{{ __cluster_opened_state.name | default('') }}"
+    # The copies on hosts that were reset are those of a former cluster.
+    replace: "{{ __cluster_passphrase_is_lost or cluster_preflight['_record'].founding | default(false) }}"
   when:
-    - plainkube_state_passphrase | length > 0
+    - plainkube_sealed_state | bool
     - cluster_is_etcd
-  # The passphrase is the same on all hosts. Without one, skipping the task once saves a process for each of the others.
-  run_once: "{{ plainkube_state_passphrase | length == 0 }}"

@@ -150,5 +150,9 @@ cluster_cipher_suites:
 cluster_admin_kubeconfig: "{{ plainkube_state_dir }}/admin.conf"
 # The folder on etcd hosts for sealed copies of the state folder.
 cluster_sealed_state: "/var/lib/plainkube-state/{{ plainkube_cluster_name }}"
+__cluster_has_passphrase: >-
+  {{ plainkube_sealed_state | bool
+     and (plainkube_state_passphrase | length > 0 or (plainkube_state_dir ~ '/passphrase') | expanduser is ansible.builtin.exists) }}
+__cluster_passphrase_is_lost: "{{ 'lost_passphrase' in plainkube_accept_risks or (__cluster_recovering | default(false) and not plainkube_state_passphrase) }}"
 
 __cluster_has_early_applications: "{{ plainkube_applications | default([]) | map(attribute='early', default=false) | select | map('bool') is any }}"

@@ -16,6 +16,7 @@ etcd_backup_limit_upload_kib: 0
 # Retention
 etcd_backup_include: []
 etcd_backup_keep:
+  last: 3
   hourly: 24
   daily: 7
   weekly: 5
@@ -24,9 +25,11 @@ etcd_backup_keep:
 
 # Snapshots on the etcd hosts while there is no repository
 etcd_backup_local_keep:
+  last: 3
   hourly: 6
   daily: 7
-etcd_backup_local_mib: 2048
+etcd_backup_local_mib:
+etcd_backup_controller_folder: "{{ plainkube_state_dir | regex_replace('/+$', '') }}-backups"
 
 # Schedule
 etcd_backup_calendar: hourly

@@ -72,6 +72,7 @@ argument_specs:
         type: dict
         description:
           - Number of snapshots to keep. Of each hour, day, week, month or year, the last one is kept.
+          - Snapshots on demand stay for a week in any case, and so does one that is older than a day.
           - If empty, all snapshots are kept. Use this for a repository to which the cluster can only append.
         options: &keep_rules
           last:
@@ -93,6 +94,7 @@ argument_specs:
             type: int
             description: Number of years.
         default:
+          last: 3
           hourly: 24
           daily: 7
           weekly: 5
@@ -103,14 +105,21 @@ argument_specs:
         description: Number of snapshots that each etcd host keeps if there is no repository, as in O(etcd_backup_keep).
         options: *keep_rules
         default:
+          last: 3
           hourly: 6
           daily: 7
       etcd_backup_local_mib:
         type: int
         description:
-          - Maximum disk space in MiB for these snapshots on each etcd host. The oldest ones are removed first, and the newest one is always kept.
+          - >-
+            Maximum disk space in MiB for these snapshots on each etcd host, V(0) for no limit. By default, a fifth of the disk, and at most half of the
+            space that is open to them. Beyond it, the snapshots are thinned out evenly.
           - No snapshot is taken if it would leave less than 5 % of the disk free.
-        default: 2048
+      etcd_backup_controller_folder:
+        type: str
+        description:
+          - Folder on the controller for encrypted copies of the local snapshots, if there is no repository. If empty, the controller keeps none.
+          - By default, it is named after the state directory, with C(-backups) at the end.
       etcd_backup_calendar:
         type: str
         description: When to back up etcd, in the syntax of systemd's C(OnCalendar=).
@@ -152,7 +161,7 @@ argument_specs:
         default: /var/lib/prometheus/node-exporter
       etcd_backup_alert_hours:
         type: int
-        description: Age in hours of the last successful backup at which the alert rules fire.
+        description: Age in hours of the last successful backup at which the alert rules fire. If it has also missed three runs, verification fails.
         default: 3
       etcd_backup_fetch_snapshot:
         type: str

@@ -17,3 +17,6 @@
 - name: Show the new snapshot
   ansible.builtin.debug:
     msg: "{{ __etcd_backup_done.stdout_lines | default(['nothing is stored in check mode'], true) }}"
+
+- name: Keep an encrypted copy on the controller
+  ansible.builtin.import_tasks: _copy.yml

@@ -69,7 +69,8 @@ __etcd_backup_config:
   fresh_minutes: "{{ etcd_backup_fresh_minutes | int }}"
   include: "{{ etcd_backup_include if __etcd_backup_has_repository else [] }}"
   keep: "{{ etcd_backup_keep if __etcd_backup_has_repository else etcd_backup_local_keep }}"
-  keep_bytes: "{{ 0 if __etcd_backup_has_repository else (etcd_backup_local_mib | int) * 1048576 }}"
+  keep_bytes: "{{ 0 if __etcd_backup_has_repository else -1 if etcd_backup_local_mib is none else (etcd_backup_local_mib | int) * 1048576 }}"
+  sealed_folder: "{{ cluster_sealed_state if plainkube_sealed_state | bool else '' }}"
   read_data_subset: "{{ etcd_backup_read_data_subset }}"
   limit_upload: "{{ etcd_backup_limit_upload_kib | int }}"
   metrics_folder: "{{ etcd_backup_metrics_folder }}"
@@ -80,3 +81,7 @@ __etcd_backup_unit_files:
   - {template: etc/systemd/system/etcd-backup-check.timer.j2, mode: "0600"}
   - {template: etc/systemd/system/etcd-rehearsal.timer.j2, mode: "0600"}
   - {template: etc/plainkube/etcd-backup/prometheus-rules.yml.j2, mode: "0644"}
+
+# For restore_keys.yml, which names a backup as restore_etcd.yml does.
+__etcd_backup_with_keys: "{{ etcd_restore_snapshot | default('') | string }}"
+__etcd_backup_keys_are_in_repository: "{{ __etcd_backup_has_repository and __etcd_backup_with_keys | expanduser is not file }}"
