@@ -26,8 +26,8 @@ argument_specs:
       reset_remove_snapshots:
         type: bool
         description:
-          - Remove the local snapshots of etcd too.
-          - By default, they are moved to a folder below C(/var/lib), which the run shows, because they may be the only backups.
+          - Take no last backup, and remove the local snapshots of etcd and the audit log too.
+          - By default, they are moved to folders below C(/var/lib), which the run shows, because they may be the only copies.
         default: false
       reset_state_dir:
         type: path

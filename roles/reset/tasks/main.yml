@@ -32,22 +32,28 @@
   plainkube.cluster._step: {do: run_lock.take}
   register: __reset_claim
 
-# They may be the only backups.
-- name: Keep the local snapshots of etcd
-  ansible.builtin.command:
-    argv: [mv, --no-target-directory, "{{ __reset_snapshots }}", "{{ __reset_kept_snapshots }}"]
-    removes: "{{ __reset_snapshots }}/*"
-  register: __reset_set_aside
-  when:
-    - cluster_is_etcd
-    - not reset_remove_snapshots | bool
+# If etcd hosts remain, their backup replaces the snapshots of those that leave.
+- name: Back up etcd
+  plainkube.cluster._step: {do: last_backup.take}
+  delegate_to: "{{ __reset_staying | first | default(inventory_hostname) }}"
+  register: __reset_backup
+  when: cluster_is_etcd and not reset_remove_snapshots | bool
 
-- name: Show where the snapshots are
+- name: Keep the snapshots of etcd and the audit log
+  plainkube.cluster._step:
+    do: last_backup.keep
+    cluster_name: "{{ plainkube_cluster_name }}"
+    backup_folder: "{{ etcd_backup_folder | default('/var/lib/etcd-backup') }}"
+    data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"
+    is_backed_up: "{{ __reset_backup.ok | default(false) }}"
+    has_successor: "{{ __reset_staying | length > 0 }}"
+  register: __reset_kept
+  when: (cluster_is_etcd or cluster_is_control_plane) and not reset_remove_snapshots | bool
+
+- name: Show what is kept
   ansible.builtin.debug:
-    msg: >-
-      The local snapshots of etcd are kept in {{ __reset_set_aside.cmd[-1] }}. They contain all data of the Kubernetes API, including Secrets.
-      Remove the folder when you no longer need it.
-  when: __reset_set_aside is changed and not ansible_check_mode
+    msg: "{{ __reset_kept.kept | join(' and ') }}: kept with all data of the Kubernetes API, including Secrets. Remove that when you no longer need it."
+  when: __reset_kept is changed
 
 - name: Remove everything that was installed
   plainkube.cluster.reset:
@@ -60,7 +66,7 @@
     folder: "{{ cluster_sealed_state }}"
   when:
     - cluster_is_etcd
-    - reset_remove_state | bool or cluster_facts.topology.etcd | map(attribute='name') | difference(ansible_play_hosts_all) | length > 0
+    - reset_remove_state | bool or __reset_staying | length > 0
 
 - name: Take the hosts out of the record on the remaining etcd and control-plane hosts
   plainkube.cluster._step: {do: record.forget_on_host, hosts: "{{ __reset_addresses }}"}

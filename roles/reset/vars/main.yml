@@ -1,7 +1,6 @@
 ---
 __reset_hosts: "{{ cluster_facts.topology.kinds | list }}"
-__reset_snapshots: /var/lib/etcd-backup/snapshots
-__reset_kept_snapshots: "/var/lib/{{ plainkube_cluster_name }}-etcd-snapshots-{{ now(utc=true).strftime('%Y%m%dT%H%M%SZ') }}"
+__reset_staying: "{{ cluster_facts.topology.etcd | map(attribute='name') | reject('in', ansible_play_hosts_all) | list }}"
 # The hosts that this run has reset.
 __reset_addresses: >-
   {{ (cluster_facts.topology.all + cluster_facts.topology.edge + cluster_facts.topology.monitoring)

@@ -1,0 +1,46 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""What a reset keeps on a host: the ways back to etcd's data, and the audit log."""
+
+from __future__ import annotations
+
+import shutil
+import time
+from pathlib import Path
+
+from .._base import commands
+from .._etcd_backup import condition
+
+AUDIT_LOG = "/var/log/kube-apiserver"
+# From before changes of etcd's version.
+OTHER_SNAPSHOTS = "/var/lib/etcd-snapshots"
+
+
+def back_up() -> dict[str, object]:
+    """Take a backup on demand, if this host has the program. See condition.back_up()."""
+    return condition.back_up("--now") if Path(condition.PROGRAM).exists() else {"ok": False, "stored": False}
+
+
+def keep(
+    cluster: str, backup_folder: str, data_dir: str, is_backed_up: bool, has_successor: bool, root: str = "/"
+) -> list[str]:
+    """Move what must outlast a reset to new directories, and return these. Raises OSError, PlainkubeError.
+
+    Without a backup, the member's data itself is kept. has_successor: the backup is on a host that stays.
+    """
+    snapshots, data, others, log = (
+        Path(root, path.lstrip("/")) for path in (f"{backup_folder}/snapshots", data_dir, OTHER_SNAPSHOTS, AUDIT_LOG)
+    )
+    earlier = [*data.parent.glob(f"{data.name}.before-*"), *data.glob("before-*"), *others.glob("*")]
+    of_etcd = [] if is_backed_up and has_successor else [*snapshots.glob("[!.]*"), *earlier]
+    if not is_backed_up and (data / "member").exists():
+        commands.run(["systemctl", "stop", "etcd.service"], 300)
+        of_etcd.append(data / "member")
+    now, kept = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), []
+    for kind, paths in (("etcd-snapshots", of_etcd), ("audit-log", list(log.glob("*")))):
+        if paths:
+            kept.append(Path(root, f"var/lib/{cluster}-{kind}-{now}"))
+            kept[-1].mkdir(mode=0o700, exist_ok=True)
+            for path in paths:
+                shutil.move(str(path), kept[-1] / path.name)
+    return list(map(str, kept))
