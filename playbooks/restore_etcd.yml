@@ -9,13 +9,14 @@
 #   ... -e etcd_restore_from=kept -e etcd_restore_snapshot=TOKEN                                  the data that a restore replaced
 #   ... -e etcd_restore_again=TOKEN                                                               what the latest restore has restored, once more
 #
-# On new hosts, which may have other addresses: run site.yml with the old state directory first, then this playbook with
-# -e '{"etcd_restore_lost_nodes": ["OLD-HOST", ...]}'. If it was interrupted, run it again.
+# Name hosts that are lost with -e etcd_restore_lost_nodes=HOST,HOST. On new hosts, run site.yml with the old keys first.
+# If it was interrupted, run it again.
 # See docs/restore.md.
 # Changes: all data in etcd, so changes since the snapshot are lost. The API is down meanwhile.
 
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
+  vars: {__cluster_lost: "{{ etcd_restore_lost_nodes | default([]) }}"}
 
 - name: Compare the inventory with the cluster's record
   ansible.builtin.import_playbook: included/compare.yml
@@ -59,3 +60,10 @@
         verify_maximum_age_hours: 0
         # If CoreDNS could not reach the API for minutes, it retries only once a minute.
         verify_ways_deadline: 120
+
+- name: Name the lost hosts that are left to remove
+  hosts: _plainkube_first_control_plane
+  gather_facts: false
+  tasks:
+    - name: Name the lost hosts that are left to remove
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _name_lost, rolespec_validate: false, public: true}

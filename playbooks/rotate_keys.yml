@@ -8,10 +8,11 @@
 
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
+  vars: {__cluster_lost: "{{ rotate_keys_lost_hosts | default([]) }}"}
 
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
-  vars: {__cluster_recovering: "{{ rotate_keys_lost | default(false) | bool }}", __cluster_keeps_versions: true}
+  vars: &recovering {__cluster_recovering: "{{ rotate_keys_lost | default(false) | bool }}", __cluster_keeps_versions: true}
 
 - name: Rotate the keys
   hosts: _plainkube_and_edge
@@ -19,9 +20,11 @@
   order: sorted
   any_errors_fatal: true
   # Each stage runs preflight again.
-  vars: {__cluster_keeps_versions: true}
+  vars: *recovering
   tasks:
     - name: Plan the rotation
       ansible.builtin.import_role: {name: plainkube.cluster.rotate_keys, public: true}
     - name: Run the stages
       ansible.builtin.import_role: {name: plainkube.cluster.rotate_keys, tasks_from: _run, rolespec_validate: false, public: true}
+    - name: Name the lost hosts that are left to remove
+      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _name_lost, rolespec_validate: false, public: true}

@@ -54,7 +54,8 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "members": {**NAMES, "required": True},
     "addresses": {**NAMES, "default": []},
     "control_plane": {**NAMES, "required": True},
-    "nodes": {**NAMES, "default": []},
+    "absent": {**NAMES, "default": []},
+    "proof": {"type": "str", "default": ""},
     "lost_nodes": {**NAMES, "default": []},
     "source": {"type": "str", "choices": list(SOURCES), "default": "controller"},
     "snapshot": {"type": "str", "default": ""},
@@ -94,7 +95,7 @@ class Decision:
         left_out = [name for name in self.names if name not in task_vars["ansible_play_hosts_all"]]
         texts = ("cluster", "confirm", "source", "snapshot", "cluster_id", "member", "undo", "folder")
         asked: dict[str, Any] = {key: arguments[key] for key in texts}
-        for key in ("members", "nodes", "lost_nodes"):
+        for key in ("members", "absent", "lost_nodes"):
             asked[key] = tuple(arguments[key])
         self.options = RestoreOptions(**asked, left_out=tuple(left_out))
 
@@ -114,7 +115,7 @@ class Decision:
         if self.memory["command"] == FIND.title:
             return self.result_of(next_step(self.with_backup(run), self.hosts(), claims=not self.check))
         failed = self.failures(self.arguments["results"], self.memory["hosts"])
-        if failed and self.memory["command"] == STAGE.title:
+        if self.memory["command"] == STAGE.title and (failed := failed or self.failed_proof()):
             failed = self.failed_preparation() or failed
         if self.memory["hosts"]:
             run = run.after(COMMANDS[self.memory["command"]], failed)
@@ -127,6 +128,13 @@ class Decision:
         """Return by host why the task that has registered this variable failed."""
         results = {name: self.hostvars[name].get(variable) or {} for name in hosts}
         return {name: why(result) for name, result in results.items() if is_bad(result)}
+
+    def failed_proof(self) -> dict[str, str]:
+        """Return why the snapshot's Secrets are not known to be readable, empty if they are."""
+        first = self.options.members[0]
+        proof = self.registered(first, "proof")
+        reason = why(proof) if is_bad(proof) else proof.get("unproven")
+        return {first: reason} if reason else {}
 
     def failed_preparation(self) -> dict[str, str]:
         """Return by host why the snapshot did not arrive. Only the first failure counts, as the others follow it."""
@@ -227,6 +235,10 @@ class Decision:
         command, run, answers = step.command, step.run, self.answers()
         result = {"msg": step.reason or command.title, "token": step.token or run.token, "over": command in ENDS}
         if command in ENDS and command != DONE:
+            silent = [name for name, answer in answers.items() if answer.get("unreachable")]
+            if silent and not self.memory and not any(answer.get("phase") in OPEN for answer in answers.values()):
+                msg = f"Nothing was stopped or changed. No answer from {', '.join(silent)}: start these hosts."
+                return {**result, "failed": True, "token": "", "msg": f"{msg} {self.options.if_lost(silent)}"}
             return {**result, "failed": True, "taken_over": command == TAKEN_OVER}
         if command == DONE:
             self.notes.append(printable(step.reason or self.end(run, answers)))

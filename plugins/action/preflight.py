@@ -96,8 +96,13 @@ class ActionModule(BaseAction):
             hosts = {host: _as_peer(host, facts, with_peers["_shares"]) for host, facts in hosts.items()}
         report = evaluate(hosts, left_out, arguments["hosts"], outside)
         faults = [*map(str, report.faults), *choice.faults, *strangers]
-        if leaving and (silent := [host for host, facts in hosts.items() if facts is None]):
-            faults.append(f"If more hosts are lost, remove all together: -e host={','.join(leaving['names'] + silent)}")
+        if (leaving or recovers) and (silent := [host for host, facts in hosts.items() if facts is None]):
+            lost = ",".join([*(leaving["names"] if leaving else ()), *silent])
+            faults.append(
+                f"If they are lost too, make sure that they are powered off, and add -e rotate_keys_lost_hosts={lost}"
+                if recovers
+                else f"If more hosts are lost, remove all together: -e host={lost}"
+            )
         # The upgrade says more about versions itself.
         about_versions = "" if task_vars.get("__cluster_upgrading") else choice.newer
         components = {host: said[host].get("inspected", {}).get("_states", {}) for host in hosts}

@@ -36,7 +36,7 @@ from ..module_utils._contract.groups import (
     second_cluster_fault,
     zone_warnings,
 )
-from ..module_utils._contract.leaving import facts_without, hosts_in, leaving_faults
+from ..module_utils._contract.leaving import facts_without, hosts_in, leaving_faults, lost_faults, lost_in
 from ..module_utils._contract.specification import role_input_faults, unknown_inputs
 from ..module_utils._old_names import variables as old_names
 from ..module_utils._record import sources
@@ -152,13 +152,17 @@ class ActionModule(ActionBase):
         member: str,
         faults_of: Callable[[Inventory], list[Fault]],
     ) -> dict[str, Any]:
-        """Return the facts and groups of the cluster. In remove_node.yml, these are without the host that leaves."""
+        """Return the facts and groups of the cluster. They are without the hosts that leave or are lost."""
         facts = derived_facts(inventory.hosts[member], inventory.hosts, inventory.groups)
-        if "__cluster_leaving" not in task_vars:
+        if "__cluster_leaving" in task_vars:
+            leaving = hosts_in(str(self._templar.template(task_vars["__cluster_leaving"])))
+            if faults := leaving_faults(inventory, leaving, faults_of):
+                raise Faults("The host cannot be removed; nothing was changed.", faults)
+        elif leaving := lost_in(inventory, self._templar.template(task_vars.get("__cluster_lost", []))):
+            if faults := lost_faults(inventory, leaving):
+                raise Faults("Too many hosts are lost; nothing was changed.", faults)
+        else:
             return {**facts, "_groups": play_groups(facts["topology"]["kinds"], inventory.groups)}
-        leaving = hosts_in(str(self._templar.template(task_vars["__cluster_leaving"])))
-        if faults := leaving_faults(inventory, leaving, faults_of):
-            raise Faults("The host cannot be removed; nothing was changed.", faults)
         return facts_without(inventory, leaving, facts)
 
     def _given(

@@ -104,4 +104,5 @@ harmless:
   export_drills: {}
   export_monitoring: {}
   list_certificates: {}
+  restore_keys: {}
   verify_cluster: {}

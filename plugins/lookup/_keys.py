@@ -16,7 +16,6 @@ options:
     description:
       - V(cluster), V(etcd), V(front-proxy) or V(service-account) for a PEM bundle.
       - V(encryption) for the keys of the API servers by name, the one that encrypts first.
-      - V(encryption_names) for the names of all keys that a backup may have. It is empty without a state directory.
       - V(number) for the count of stages so far, and V(kubelets) for the last at which tokens changed.
     required: true
 """
@@ -40,7 +39,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._base.errors import PlainkubeError
-from ..plugin_utils._pki.state_directory import ENCRYPTION_KEY, NOT_YET, StateDirectory, files_of
+from ..plugin_utils._pki.state_directory import NOT_YET, StateDirectory, files_of
 from ..plugin_utils._run.task_arguments import argument_or_variable
 
 
@@ -48,8 +47,6 @@ def value_of(directory: StateDirectory, term: str, check_mode: bool) -> Any:
     """Return what a term stands for. Raises CertificateError if the directory lacks it."""
     if term in ("number", "kubelets"):
         return getattr(directory.generations, term)
-    if term == "encryption_names":
-        return [*directory.encryption_keys(trusted=False)] if directory.exists(ENCRYPTION_KEY) else []
     name = files_of(term)["secret" if term == "encryption" else "public"]
     if check_mode and not directory.exists(name):
         return {"key1": NOT_YET.strip()} if term == "encryption" else NOT_YET

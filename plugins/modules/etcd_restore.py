@@ -42,7 +42,7 @@ options:
         restart without a quorum, it is stopped while its data is read.
       - For a stopped member, a server on a copy of its data reads the latest writes from the log. If the member was
         killed, the very last write may be missing, because its log does not show yet that the other members agreed. If
-        the log is not readable, the database is copied with a warning. This copy lacks the latest writes, and must be
+        the log is not readable, see O(accept_damaged_log). This copy lacks the latest writes, and must be
         restored with O(raw).
       - To undo a finished restore, restore the data that it kept. This way, the revision never decreases.
       - V(set_aside) renames the live data and creates an empty folder, for a member that starts again without data.
@@ -119,6 +119,16 @@ options:
     type: list
     elements: str
     default: []
+  require_manifest:
+    description: Refuse a O(snapshot) without a manifest, whose cluster is unknown.
+    type: bool
+    default: false
+    version_added: 2.0.0
+  accept_damaged_log:
+    description: Let O(state=salvaged) copy the database alone if the log is not readable. Otherwise that fails.
+    type: bool
+    default: false
+    version_added: 2.0.0
   encryption_keys:
     description: If set, a O(snapshot) with Secrets under a C(secretbox) key of another name than these is refused.
     type: list
@@ -267,7 +277,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.errors import PlainkubeError, accept
 from ..module_utils._base.present import present
 from ..module_utils._etcd import secret_keys
 from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
@@ -305,6 +315,8 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "bump_revision": {"type": "int", "default": 1_000_000_000},
     "sha256": {"type": "str"},
     "cluster_ids": {"type": "list", "elements": "str", "default": []},
+    "require_manifest": {"type": "bool", "default": False},
+    "accept_damaged_log": {"type": "bool", "default": False},
     "encryption_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
     "revision": {"type": "int", "default": 0},
     "quota_bytes": {"type": "int", "default": 2 * 1024**3},
@@ -478,6 +490,12 @@ class Restore:
             return
         self.require_obedience()
         proof, reason = host_control.salvage(params, self.places, member)
+        if reason and not params["accept_damaged_log"]:
+            io.remove(params["snapshot"])
+            raise RestoreError(
+                f"etcd refuses the log of {member}, which has the latest writes: {reason}. Choose another member or a "
+                f"backup. To use its database alone, and lose those writes, add {accept('damaged_log')}"
+            )
         if reason:
             self.module.warn(
                 f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only and lacks "
@@ -571,6 +589,11 @@ class Restore:
             host = replace(host, copied=True)
         faults += plan.proof_faults(request, expected, path, proof, manifest, host)
         faults += secret_keys.unknown_in(path, params["encryption_keys"])
+        if params["require_manifest"] and not manifest:
+            faults.append(
+                f"{path} has no manifest, so it is unknown which cluster it is from. Put the manifest beside it, with "
+                f".json after its name. To restore it without one, add {accept('no_manifest')}"
+            )
         if faults:
             raise RestoreError("; ".join(faults))
         for warning in plan.warnings(request, expected, path, proof, manifest, host):

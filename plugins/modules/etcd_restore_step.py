@@ -69,13 +69,19 @@ options:
     type: list
     elements: str
     required: true
-  nodes:
-    description: Names of all nodes in the inventory.
+  absent:
+    description: Names of the etcd members in the cluster's record that the inventory lacks.
     type: list
     elements: str
     default: []
+    version_added: 2.0.0
+  proof:
+    description: Name of the variable with the result of the proof that the snapshot's Secrets can be decrypted.
+    type: str
+    default: ""
+    version_added: 2.0.0
   lost_nodes:
-    description: Names of nodes that no longer exist. They must not be in O(nodes).
+    description: Names of the hosts that are lost. They must include all of O(absent).
     type: list
     elements: str
     default: []

@@ -88,12 +88,15 @@ etcd:
         - /usr/local/bin/etcd
         - /etc/etcd/pki/ca.crt
   checks:
+    # Every member reports the alarm CORRUPT, whoever is damaged. etcd-members names that one.
     etcd-member:
       type: http
-      url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health"
+      url: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}/health?exclude=CORRUPT"
       contains: '"health":"true"'
       unit: etcd.service
-      hint: &lost see journalctl -u etcd on this host; if the member has lost its data, see "One member is lost" in docs/restore.md
+      hint: &lost >-
+        see journalctl -u etcd on this host; if the member's data is lost, damaged or outdated, run
+        plainkube.cluster.replace_etcd_member -e member={{ inventory_hostname }}
     # A full database keeps its alarm until all members have restarted with a larger quota.
     etcd-serves:
       type: http
@@ -108,7 +111,9 @@ etcd:
       key: /etc/etcd/pki/health.key
       expect_healthy: all
       unit: etcd.service
-      hint: start the members that are not healthy; without a majority, see "The quorum is lost and one member is left" in docs/restore.md
+      hint: >-
+        start the members that are not healthy;
+        if most of them are lost, run plainkube.cluster.restore_etcd -e etcd_restore_from_member={{ inventory_hostname }}
     etcd-others:
       type: etcd_members
       # The running member answers on loopback, whichever address it was started with.
@@ -154,6 +159,12 @@ etcd:
       timeout: 30
       unit: etcd.service
       hint: find out which member is right (etcd_info) before you change anything; see "Members hold different data" in docs/etcd.md
+    etcd-links:
+      type: etcd_links
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
+      ca: /etc/etcd/pki/ca.crt
+      certificate: /etc/etcd/pki/health.crt
+      key: /etc/etcd/pki/health.key
     etcd-figures:
       type: etcd_figures
       endpoint: "http://127.0.0.1:{{ cluster_ports.etcd.metrics }}"
@@ -172,3 +183,13 @@ etcd:
       - /var/lib/etcd-snapshots
   explained:
     mounts: {/var/lib/etcd: etcd data}
+
+etcd-fence:
+  purpose: stops the etcd member if the cluster has been restored without this host
+  hosts: etcd
+  files:
+    - {path: /usr/local/lib/plainkube/etcd-fence, entry_point: plugins/module_utils/_etcd_members/fence.py}
+    - {template: etc/systemd/system/plainkube-etcd-fence.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-etcd-fence.service
+      inputs: [/etc/systemd/system/plainkube-etcd-fence.service, /usr/local/lib/plainkube/etcd-fence]

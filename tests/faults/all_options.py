@@ -61,6 +61,7 @@ PLAYBOOKS = {
     "remove_node": Use("--check -e host=watch", "Nothing stands in the way"),
     "reset": Use(CONFIRMED, "would change"),
     "restore_etcd": Use(f"{CONFIRMED} -e etcd_restore_from=repository", "This restores the backup"),
+    "restore_keys": Use("--check", "A dry run does not read the repository"),
     "rotate_keys": Use("--check", "Stage drop"),
     "run_drill": Use("--check -e drill_name=dns-down", "cut alpha, beta off from cluster DNS"),
     # This cluster is no twin, has one etcd member, and has no v2 API without TLS.

@@ -39,6 +39,22 @@ def leaving_faults(
     return [Fault(", ".join(hosts), "host", "", f"without this host, {problem}", remedy) for problem in problems]
 
 
+def lost_in(inventory: Inventory, names: str | Sequence[str]) -> list[str]:
+    """Return the hosts of the inventory that a recovery was told to do without."""
+    return sorted(inventory.hosts.keys() & set(hosts_in(names) if isinstance(names, str) else names))
+
+
+def lost_faults(inventory: Inventory, hosts: Sequence[str]) -> list[Fault]:
+    """Return why no recovery is possible without these hosts. Unlike a removal, it can leave any service unserved."""
+    rest, shared = _without(inventory, hosts), inventory.hosts[hosts[0]]
+    remedy = 'See "All etcd hosts are lost" in docs/restore.md.'
+    return [
+        Fault(", ".join(hosts), "host", "", f"without these hosts, the group {group} is empty", remedy)
+        for group in (shared[GROUP_VARIABLES[role]] for role in ("etcd", "control_plane"))
+        if not rest.groups[group]
+    ]
+
+
 def facts_without(inventory: Inventory, hosts: Sequence[str], whole: Mapping[str, Any]) -> dict[str, Any]:
     """Return the facts of the other hosts, so that all plays and roles see only these. whole: the facts of all."""
     rest, shared = _without(inventory, hosts), inventory.hosts[hosts[0]]

@@ -1,9 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Counts the Secrets in etcd or a snapshot by the key that has encrypted them. It returns names, and never a value."""
+"""Counts the Secrets in etcd or a snapshot by the key that has encrypted them. It never returns a readable value."""
 
 from __future__ import annotations
 
+import base64
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -31,6 +32,17 @@ def in_snapshot(path: str) -> dict[str, int]:
     """Return the counts for a file that has been verified. Raises DamagedDatabase, OSError."""
     with open_database(path, complete=False) as database:
         return counted(key.value for key in database.keys(SECRETS))
+
+
+def samples(path: str) -> dict[str, str]:
+    """Return the shortest encrypted Secret of each key in a snapshot, in base64. Raises DamagedDatabase, OSError."""
+    found: dict[str, bytes] = {}
+    with open_database(path, complete=False) as database:
+        for match, value in ((PREFIX.match(key.value), key.value) for key in database.keys(SECRETS)):
+            if match:
+                name, box = match[1].decode(errors="replace"), bytes(value[match.end() :])
+                found[name] = min(found.get(name, box), box, key=len)
+    return {name: base64.b64encode(box).decode() for name, box in found.items()}
 
 
 def unknown_in(path: str, known: Collection[str]) -> list[str]:

@@ -13,7 +13,7 @@ from .._base.atomic_files import write_atomically
 from .._base.errors import EtcdError
 from .._etcd.bbolt import open_database
 from .._etcd.client import Connection, connection_from
-from .._etcd.cluster import hexadecimal
+from .._etcd.cluster import Alarm, hexadecimal
 from .._etcd.cluster_io import once
 from .._etcd.pages import DamagedDatabase
 from .._etcd.proofs import SnapshotProof
@@ -104,6 +104,9 @@ def salvage(params: Mapping[str, Any], places: Layout, member: str) -> tuple[Sna
     if params["token"]:
         return salvaging.salvage(*arguments)
     if io.in_use(io.database_path(places)) and ask(connection):
+        status = once(connection, connection.endpoints[0], lambda api: api.status())
+        if Alarm(status.member_id, "CORRUPT") in (status.alarms or ()):
+            raise RestoreError("this member has damaged data (alarm CORRUPT): choose another member, or a backup")
         return salvaging.save(connection, params["snapshot"], params["deadline"]), ""
     with stopped(params["units"], params["deadline"]):
         io.require_stopped(places)

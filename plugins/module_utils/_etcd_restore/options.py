@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
@@ -16,13 +16,14 @@ class RestoreOptions:
     """The request. source: one of SOURCES. snapshot: a path, or a name from the backups or the hosts.
 
     folder: on the hosts, for copies of the snapshot; it is removed at the end.
-    members, nodes: inventory hosts. left_out: etcd and control-plane hosts that this run does not include.
+    members: inventory hosts. absent: members in the cluster's record that the inventory lacks. left_out: etcd and
+    control-plane hosts that this run does not include.
     """
 
     cluster: str
     confirm: str
     members: tuple[str, ...]
-    nodes: tuple[str, ...] = ()
+    absent: tuple[str, ...] = ()
     left_out: tuple[str, ...] = ()
     lost_nodes: tuple[str, ...] = ()
     source: str = "controller"
@@ -53,6 +54,11 @@ class RestoreOptions:
             "saved disappears from the cluster; the current data is kept on the hosts. Try it with --check first."
         )
 
+    def if_lost(self, hosts: Iterable[str]) -> str:
+        """Return how to restore without these hosts."""
+        names = ",".join(sorted({*self.lost_nodes, *hosts}))
+        return f"If they are lost, make sure that they are powered off, and add -e etcd_restore_lost_nodes={names}"
+
     def faults(self, check: bool = False) -> Iterator[str]:
         """Yield everything that is wrong with the request. check: with --check no confirmation is needed."""
         if not check and self.confirm != self.cluster:
@@ -63,11 +69,10 @@ class RestoreOptions:
                 f"A restore needs the whole cluster, but this run leaves out {', '.join(self.left_out)}: run it "
                 "without --limit"
             )
-        here = sorted(set(self.nodes) & set(self.lost_nodes))
-        if here:
+        if dropped := sorted(set(self.absent) - set(self.lost_nodes)):
             yield (
-                f"etcd_restore_lost_nodes: {', '.join(here)} is in the inventory. Name only hosts that you removed "
-                "from it"
+                f"The etcd members {', '.join(dropped)} are not in the inventory, and would go on with the old data. "
+                f"Add their hosts. {self.if_lost(dropped)}"
             )
         if self.undo:
             return

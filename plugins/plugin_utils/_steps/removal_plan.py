@@ -39,7 +39,9 @@ def run(
     members, found = etcd["members"], {name: task.variables["hostvars"][name][identity] for name in names}
     with task.api() as api:
         nodes = drain_io.read_nodes(api)
-        hosts = [_leaving(name, facts["_leaving"], "facts" in found[name], lost, nodes, members) for name in names]
+        hosts = [
+            host_to_remove(name, facts["_leaving"], "facts" in found[name], lost, nodes, members) for name in names
+        ]
         living = [host.name for host in hosts if host.answers]
         refusals = host_removal.refusals(hosts, members) + _pod_refusals(api, names, living, discard, accept_risks)
         refusals += redundancy.refusals(
@@ -69,7 +71,7 @@ def run(
     }
 
 
-def _leaving(
+def host_to_remove(
     name: str, known: dict[str, Any], answers: bool, lost: bool, nodes: dict[str, Any], members: list[dict[str, Any]]
 ) -> host_removal.HostToRemove:
     """Return what is known about a host. known: what the validation has found out about the hosts that leave."""

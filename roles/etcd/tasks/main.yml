@@ -21,6 +21,10 @@
     take_turns: "etcd of {{ plainkube_cluster_name }}"
   when: __etcd_member.deferred
 
+- name: Let the member stop itself if the cluster is ever restored without this host
+  plainkube.cluster.component:
+    name: etcd-fence
+
 - name: Allow writes again if a full database has room now
   plainkube.cluster._etcd_alarm:
     endpoints: "{{ cluster_facts.etcd_endpoints }}"

@@ -71,7 +71,9 @@ argument_specs:
       etcd_restore_lost_nodes:
         type: list
         elements: str
-        description: Names of nodes that are in the snapshot but no longer exist. Their Node objects are deleted, so that their pods start on other nodes.
+        description:
+          - Names of hosts that are lost, whether the inventory still has them or not. The restore does without them, and deletes their Node objects.
+          - If such a host returns, its etcd member stops and sets its data aside.
         default: []
       etcd_restore_data_dir:
         type: path

@@ -3,7 +3,7 @@
   plainkube.cluster._step:
     do: etcd_restore_choice
     source: "{{ __etcd_restore_source }}"
-    snapshot: "{{ etcd_restore_snapshot }}"
+    snapshot: "{{ __etcd_restore_snapshot }}"
     answers: "{{ '__etcd_backup_match' if __etcd_restore_source == 'repository' else '__etcd_restore_result' }}"
     members: "{{ __etcd_restore_names }}"
     cluster_ids: "{{ __etcd_restore_cluster_ids }}"

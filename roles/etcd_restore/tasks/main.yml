@@ -2,6 +2,15 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Decrypt the snapshot if it is in a backup file
+  plainkube.cluster._step:
+    do: restored_keys.unpack
+    snapshot: "{{ etcd_restore_snapshot }}"
+    state_dir: "{{ plainkube_state_dir }}"
+  register: __etcd_restore_unpacked
+  run_once: true
+  when: etcd_restore_from == 'controller' and etcd_restore_snapshot is ansible.builtin.search('[.]zip$')
+
 # plugins/module_utils/_etcd_restore/state_machine.py defines the order of the steps, and the rollback after a failure.
 - name: Restore etcd, step by step
   module_defaults:
@@ -62,6 +71,12 @@
       vars:
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         ansible_become: false
+
+- name: Note the lost hosts in etcd, so that their members stop if they return
+  plainkube.cluster._step:
+    do: lost_hosts.declare
+    addresses: "{{ __etcd_restore_lost_addresses }}"
+  when: cluster_is_etcd
 
 - name: Give the API servers the keys of the restored Secrets
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _before_api, rolespec_validate: false}

@@ -53,6 +53,7 @@
     snapshot: "{{ __etcd_restore_copy }}"
     endpoints: ["{{ __etcd_restore_own_endpoint }}"]
     units: [etcd.service]
+    accept_damaged_log: "{{ 'damaged_log' in plainkube_accept_risks }}"
   register: __etcd_restore_salvage
   when: inventory_hostname == __etcd_restore_giver
 

@@ -21,10 +21,11 @@
     members: "{{ __etcd_restore_names }}"
     addresses: "{{ cluster_facts.topology.etcd | map(attribute='address') | list }}"
     control_plane: "{{ cluster_facts.topology.control_plane | map(attribute='name') | list }}"
-    nodes: "{{ cluster_facts.topology.nodes | map(attribute='name') | list }}"
+    absent: "{{ __etcd_restore_absent | list }}"
+    proof: __etcd_restore_proof
     lost_nodes: "{{ etcd_restore_lost_nodes }}"
     source: "{{ etcd_restore_from }}"
-    snapshot: "{{ etcd_restore_snapshot }}"
+    snapshot: "{{ __etcd_restore_snapshot }}"
     cluster_id: "{{ etcd_restore_cluster_id }}"
     member: "{{ etcd_restore_from_member }}"
     undo: "{{ etcd_restore_undo }}"
@@ -67,6 +68,20 @@
     - __etcd_restore_next.state == 'staged'
     - cluster_is_etcd
 
+- name: Prove that the cluster's keys decrypt the snapshot's Secrets
+  plainkube.cluster._step:
+    do: restored_keys.prove
+    snapshot: "{{ __etcd_restore_local if __etcd_restore_source == 'controller' else __etcd_restore_path }}"
+    on_controller: "{{ __etcd_restore_source == 'controller' }}"
+    state_dir: "{{ plainkube_state_dir }}"
+  register: __etcd_restore_proof
+  # The next decision reports it, unless this is a dry run.
+  ignore_errors: "{{ not ansible_check_mode }}"
+  ignore_unreachable: true
+  delegate_to: "{{ __etcd_restore_first }}"
+  run_once: true
+  when: __etcd_restore_next.state == 'staged'
+
 - name: Hold the kubelets of the ingress hosts, so that their pods keep serving
   plainkube.cluster._step:
     do: restored_ingress.hold
@@ -95,13 +110,15 @@
     bump_revision: "{{ etcd_restore_bump_revision }}"
     revision: "{{ __etcd_restore_next.revision }}"
     cluster_ids: "{{ __etcd_restore_cluster_ids }}"
-    encryption_keys: "{{ lookup('plainkube.cluster._keys', 'encryption_names') }}"
+    # A snapshot of a member's own data needs none.
+    require_manifest: "{{ __etcd_restore_is_file and 'no_manifest' not in plainkube_accept_risks }}"
   register: __etcd_restore_result
   # In check mode, no decision follows that could report it.
   ignore_errors: "{{ not ansible_check_mode }}"
   ignore_unreachable: true
   when:
     - inventory_hostname in __etcd_restore_next.hosts
+    - __etcd_restore_proof is not failed
     # In check mode, the snapshot was not copied to the hosts.
     - not (ansible_check_mode and __etcd_restore_next.state == 'staged' and __etcd_restore_source != 'hosts')
 

@@ -6,6 +6,12 @@ __etcd_restore_own_endpoint: "https://{{ plainkube_address }}:{{ cluster_ports.e
 __etcd_restore_writers: [kube-controller-manager.service, kube-scheduler.service, kube-apiserver.service]
 __etcd_restore_own_writers: "{{ __etcd_restore_writers if cluster_is_control_plane else [] }}"
 
+# The members that the cluster's record has and the inventory lacks, with their addresses.
+__etcd_restore_absent: >-
+  {{ __cluster_compared['_record'].facts['_peers'].etcd | default([]) | rejectattr('name', 'in', __etcd_restore_names)
+     | items2dict(key_name='name', value_name='address') }}
+__etcd_restore_lost_addresses: "{{ (__etcd_restore_absent | combine(cluster_facts['_leaving'].addresses | default({}))).values() | list }}"
+
 # Common options of all modules.
 __etcd_restore_connection:
   endpoints: "{{ cluster_facts.etcd_endpoints }}"
@@ -34,7 +40,8 @@ __etcd_restore_names_backup: >-
   {{ etcd_restore_snapshot | string is match('(newest|[0-9a-f]{8,64}|[0-9]{4}-[0-9]{2}-[0-9]{2}[T0-9:.Z+ -]*)$')
      and etcd_restore_snapshot | string is not file }}
 __etcd_restore_path: "{{ etcd_restore_snapshot if __etcd_restore_source == 'hosts' else __etcd_restore_copy }}"
-__etcd_restore_local: "{{ etcd_restore_snapshot | expanduser | realpath }}"
+__etcd_restore_snapshot: "{{ __etcd_restore_unpacked.path | default(etcd_restore_snapshot) }}"
+__etcd_restore_local: "{{ __etcd_restore_snapshot | expanduser | realpath }}"
 __etcd_restore_fetched: "{{ etcd_restore_controller_folder }}/{{ __etcd_restore_next.token }}/snapshot.db"
 # The restore whose kept data the first decision needs.
 __etcd_restore_kept: "{{ '' if __etcd_restore_next is defined and __etcd_restore_giver else 'latest' if etcd_restore_undo | bool

@@ -9,3 +9,4 @@ rotate_keys_accept_dependents: false
 rotate_keys_settle_seconds: 330
 rotate_keys_deadline: 180
 rotate_keys_minimum_age_hours: 1
+rotate_keys_lost_hosts: []

@@ -24,6 +24,11 @@ argument_specs:
         type: bool
         description: Whether to take back a rotation that has not ended.
         default: false
+      rotate_keys_lost_hosts:
+        type: list
+        elements: str
+        description: Hosts that are lost together with the state directory. The playbook removes them from etcd and the API first.
+        default: []
       rotate_keys_lost:
         type: bool
         description: Whether the keys of the CAs are lost. The rotation then starts from what the hosts have, and replaces all keys.

@@ -2,6 +2,10 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+- name: Remove the lost hosts from etcd and the API
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/_lost_hosts.yml"
+  when: "'_leaving' in cluster_facts and 'first_control_plane' in cluster_kinds"
+
 - name: Read the keys that control-plane hosts still have
   plainkube.cluster._step: {do: key_facts.secrets}
   register: __rotate_keys_secrets

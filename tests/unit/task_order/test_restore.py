@@ -38,7 +38,7 @@ class Restore:
         given, known = call.arguments, self.world.machines[call.host].units
         units = {key: sorted(known.intersection(given[key])) for key in ("units", "writers") if key in given}
         # With these, the modules would read connections and files of this machine.
-        return {**given, **units, "peer_port": 0, "encryption_keys": []}
+        return {**given, **units, "peer_port": 0}
 
     def move(self, call, source, target):
         target[call.arguments["dest"]] = source[call.arguments["src"]]
@@ -54,7 +54,11 @@ class Restore:
 def whole(play, tmp_path_factory):
     """The restore of a file, in a cluster whose keys were rotated."""
     state = State(tmp_path_factory.mktemp("restore") / "state").converge().rotate()
-    wish = {"etcd_restore_snapshot": str(FILE), "etcd_restore_lost_nodes": ["gone"]}
+    wish = {
+        "etcd_restore_snapshot": str(FILE),
+        "etcd_restore_lost_nodes": ["gone"],
+        "plainkube_accept_risks": ["no_manifest"],
+    }
     return Restore(play, Cluster("a", "a"), "ij", plainkube_state_dir=str(state.path), **wish)
 
 
@@ -75,7 +79,7 @@ def test_the_snapshot_is_private_and_is_removed_afterwards(whole):
 
 
 def test_api_servers_have_retired_keys_until_the_secrets_are_rewritten(whole):
-    assert "key1" in whole.calls.values("etcd_restore:staged", "encryption_keys")[0]
+    whole.calls.require_order("restored_keys:prove", "etcd_restore:staged", "etcd_restore:stopped")
     keys = ("key_facts:census", "rotation_step:needed", "role:control_plane/_encryption")
     whole.calls.after("etcd_restore:finished").before("units").require_order(*keys)
     whole.calls.after("units").after("rotation_step:rewrite").require_order(*keys, "rotation_step:tidy")
