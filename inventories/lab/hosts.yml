@@ -3,7 +3,6 @@
 all:
   vars:
     lab_name: lab
-    plainkube_deletion_protection: true
     # These move to another host if one fails.
     plainkube_api_address: 10.89.77.100
     plainkube_ingress_address: 10.89.77.101

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from datetime import UTC, datetime
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +15,7 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
+from ansible.template import trust_as_template
 from ansible.utils.vars import load_extra_vars
 
 from ..module_utils._artifacts.catalogue import checksum_faults, with_checksums
@@ -43,7 +44,7 @@ from ..module_utils._record import sources
 from ..plugin_utils._components.preloading import preload
 from ..plugin_utils._components.read_inputs import ReadInputs
 from ..plugin_utils._inputs import selection, unrendered
-from ..plugin_utils._inputs.meanings import meaning_faults
+from ..plugin_utils._inputs.meanings import meaning_faults, protected
 from ..plugin_utils._inputs.spellings import Spellings, variable_files
 from ..plugin_utils._run import jobs
 from ..plugin_utils._run.base_action import Faults
@@ -55,6 +56,9 @@ ARGUMENTS = {
 }
 # With these, hosts do not wait for each other, and run_once has no effect.
 UNORDERED_STRATEGIES = ("free", "host_pinned")
+UNKNOWN = "a value that only its role can render"
+# Each host's values of the variables that are set, and the errors of those that cannot be rendered.
+type Values = tuple[dict[str, dict[str, Any]], unrendered.Errors]
 
 # This is the first task of most playbooks, and Ansible imports its plugin in the main process.
 preload()
@@ -127,7 +131,9 @@ class ActionModule(ActionBase):
         )
         faults += faults_of(Inventory(groups, hosts, set_names, playing))
         inventory = Inventory(groups, hosts, set_names)
-        input_faults, warnings = self._check_other_variables(task_vars, own, inventory, given, certificates)
+        names = [name for role in self._roles() for name in self._inputs(role)]
+        of_roles = self._values([*names, *foreign.KUBESPRAY, *old_names.of_inventory()], task_vars, hosts, given)
+        input_faults, warnings = self._check_other_variables(task_vars, own, inventory, given, of_roles, certificates)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
         if faults:
             for warning in warnings:
@@ -141,7 +147,9 @@ class ActionModule(ActionBase):
         facts = self._facts(task_vars, inventory, member, faults_of)
         if task_vars.get("__cluster_uses_groups") and (fault := second_cluster_fault(groups, facts["_groups"])):
             raise Faults("This playbook runs several clusters; the second one was not changed.", [fault])
-        facts["_given"] = self._given(task_vars, inventory, given)
+        # The variables of a host that this run removes go with it.
+        staying = {name: given[name] for name in facts["topology"]["kinds"]}
+        facts["_given"] = self._given(task_vars, inventory, staying, of_roles)
         msg = f"The inventory and variables of cluster {own['plainkube_cluster_name']} are valid ({len(hosts)} hosts)."
         return {"changed": False, "warnings": warnings, **facts, "msg": msg}
 
@@ -166,20 +174,42 @@ class ActionModule(ActionBase):
         return facts_without(inventory, leaving, facts)
 
     def _given(
-        self, task_vars: Mapping[str, Any], inventory: Inventory, given: Mapping[str, dict[str, Any]]
+        self, task_vars: Mapping[str, Any], inventory: Inventory, given: Mapping[str, dict[str, Any]], of_roles: Values
     ) -> dict[str, Any]:
         """Return what the sources set and what they omit, for the comparison with the cluster's record."""
-        defaults = {name: value for role in role_names() for name, value in self._defaults(role).items()}
-        inputs, errors = self._values(list(sources.role_inputs(defaults)), task_vars, inventory.hosts, given)
+        every = {name: value for role in role_names() for name, value in self._defaults(role).items()}
+        specification = {name: option for role in role_names() for name, option in self._inputs(role).items()}
+        defaults = {name: _in_one_line(every.get(name)) for name in protected(specification)}
+        # A variable of the play that has the default value is not among the inventory's names.
+        of_play = {*self._task.get_play().vars, *self._task.get_vars()}
+        values, errors = of_roles
+        inputs: dict[str, dict[str, Any]] = {}
+        for host in given:
+            contract = inventory.hosts[host]
+            own = {
+                new: value for name, value in values[host].items() for new in old_names.successors().get(name, [name])
+            }
+            named = contract.keys() & {*of_play, *inventory.set_names[host]}
+            inputs[host] = with_booleans(own, specification) | {name: contract[name] for name in named}
         # What refers to the variables of its role cannot be rendered here, but is set to something.
         for host, name in errors:
-            inputs[host][name] = True
-        # A variable of the play that has the default value is not among the inventory's names.
-        found = sources.given(inventory, inputs, {*self._task.get_play().vars, *self._task.get_vars()}, defaults)
-        # The job templates of the AWX setup have it.
-        if found["protection"] is None and task_vars.get("_plainkube_protected_by_default"):
-            found["protection"] = True
-        return found
+            if host in inputs:
+                inputs[host][old_names.new_name(name)] = UNKNOWN
+
+        @cache
+        def renderer(host: str) -> Renderer:
+            return Renderer(self._templar, {**given[host], **values[host], **inventory.hosts[host]})
+
+        def gives_default(host: str, name: str) -> bool:
+            """Return whether the host has the template of the default itself, or a value that equals its result."""
+            if _is_written_as(defaults[name], name, given[host], task_vars):
+                return True
+            try:
+                return sources.is_same(inputs[host][name], renderer(host).template(defaults[name]))
+            except AnsibleError:
+                return False
+
+        return sources.given(inventory, inputs, defaults, gives_default)
 
     def _role_file(self, role: str, path: str) -> dict[str, Any]:
         """Return a YAML file of a role, which must not be changed: to copy it takes longer than all checks."""
@@ -202,6 +232,7 @@ class ActionModule(ActionBase):
         own: Mapping[str, Any],
         inventory: Inventory,
         given: Mapping[str, dict[str, Any]],
+        of_roles: Values,
         certificates: bool,
     ) -> tuple[list[Fault], list[str]]:
         """Return faults and warnings about the variables that do not have the prefix of the contract."""
@@ -209,9 +240,13 @@ class ActionModule(ActionBase):
         inputs = {role: self._inputs(role) for role in self._roles()}
         specification = {name: option for options in inputs.values() for name, option in options.items()}
         defaults = {name: value for role in inputs for name, value in self._defaults(role).items()}
-        names = [*specification, *foreign.KUBESPRAY, *old_names.of_inventory()]
-        values, errors = self._values(names, task_vars, hosts, given)
-        errors = {(host, name): error for (host, name), error in errors.items() if name in specification}
+        values, errors = of_roles
+        # A role can render its own default, which deletion protection tells users to copy.
+        errors = {
+            (host, name): error
+            for (host, name), error in errors.items()
+            if name in specification and not _is_written_as(defaults.get(name), name, given[host], task_vars)
+        }
         unread = unknown_inputs(inputs, {host: old_names.without_old(names) for host, names in given.items()})
         old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
         specification |= old_names.options(specification)
@@ -281,7 +316,7 @@ class ActionModule(ActionBase):
         task_vars: Mapping[str, Any],
         hosts: Mapping[str, Mapping[str, Any]],
         given: Mapping[str, dict[str, Any]],
-    ) -> tuple[dict[str, dict[str, Any]], unrendered.Errors]:
+    ) -> Values:
         """Return each host's values of those variables that the inventory, the play or the command line sets.
 
         Also returns the errors of those that cannot be rendered, such as those that refer to variables of their role.
@@ -332,6 +367,20 @@ class ActionModule(ActionBase):
 def _contract_names(names: Iterable[str]) -> list[str]:
     """Return those of the names that have the prefix of the contract, as they are today."""
     return [old_names.new_name(name) for name in names if name.startswith(PREFIX)]
+
+
+def _in_one_line(default: Any) -> Any:
+    """Return a default as a message shows it. The line breaks of a template mean nothing."""
+    return trust_as_template(" ".join(default.split())) if isinstance(default, str) and "\n" in default else default
+
+
+def _is_written_as(default: Any, name: str, given: Mapping[str, Any], task_vars: Mapping[str, Any]) -> bool:
+    """Return whether a host's variable is this default before either is rendered."""
+    value = given.get(name, task_vars.get(name))
+    # The comparison decrypts a value from a vault, whose password this run may not have.
+    with contextlib.suppress(AnsibleError):
+        return not (_differ(value, default) and _differ(value, _in_one_line(default)))
+    return False
 
 
 def _differ(one: Any, other: Any) -> bool:

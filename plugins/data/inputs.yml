@@ -4,6 +4,8 @@
 # A heading is a syntax from plugins/plugin_utils/_inputs/syntaxes.py, or a range of numbers. Below it are inputs or their parts:
 #   name[]  each item      name.key  the value of a key      name{}  each key      *  any text      name?  may be empty
 # The first entry that matches a part decides. A role can declare its own inputs in roles/<role>/inputs.yml, which comes first.
+#
+# The last three headings are not syntaxes. They name the inputs that deletion protection does not cover.
 
 # Durations and schedules
 go_duration:
@@ -337,3 +339,147 @@ free:
   - twin_encryption_keys
   - twin_sftp_*
   - verify_ingress
+
+# Deletion protection stops a run if an input disappears, unless the input is below. Give whole names: a pattern would also
+# take in inputs that nobody has thought about. Only a role that site.yml does not run has one.
+
+# With the default instead, nothing is deleted, opened, cut off or refused, and no pod is evicted.
+tuning:
+  - api_proxy_check_interval
+  - container_runtime_oom_score_adjust
+  - control_plane_deadline
+  - control_plane_event_rate
+  - control_plane_oom_score_adjust
+  - control_plane_shutdown_delay
+  - control_plane_spread_constraints
+  - dns_cache_seconds
+  - dns_nodes_per_replica
+  - dns_replicas
+  - edge_check_fall
+  - edge_check_interval
+  - edge_check_rise
+  - edge_hard_stop_after
+  - edge_retries
+  - edge_slow_start
+  - etcd_backup_delay_minutes
+  - etcd_election_milliseconds
+  - etcd_heartbeat_milliseconds
+  - etcd_oom_score_adjust
+  - ingress_controller_termination_seconds
+  - ingress_nginx_accept_seconds
+  - ingress_nginx_cpu_request
+  - ingress_nginx_grace_seconds
+  - ingress_nginx_keepalive_min_timeout
+  - ingress_nginx_keepalive_timeout
+  - ingress_nginx_memory_request
+  - ingress_nginx_worker_shutdown_timeout
+  - ingress_traefik_accept_seconds
+  - ingress_traefik_attempts
+  - ingress_traefik_backend_dial_timeout_seconds
+  - ingress_traefik_backend_idle_timeout_seconds
+  - ingress_traefik_cpu_request
+  - ingress_traefik_grace_seconds
+  - ingress_traefik_keep_alive_seconds
+  - ingress_traefik_log_level
+  - ingress_traefik_memory_request
+  - ingress_traefik_throttle_milliseconds
+  - kube_proxy_oom_score_adjust
+  - kube_router_sync_seconds
+  - network_own_deadline
+  - node_dns_cluster_seconds
+  - node_dns_denial_seconds
+  - node_dns_entries
+  - node_dns_oom_score_adjust
+  - node_dns_outside_seconds
+  - node_dns_stale
+  - node_dns_stale_wait
+  - node_oom_score_adjust
+  - node_shutdown_grace_period
+  - node_shutdown_grace_period_critical_pods
+  - plainkube_confirm_seconds
+  - plainkube_drain_seconds
+
+# What somebody passes to one run. The cluster keeps its release of Kubernetes, and etcd refuses a downgrade that is not allowed.
+one_run:
+  - control_plane_version
+  - etcd_allow_downgrade
+  - etcd_backup_fetch_cluster_id
+  - etcd_backup_fetch_path
+  - etcd_backup_fetch_snapshot
+  - etcd_backup_new_repository
+  - etcd_replace_confirm
+  - etcd_replace_member
+  - etcd_version
+  - plainkube_accept_risks
+  - plainkube_deletion_protection
+  - plainkube_drain_discard
+  - plainkube_fail_on_drift
+  - plainkube_kubernetes_version
+  - plainkube_remove_kept
+  - plainkube_state_former_passphrase
+
+# Without these, site.yml leaves the cluster as it is.
+not_installed:
+  # Places on the controller and sources of artifacts, which differ between the controllers of one cluster
+  - authorities_admin_kubeconfig
+  - authorities_admin_server
+  - authorities_state_dir
+  - plainkube_artifact_folder
+  - plainkube_artifact_source
+  - plainkube_state_dir
+  # Only an empty list removes applications
+  - plainkube_applications
+  # What one role passes to another
+  - authorities_host_facts
+  - ingress_controller_labels
+  - ingress_controller_name
+  - kube_router_start_commands
+  - kube_router_start_files
+  # Checks
+  - preflight_allow_network_overlap
+  - preflight_allow_selinux
+  - preflight_edge_programs
+  - preflight_etcd_data_dir
+  - preflight_expect_time_service
+  - preflight_fsync_p99_warning_milliseconds
+  - preflight_kernel_modules
+  - preflight_maximum_clock_offset_seconds
+  - preflight_minimum_disk_mib
+  - preflight_minimum_kernel
+  - preflight_minimum_memory_mib
+  - preflight_ports
+  - preflight_programs
+  - preflight_try_network
+  - verify_deadline
+  - verify_host_port
+  - verify_image
+  - verify_ingress
+  - verify_maximum_age_hours
+  - verify_namespace
+  - verify_outside
+  - verify_ways_deadline
+  - verify_workload
+  # Inputs of other playbooks
+  - awx_setup_*
+  - certificate_list_*
+  - compare_clusters_*
+  - drill_*
+  - etcd_restore_*
+  - evidence_*
+  - explain_*
+  - export_monitoring_*
+  - grant_access_*
+  - guard_rails_*
+  - ingress_audit_*
+  - maintain_*
+  - plainkube_tenants
+  - plainkube_twin_environment
+  - plainkube_twin_password
+  - plainkube_twin_repository
+  - quota_*
+  - remove_node_*
+  - reset_*
+  - rotate_keys_*
+  - twin_*
+  - upgrade_*
+  - workload_audit_*

@@ -22,7 +22,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import files, identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.certificates import CERTIFICATE_MODE
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit, wanted_units
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import OPTIONS, SETTINGS
+from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import SETTINGS, TRACES
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record_io import KEPT_SETTINGS, RECORD
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
@@ -179,10 +179,9 @@ class Host:
     # The cluster's record
 
     def _of_cluster(self) -> Answer:
-        traces = {name: option.traces for name, option in OPTIONS.items()}
         shown = [
             name
-            for name, own in traces.items()
+            for name, own in TRACES.items()
             if any(path in self.files and words in self.texts.get(path, "") for path, words in own)
         ]
         return {

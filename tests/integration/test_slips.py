@@ -6,12 +6,15 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+import yaml
+from recorded_cluster import protected_defaults
 from replayed_hosts import KEPT_SETTINGS, RECORD, Host
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -19,6 +22,8 @@ HOSTS = {"control-1": "198.51.100.11", "worker-1": "198.51.100.21", "worker-2": 
 ELSEWHERE = {name: address.replace("198.51.100", "203.0.113") for name, address in HOSTS.items()}
 FILE = {"plainkube_ingress_address": "198.51.100.101", "plainkube_api_names": ["k8s.example.org"]}
 PEERS = "/etc/plainkube/shared-addresses.conf"
+# As the error has it. The task's result repeats it in quotes.
+LINE = r"- \w+ is no longer set\. .*?`(.*?)`"
 
 
 def play(group, role, entry="main"):
@@ -36,6 +41,7 @@ PLAYS = [
     {**play("nodes", "shared_addresses"), "vars": {"__cluster_prepared": {}}},
     play("and_edge", "cluster", "_write_record"),
 ]
+RECORDING = [*PLAYS[:2], PLAYS[-1]]
 
 
 class Site:
@@ -99,8 +105,7 @@ def installed(tmp_path_factory):
     site = Site(tmp_path_factory.mktemp("installed") / "site")
     site.state.parents[1].mkdir(parents=True)
     site.install_os({**HOSTS})
-    passed, output = site.run(**FILE)
-    assert (passed, output.count("set `plainkube_deletion_protection: true`")) == (True, 1)
+    assert site.run(**FILE)[0]
     shutil.copytree(site.folder, site.folder.with_name("saved"))
     return site
 
@@ -121,20 +126,47 @@ def test_a_missing_worker_stays_a_peer_also_for_a_controller_without_the_record(
     assert sorted(json.loads((site.state / "cluster.json").read_text())["hosts"]) == sorted(HOSTS)
 
 
-def test_a_forgotten_file_is_refused_once_the_cluster_is_protected(site):
-    # As a job of the AWX setup does. The record is on a host outside the limit.
-    assert site.run(HOSTS, "--limit=worker-1", **FILE, _plainkube_protected_by_default=True)[0]
+def test_a_forgotten_file_is_refused_with_no_option_set(site):
+    networks = {f"host_firewall_{kind}_networks": ["192.0.2.0/24"] for kind in ("admin", "client")}
+    # The record is on a host outside the limit.
+    assert site.run(HOSTS, "--limit=worker-1", plays=RECORDING, **FILE, **networks, dns_cache_concurrent=2000)[0]
+    assert "192.0.2.0" not in site.texts("control-1")[RECORD]
     (site.state / "cluster.json").unlink()
     output = site.refusal()
     assert "Deletion protection has stopped this run" in output
-    assert [name for name in FILE if f"{name} is no longer set" not in output] == []
-    turned_off = {**PLAYS[0], "vars": {"plainkube_ingress_address": "", "plainkube_api_names": []}}
-    assert site.run(plays=[turned_off, PLAYS[1]])[0]
+    assert set(re.findall(r"(\w+) is no longer set", output)) == {*FILE, *networks, "node_dns_concurrent"}
+    lines = yaml.safe_load("\n".join(re.findall(LINE, output)))
+    assert site.run(plays=[{**PLAYS[0], "vars": lines}, PLAYS[1]])[0]
+
+
+def test_the_lines_of_the_message_give_up_every_input_of_an_unprotected_record_of_1_2(site):
+    host = Host.load(path := site.folder / f"{HOSTS['control-1']}.json")
+    record = {**json.loads(host.texts[RECORD]), "protected": False, "options": dict.fromkeys(protected_defaults(), ())}
+    del record["option_hosts"]
+    host.texts[RECORD] = json.dumps(record)
+    host.save(path)
+    lines = re.findall(LINE, site.refusal())
+    assert len(lines) == len(protected_defaults())
+    (site.folder / "group_vars").mkdir()
+    (site.folder / "group_vars/all.yml").write_text("\n".join(lines))
+    passed, output = site.run(plays=[*PLAYS[:4], play("nodes", "node", "_all"), PLAYS[-1]])
+    assert (passed, "cannot be rendered" in output) == (True, False)
+    assert list(json.loads(site.texts("control-1")[RECORD])["options"]) == ["the ingress group"]
+
+
+def test_a_value_that_equals_what_its_default_gives_is_not_recorded(site):
+    (site.folder / "host_vars").mkdir()
+    (site.folder / "host_vars/worker-1.yml").write_text(f"plainkube_address: {HOSTS['worker-1']}")
+    (site.folder / "host_vars/worker-2.yml").write_text("node_labels: {disk: ssd}")
+    assert site.run(plays=RECORDING, **FILE, etcd_certificate_days="365", network_masquerade="yes")[0]
+    record = json.loads(site.texts("control-1")[RECORD])
+    assert set(record["options"]) == {*FILE, "plainkube_node_labels", "the ingress group"}
+    assert record["option_hosts"] == {"plainkube_node_labels": ["worker-2"]}
 
 
 def test_a_forgotten_file_is_announced_without_protection_and_the_settings_are_kept(site):
     before = site.texts("worker-1")[PEERS]
-    passed, output = site.run(plays=[*PLAYS[:2], PLAYS[-1]])
+    passed, output = site.run(plays=RECORDING, plainkube_deletion_protection=False)
     assert (passed, output.count("plainkube_ingress_address is no longer set")) == (True, 2)
     assert site.texts("worker-1")[f"{KEPT_SETTINGS}{PEERS}"] == before
     assert list(json.loads(site.texts("control-1")[RECORD])["options"]) == ["the ingress group"]
@@ -147,9 +179,10 @@ def test_a_copied_inventory_does_not_get_the_keys_unless_it_is_a_rebuild(site):
     assert ELSEWHERE["control-1"] in (site.state / "admin.conf").read_text()
 
 
-def test_new_machines_in_the_same_inventory_get_the_old_keys(site):
+def test_new_machines_in_the_same_inventory_only_get_the_old_keys_without_protection(site):
     site.install_os(ELSEWHERE)
-    passed, output = site.run(ELSEWHERE)
+    assert "that was never reset" in site.refusal(ELSEWHERE)
+    passed, output = site.run(ELSEWHERE, plainkube_deletion_protection=False)
     assert (passed, "founds an empty cluster with the same keys" in output) == (True, True)
     hosts = json.loads(site.texts("control-1", ELSEWHERE)[RECORD])["hosts"]
     assert {name: host["address"] for name, host in hosts.items()} == ELSEWHERE

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.varia
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import comparison, founding, sources
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.comparison import Seen
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import parse
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import protected
 from sound_inventory import SOUND, SPECIFICATION
 
 RELEASE = "1.2.0"
@@ -27,13 +28,30 @@ def defaults():
     return {name: value for text in texts for name, value in plain_defaults(yaml.safe_load(text) or {}).items()}
 
 
+@cache
+def inputs_of_roles():
+    """Return the inputs of each role's specification."""
+    texts = {role: (ROLES / role / "meta/argument_specs.yml").read_bytes() for role in role_names()}
+    specifications = {role: yaml.load(text, Loader=yaml.CSafeLoader)["argument_specs"] for role, text in texts.items()}
+    return {role: list(entries["main"].get("options", {})) for role, entries in specifications.items()}
+
+
+@cache
+def protected_defaults():
+    return {name: defaults()[name] for names in inputs_of_roles().values() for name in protected(names)}
+
+
 @dataclass(frozen=True)
 class Plan:
-    """addresses: of each host. variables: what the user has set, for all hosts."""
+    """addresses: of each host. variables: what the user has set, for all hosts. of_hosts: the same for single hosts."""
 
     addresses: dict
     groups: dict
     variables: dict
+    of_hosts: dict = field(default_factory=dict)
+
+    def setting_for(self, host, **variables):
+        return replace(self, of_hosts={**self.of_hosts, host: variables})
 
     def setting(self, **variables):
         return replace(self, variables={**self.variables, **variables})
@@ -74,10 +92,11 @@ class Plan:
 
     @cached_property
     def facts(self):
-        inventory, of_roles = self.inventory, sources.role_inputs(defaults())
-        inputs = {name: value for name, value in self.variables.items() if name in of_roles}
+        inventory, known = self.inventory, protected_defaults()
+        inputs = {host: {**self.variables, **self.of_hosts.get(host, {})} for host in inventory.hosts}
         facts = derived_facts(self.shared, inventory.hosts, inventory.groups)
-        return {**facts, "_given": sources.given(inventory, dict.fromkeys(inventory.hosts, inputs), (), defaults())}
+        given = sources.given(inventory, inputs, known, lambda host, name: inputs[host][name] == known[name])
+        return {**facts, "_given": given}
 
     @property
     def shared(self):
@@ -112,7 +131,7 @@ class Site:
         if faults := plan.faults():
             return list(map(str, faults))
         verdict = self.compare(plan)
-        omitted = list(verdict.omitted.values()) if verdict.record.protected else []
+        omitted = list(verdict.omitted.values()) if plan.wanted().protection else []
         founded = founding.judge(plan.wanted(), self.seen(plan), founding.Keys("/keys"), lambda _addresses: "")[0]
         return [*verdict.faults, *omitted, *founded]
 

@@ -6,8 +6,6 @@
 ansible_become: true
 
 plainkube_cluster_name: closed-network
-# A run stops if it would remove something only because a variable is missing: docs/options.md.
-plainkube_deletion_protection: true
 
 # playbooks/describe_cluster.yml lists the artifacts that the mirror must contain.
 # The folder that tools/artifacts filled, on an internal web server. Hosts only install files whose checksums the controller knows, so

@@ -5,8 +5,6 @@
 ansible_become: true
 
 plainkube_cluster_name: ha-external-etcd
-# A run stops if it would remove something only because a variable is missing: docs/options.md.
-plainkube_deletion_protection: true
 
 plainkube_api_names:
   - k8s.example.org

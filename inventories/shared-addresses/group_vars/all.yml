@@ -5,8 +5,6 @@
 ansible_become: true
 
 plainkube_cluster_name: shared-addresses
-# A run stops if it would remove something only because a variable is missing: docs/options.md.
-plainkube_deletion_protection: true
 plainkube_kubernetes_version: "1.37.3"
 
 # Recommended: docs/hardening.md and docs/host-firewall.md. The first needs a user other than root, with sudo.

@@ -8,8 +8,6 @@ ansible_become: true
 
 # The name of the state directory, the CAs and the kubectl context.
 plainkube_cluster_name: single-node
-# A run stops if it would remove something only because a variable is missing: docs/options.md.
-plainkube_deletion_protection: true
 
 # Additional names and addresses for the API. Example: [k8s.example.org]
 plainkube_api_names: []

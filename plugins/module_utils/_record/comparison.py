@@ -11,13 +11,10 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .._base.errors import shortened
-from .options import INGRESS_GROUP, MONITORING, OPTIONS, PROTECTION, REPOSITORY
+from .options import INGRESS_GROUP, MONITORING, REPOSITORY
 from .record import NODE_ROLES, ROLES, Record, RecordedHost, host_of
 
 Hosts = Mapping[str, RecordedHost]
-
-# How the options begin that only act on the hosts with a role.
-ROLE_OPTIONS = {"edge": "plainkube_edge_", "monitoring": "kube_monitoring_"}
 
 
 @dataclass(frozen=True)
@@ -31,14 +28,13 @@ class Wanted:
     release: str
     hosts: Hosts
     on: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    on_hosts: Mapping[str, Sequence[str]] = field(default_factory=dict)
     unset: Mapping[str, str] = field(default_factory=dict)
-    protection: bool | None = None
+    set_hosts: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    protection: bool = True
     leaving: Collection[str] = ()
     accepted: Collection[str] = ()
     default_keys: bool = False
-
-    def is_protected(self, record: Record | None) -> bool:
-        return bool(record and record.protected) if self.protection is None else self.protection
 
 
 def wanted_by(facts: Mapping[str, Any], cluster: str, release: str) -> Wanted:
@@ -79,7 +75,7 @@ class Seen:
 
 @dataclass(frozen=True)
 class Verdict:
-    """faults: why going on would do harm. omitted: the options that only a missing variable turns off, each in words.
+    """faults: why going on would do harm. omitted: the protected inputs that have disappeared, each in words.
 
     missing: the hosts that the inventory lacks, and that stay peers. record: what is true once this run has succeeded.
     """
@@ -122,9 +118,9 @@ def compare(wanted: Wanted, seen: Mapping[str, Seen], copy: Record | None = None
         if (roles := _lasting_roles(name, host, wanted, nodes, members)) and not _successor(host, wanted, seen)
     }
     wanted = _with_options_of(missing, wanted, last)
+    omitted = dict(_omissions(wanted, last))
     warnings += _absences(absent, missing, nodes)
-    warnings += [*_lost_roles(wanted, seen, last), *_lost_items(wanted, last)]
-    omitted = {name: _omission(name, wanted.unset[name]) for name in last.options if name in wanted.unset}
+    warnings += [*_lost_roles(wanted, seen, last), *_lost_items(wanted, last, omitted)]
     faults = [*_newer_release(wanted, last), *_renamed(wanted, seen, last)]
     record = _next(wanted, seen, last, {**{name: known[name] for name in wanted.hosts if name in known}, **missing})
     return Verdict(record, faults, warnings, omitted, missing)
@@ -145,20 +141,20 @@ def _last(
     shown = {option: () for host in seen.values() for option in host.options}
     warning = (
         f"{', '.join(damaged)}: the cluster's record is damaged, so site.yml writes it again from what the hosts show. "
-        f"Deletion protection counts as on, unless {PROTECTION} is false."
+        "In this run, deletion protection only knows the options that the hosts show."
     )
-    protected = bool(damaged or (copy and copy.protected))
-    return Record(wanted.cluster, protected=protected, options=shown), [warning] if damaged else []
+    return Record(wanted.cluster, options=shown), [warning] if damaged else []
 
 
 def _with_options_of(missing: Hosts, wanted: Wanted, last: Record) -> Wanted:
-    """Return the run with the options whose only hosts are missing. A run removes nothing from those hosts."""
-    present = {role for host in wanted.hosts.values() for role in host.roles}
-    away = {role for host in missing.values() for role in host.roles} - present
-    prefixes = tuple(prefix for role, prefix in ROLE_OPTIONS.items() if role in away)
-    kept = {name: items for name, items in last.options.items() if name in wanted.unset and name.startswith(prefixes)}
-    unset = {name: value for name, value in wanted.unset.items() if name not in kept}
-    return replace(wanted, on={**wanted.on, **kept}, unset=unset)
+    """Return the run with the inputs that missing hosts have. Their variables are missing with them."""
+    on, on_hosts = dict(wanted.on), dict(wanted.on_hosts)
+    for name, hosts in last.option_hosts.items() if missing else ():
+        present = wanted.on_hosts.get(name, wanted.hosts) if name in wanted.on else ()
+        if having := {*present, *(missing.keys() & hosts)}:
+            on.setdefault(name, last.options.get(name, ()))
+            on_hosts[name] = sorted(having)
+    return replace(wanted, on=on, on_hosts=on_hosts)
 
 
 def _shared_keys(copy: Record) -> str:
@@ -215,19 +211,32 @@ def _lost_roles(wanted: Wanted, seen: Mapping[str, Seen], last: Record) -> Itera
             yield f"{who}: no longer in the group {' or '.join(lost)}, so the cluster stops using it for that."
 
 
-def _lost_items(wanted: Wanted, last: Record) -> Iterator[str]:
+def _lost_items(wanted: Wanted, last: Record, omitted: Collection[str]) -> Iterator[str]:
     """Yield what clients lose through another value. It is asked for, but may have been copied from another cluster."""
     for name, items in last.options.items():
-        lost = [] if name in wanted.unset else [item for item in items if item not in wanted.on.get(name, ())]
+        lost = [] if name in omitted else [item for item in items if item not in wanted.on.get(name, ())]
         if lost and name == REPOSITORY:
             yield f"{name} has changed, so backups no longer go to the former repository. What it contains stays."
         elif lost:
             yield f"{name} has changed, so site.yml gives up {shortened(', '.join(lost))}."
 
 
-def _omission(name: str, turn_off: str) -> str:
-    gone = "The inventory no longer has an ingress group" if name == INGRESS_GROUP else f"{name} is no longer set"
-    return f"{gone}, so site.yml removes {OPTIONS[name].removes}. If you want that, set `{turn_off}`."
+def _omissions(wanted: Wanted, last: Record) -> Iterator[tuple[str, str]]:
+    """Yield the recorded inputs that have disappeared, each in words.
+
+    One that all hosts had may move to the group that needs it. One that only some hosts had must stay on each of them.
+    """
+    for name in sorted(last.options.keys() & wanted.unset.keys()):
+        line, having = wanted.unset[name], set(wanted.set_hosts.get(name, ()))
+        if name == INGRESS_GROUP:
+            gone = "The inventory no longer has an ingress group, so site.yml removes the ingress controller"
+            yield name, f"{gone}. If you want that, set `{line}`."
+        elif name not in last.option_hosts:
+            if not having:
+                yield name, f"{name} is no longer set. If you want its default, set `{line}`."
+        elif lacking := [host for host in last.option_hosts[name] if host in wanted.hosts and host not in having]:
+            hosts = shortened(", ".join(lacking))
+            yield name, f"{name} is no longer set for {hosts}. If you want its default there, set `{line}`."
 
 
 def _newer_release(wanted: Wanted, last: Record) -> Iterator[str]:
@@ -259,7 +268,28 @@ def _next(wanted: Wanted, seen: Mapping[str, Seen], last: Record, known: Hosts) 
     # Those that it leaves out still have what it turns off.
     is_partial = any(name in wanted.hosts and name not in reached for name in known)
     options = {**(last.options if is_partial else {}), **{name: tuple(items) for name, items in wanted.on.items()}}
+    option_hosts = _option_hosts(wanted, last, options, known.keys() - reached.keys() if is_partial else set())
     machines = sorted(host.machine for name, host in seen.items() if wanted.hosts[name].keeps_record)
     identity = last.id or hashlib.sha256(" ".join([wanted.cluster, *machines]).encode()).hexdigest()[:16]
-    record = Record(wanted.cluster, identity, last.number, wanted.release, wanted.is_protected(last), options, hosts)
+    record = Record(
+        wanted.cluster,
+        identity,
+        last.number,
+        wanted.release,
+        wanted.protection,
+        options,
+        hosts,
+        option_hosts=option_hosts,
+    )
     return record if record == last else replace(record, number=last.number + 1)
+
+
+def _option_hosts(
+    wanted: Wanted, last: Record, options: Collection[str], left_out: set[str]
+) -> dict[str, tuple[str, ...]]:
+    """Return the hosts of the inputs that only some hosts have after a run. Those that it leaves out keep theirs."""
+    return {
+        name: tuple(sorted({*wanted.on_hosts.get(name, ()), *left_out.intersection(last.option_hosts.get(name, ()))}))
+        for name in options
+        if name in wanted.on_hosts or (name in last.option_hosts and name not in wanted.on)
+    }

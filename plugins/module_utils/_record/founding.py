@@ -62,7 +62,7 @@ def judge(
         return [], []
     hosts = ", ".join(f"{name} ({host.address})" for name, host in unseen.items())
     doubt = f"{owner} that was never reset, and this run has not seen its machines {hosts}."
-    if wanted.is_protected(keys.copy):
+    if wanted.protection:
         return [f"{doubt} Deletion protection is on. {remedy}"], []
     return [], [f"{doubt} This run founds an empty cluster with the same keys. To get the data back: docs/restore.md."]
 

@@ -51,18 +51,21 @@ class Record:
     """What a cluster is.
 
     id: tells clusters with the same name and keys apart. number: grows with each change; 0 before the first run has
-    succeeded. release: of the collection. options: the variables that were on, each with what clients know of its
-    value, such as addresses. inventory: its paths on the controller, only in the copy of the state directory.
+    succeeded. release: of the collection. protected: whether the last run was; only release 1.2 acts on it. options:
+    the protected inputs that differed from their defaults, each with what clients know of its value, such as addresses.
+    inventory: its paths on the controller, only in the copy of the state directory. option_hosts: the hosts on which
+    an input differed, unless these were all.
     """
 
     cluster: str
     id: str = ""
     number: int = 0
     release: str = ""
-    protected: bool = False
+    protected: bool = True
     options: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     hosts: Mapping[str, RecordedHost] = field(default_factory=dict)
     inventory: tuple[str, ...] = ()
+    option_hosts: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
     def text(self) -> str:
         """Return the stored form."""
@@ -98,6 +101,7 @@ def parse(text: str, where: str) -> Record:
             options={name: _names(items) for name, items in data["options"].items()},
             hosts={name: host_of(host) for name, host in data["hosts"].items()},
             inventory=_names(data["inventory"]),
+            option_hosts={name: _names(hosts) for name, hosts in data.get("option_hosts", {}).items()},
         )
     except (ValueError, KeyError, TypeError, AttributeError):
         raise DamagedRecord(f"{where} is damaged.") from None

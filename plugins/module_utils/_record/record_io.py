@@ -20,7 +20,7 @@ from .._base.http_client import Tls, ask
 from .._base.text_files import text_of
 from .._etcd_members import member_condition
 from .._host import identity
-from .options import OPTIONS, SETTINGS
+from .options import SETTINGS, TRACES
 
 RECORD = "/var/lib/plainkube/cluster.json"
 # Not below /var/lib/plainkube, which a former monitoring host loses.
@@ -68,8 +68,8 @@ def shown(etcd_endpoint: str, has_api_server: bool) -> dict[str, Any]:
         "record": text_of(RECORD),
         "options": [
             name
-            for name, option in OPTIONS.items()
-            if any(Path(path).is_file() and words in text_of(path) for path, words in option.traces)
+            for name, traces in TRACES.items()
+            if any(Path(path).is_file() and words in text_of(path) for path, words in traces)
         ],
         "nodes": nodes() if has_api_server else {},
         "members": member_condition.listed_members(etcd_endpoint) if etcd_endpoint else [],

@@ -1,79 +1,101 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which options a run's sources turn on, and which they do not mention at all. Pure functions."""
+"""Which protected inputs a run's sources change, and which they do not mention. Pure functions."""
 
 from __future__ import annotations
 
 import hashlib
 import json
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from .._contract.faults import PREFIX, Variables
-from .._contract.foreign import mirrors
+from .._contract.foreign import COPY
 from .._contract.groups import Inventory
 from .._contract.load_balancer import pool
-from .options import INGRESS, INGRESS_GROUP, OPTIONS, POOL, PROTECTION, REPOSITORY
-
-
-def role_inputs(defaults: Mapping[str, Any]) -> dict[str, str]:
-    """Return the inputs of roles that are an option, or stand in for one, each with that option."""
-    own = {name: name for name in OPTIONS if name in defaults and not name.startswith(PREFIX)}
-    return {**own, **{name: source for name, source in mirrors(defaults).items() if source in OPTIONS}}
+from .options import INGRESS, INGRESS_GROUP, POOL, PROTECTION, REPOSITORY, SHARED_ADDRESSES
 
 
 def given(
-    inventory: Inventory, inputs: Mapping[str, Variables], of_play: Iterable[str], defaults: Mapping[str, Any]
+    inventory: Inventory,
+    inputs: Mapping[str, Variables],
+    defaults: Mapping[str, Any],
+    gives_default: Callable[[str, str], bool],
 ) -> dict[str, Any]:
     """Return these fields of comparison.Wanted for a valid inventory.
 
-    on: the options that a source turns on, each with its items for the record. unset: those that are off, although no
-    source says so, each with the words that would say it. protection: None if no source sets it. accepted: the values
-    of plainkube_accept_risks. default_keys: only defaults choose the state directory.
+    on: the inputs that differ from their default on a host, each with its items for the record. on_hosts: those hosts,
+    unless they are all. unset: the inputs that a host lacks, each with the line that gives it up. set_hosts: the hosts
+    that do have one of these. accepted: the values of plainkube_accept_risks. default_keys: only defaults choose the
+    state directory.
 
-    inputs: each host's values of those role_inputs() that are set. defaults: of all roles, not rendered.
+    inputs: each host's values of the inputs that a source sets. defaults: those of the protected inputs, not rendered.
+    gives_default: takes a host and an input whose default is a template, and says whether the host has that default.
     """
-    names = {*of_play, *(name for some in inventory.set_names.values() for name in some)}
     shared = {name: value for own in inventory.hosts.values() for name, value in own.items()}
-    values = {name: [own[name] for own in inventory.hosts.values() if name in own] for name in OPTIONS}
-    option_of = role_inputs(defaults)
-    for name, value in (pair for own in inputs.values() for pair in own.items()):
-        names.add(option_of[name])
-        values[option_of[name]].append(value)
-    if (group := shared["plainkube_ingress_group"]) in inventory.groups:
-        names.add(INGRESS_GROUP)
-        values[INGRESS_GROUP].append(inventory.groups[group])
-    filled = {name: [value for value in values[name] if _is_filled(value, defaults.get(name))] for name in OPTIONS}
-    turned_off = {name for name in OPTIONS if name in names and not filled[name]}
-    asked = [name for name, option in OPTIONS.items() if option.part_of not in turned_off]
-    on = {name for name in asked if any(value != defaults.get(name) for value in filled[name])}
+    values: dict[str, dict[str, Any]] = {name: {} for name in defaults}
+    for host, own in inputs.items():
+        for name in own.keys() & values.keys():
+            values[name][host] = own[name]
+
+    def differs(host: str, name: str, value: Any) -> bool:
+        if "{{" in str(defaults[name]):
+            return not gives_default(host, name)
+        # "none" is how the ingress group is given up, and make cluster passes it for one run.
+        return not is_same(value, defaults[name]) and (name, value) != (INGRESS, "none")
+
+    changed = {
+        name: {host: value for host, value in found.items() if differs(host, name, value)}
+        for name, found in values.items()
+    }
+    # It makes no difference to the record whether a setting is given to the contract or to its role.
+    for name, source in _stand_ins(defaults).items():
+        if changed[name] and not values[source]:
+            values[source], changed[source] = values[name], changed.pop(name)
+    on = {name: _items(name, found.values()) for name, found in changed.items() if found}
+    lacking = [name for name in values if len(values[name]) < len(inputs)]
+    unset = {name: f"{name}: {json.dumps(defaults[name])}" for name in lacking}
+    if shared[INGRESS] != "none":
+        if (group := shared["plainkube_ingress_group"]) not in inventory.groups:
+            unset[INGRESS_GROUP] = f"{INGRESS}: none"
+        elif inventory.groups[group]:
+            on[INGRESS_GROUP] = []
     return {
-        "on": {name: _items(name, filled[name]) for name in sorted(on & names)},
-        "unset": {name: _turn_off(name, defaults.get(name)) for name in asked if name not in names and name not in on},
-        "protection": shared.get(PROTECTION),
+        "on": dict(sorted(on.items())),
+        "on_hosts": {name: sorted(found) for name, found in changed.items() if 0 < len(found) < len(inputs)},
+        "unset": unset,
+        "set_hosts": {name: sorted(values[name]) for name in lacking if values[name]},
+        "protection": shared.get(PROTECTION) is not False,
         "accepted": list(shared["plainkube_accept_risks"]),
-        "default_keys": names.isdisjoint({"plainkube_cluster_name", "plainkube_state_dir"}),
+        "default_keys": all(
+            {"plainkube_cluster_name", "plainkube_state_dir"}.isdisjoint(own) for own in inputs.values()
+        ),
     }
 
 
-def _is_filled(value: Any, default: Any) -> bool:
-    """Return whether a value is not the one for off. An empty retention is not: it keeps every backup."""
-    return value != "none" and bool(value or (default and isinstance(default, dict)))
+def is_same(one: Any, other: Any) -> bool:
+    """Return whether two values are equal. INI files and -e name=value give numbers as text."""
+    return bool(one == other) or str(one) == str(other)
 
 
-def _items(name: str, values: Sequence[Any]) -> list[str]:
-    """Return the addresses in an option's values, or what identifies a repository. Other values may be secret."""
+def _stand_ins(defaults: Mapping[str, Any]) -> dict[str, str]:
+    """Return the inputs of roles that are the only one to pass on a variable of the contract, with that variable."""
+    copies = {name: found[1] for name, default in defaults.items() if (found := COPY.fullmatch(str(default)))}
+    every = list(copies.values())
+    return {
+        name: source
+        for name, source in copies.items()
+        if source in defaults and every.count(source) == 1 and not name.startswith(PREFIX)
+    }
+
+
+def _items(name: str, values: Iterable[Any]) -> list[str]:
+    """Return the addresses that clients know, or what identifies a repository. Other values may be secret."""
+    filled = [value for value in values if value]
     if name == REPOSITORY:
-        places = {re.sub(r"(?<=//).*@|\?.*", "", str(value)).rstrip("/") for value in values}
+        places = {re.sub(r"(?<=//).*@|\?.*", "", str(value)).rstrip("/") for value in filled}
         return sorted(hashlib.sha256(place.encode()).hexdigest()[:8] for place in places)
     if name == POOL:
-        return pool(values[0])
-    return sorted(set(map(str, values))) if name.endswith("_address") else []
-
-
-def _turn_off(name: str, default: Any) -> str:
-    if name == INGRESS_GROUP:
-        return f"{INGRESS}: none"
-    # A default that is a template follows another option.
-    return f"{name}: {json.dumps(False if '{{' in str(default) else default)}"
+        return pool(filled[0]) if filled else []
+    return sorted(set(map(str, filled))) if name in SHARED_ADDRESSES else []

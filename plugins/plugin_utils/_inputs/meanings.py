@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime
-from fnmatch import fnmatchcase
+from fnmatch import fnmatchcase, translate
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -24,6 +24,8 @@ from .syntaxes import RANGE, syntax
 DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
 # The inputs under these headings have no syntax.
 UNCHECKED = ("free", "checked_elsewhere")
+# The inputs under these headings may disappear. Deletion protection covers all others.
+UNPROTECTED = ("tuning", "one_run", "not_installed")
 # Takes the path of a number, the number, and whether its place allows numbers.
 # Returns the file and line that spell it in another way, such as 010.
 type Spelling = Callable[[str, int, bool], str | None]
@@ -39,13 +41,30 @@ class Rule(NamedTuple):
 
 
 @functools.cache
-def rules() -> list[Rule]:
-    """Return all declarations."""
+def _entries() -> list[tuple[str, str]]:
+    """Return the entries of all files, each after its heading."""
     paths = [*sorted(ROLES.glob(f"*/{DECLARATIONS.name}")), DECLARATIONS]
     files = [yaml.load(path.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) for path in paths]
+    return [(name, place) for declared in files for name, places in declared.items() for place in places]
+
+
+def marks() -> list[str]:
+    """Return the names and patterns of the inputs that deletion protection does not cover."""
+    return [place for name, place in _entries() if name in UNPROTECTED]
+
+
+def protected(names: Iterable[str]) -> list[str]:
+    """Return those of the inputs whose disappearance stops a run: all that have no mark."""
+    marked = re.compile("|".join(map(translate, marks())))
+    return [name for name in names if not marked.match(name)]
+
+
+@functools.cache
+def rules() -> list[Rule]:
+    """Return all declarations of a syntax."""
     found = []
-    for name, places in (entry for declared in files for entry in declared.items()):
-        for place in places:
+    for name, place in _entries():
+        if name not in UNPROTECTED:
             variable, part = re.split(r"(?=[.\[{]|$)", place.removesuffix("?"), maxsplit=1)
             found.append(Rule(variable, part, place.endswith("?"), name))
     return found

@@ -19,7 +19,6 @@ from ...module_utils._record.record import DamagedRecord, RecordedHost, host_of,
 from ...module_utils._record.record_io import KEPT_SETTINGS, RECORD
 from .._pki.cluster_identity import node_name, other_cluster, read_host
 from .._pki.state_directory import StateDirectory
-from .._run import facts_cache
 from .._run.base_action import Faults
 from .._run.collection import release
 from .._run.rendering import Rendered
@@ -28,7 +27,7 @@ from . import state_copy
 display = Display()
 type Facts = Mapping[str, Any]
 FORGOTTEN = "Is a file of variables missing, such as one for -e @FILE?"
-NOTICE = f"Notice: a forgotten variable can remove parts of this cluster. To prevent that, set `{PROTECTION}: true`."
+GIVING_UP = "If not, add the lines below to the inventory. You can delete them after one complete run of site.yml."
 
 
 class Run:
@@ -73,10 +72,7 @@ class Run:
         """Show the warnings, and return what later tasks need. Raises Faults."""
         copy = state_copy.read(self.directory)
         verdict = comparison.compare(self.wanted, self.seen, copy)
-        _refuse_or_announce(verdict)
-        if self.wanted.protection is None and not verdict.record.protected:
-            # Not on the standard output, which may be JSON.
-            facts_cache.made_once("notice of protection", lambda: display.display(NOTICE, stderr=True))
+        _refuse_or_announce(verdict, self.wanted.protection)
         keepers = [name for name in self.seen if self.wanted.hosts[name].keeps_record]
         outdated = [name for name in keepers if self.seen[name].record != verdict.record]
         has_copy = copy == replace(verdict.record, inventory=tuple(self.inventory))
@@ -97,16 +93,17 @@ class Run:
         return with_missing_hosts(self.cluster_facts, self.variables, hosts) if hosts else {}
 
 
-def _refuse_or_announce(verdict: Verdict) -> None:
+def _refuse_or_announce(verdict: Verdict, protection: bool) -> None:
     if verdict.faults:
         raise Faults("The inventory does not match the cluster; nothing was changed.", verdict.faults)
-    if verdict.omitted and verdict.record.protected:
+    if verdict.omitted and protection:
         raise Faults(
-            f"Deletion protection has stopped this run; nothing was changed. {FORGOTTEN}", verdict.omitted.values()
+            f"Deletion protection has stopped this run; nothing was changed. {FORGOTTEN} {GIVING_UP}",
+            verdict.omitted.values(),
         )
     undo = (
         f"{FORGOTTEN} To get everything back, run site.yml with it. Each host keeps its former settings, passwords and "
-        f"keys in {KEPT_SETTINGS}. To stop such runs, set `{PROTECTION}: true`."
+        f"keys in {KEPT_SETTINGS}. To stop such runs, remove `{PROTECTION}: false`."
     )
     for warning in [*verdict.omitted.values(), *([undo] if verdict.omitted else []), *verdict.warnings]:
         display.warning(printable(warning))

@@ -116,7 +116,7 @@ def forget_in_state(task: Task, *, hosts: dict[str, str], state_dir: str, everyt
     left = _without(copy, hosts)
     is_gone = everything and not any(host.keeps_record for host in left.hosts.values())
     if not task.check_mode:
-        state_copy.write(directory, Record(left.cluster, protected=left.protected) if is_gone else left, left.inventory)
+        state_copy.write(directory, Record(left.cluster) if is_gone else left, left.inventory)
     names = ", ".join(f"{name} ({host.address})" for name, host in left.hosts.items())
     warning = f"{names}: in the cluster that has the keys in {directory.path}, but not in this inventory, so not reset."
     return {"changed": False, "warnings": [warning] if everything and names else []}

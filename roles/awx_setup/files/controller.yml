@@ -115,8 +115,6 @@ controller_templates:
     ask_limit_on_launch: true
     job_type: check
     diff_mode: true
-    # Not plainkube_deletion_protection itself: the inventory could not overrule an extra variable.
-    extra_vars: &protected {_plainkube_protected_by_default: true}
     survey_enabled: true
     survey_spec: "{{ lookup('plainkube.cluster.survey', 'plainkube_fail_on_drift') }}"
   - &plan
@@ -128,7 +126,6 @@ controller_templates:
     playbook: "{{ awx_setup_playbooks }}/site.yml"
     job_type: check
     diff_mode: true
-    extra_vars: *protected
   - &confirm
     <<: *common
     name: "{{ awx_setup_name }}: confirm the revision"
@@ -143,7 +140,6 @@ controller_templates:
     ask_job_type_on_launch: true
     ask_limit_on_launch: true
     diff_mode: true
-    extra_vars: *protected
   - <<: *common
     name: "{{ awx_setup_name }}: verify"
     description: Check the health of every part of the cluster

@@ -8,13 +8,13 @@ from dataclasses import replace
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._record import comparison, sources
-from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import INGRESS_GROUP, OPTIONS
-from recorded_cluster import cluster, defaults, installed
+from ansible_collections.plainkube.cluster.plugins.module_utils._record import comparison
+from ansible_collections.plainkube.cluster.plugins.module_utils._record.options import INGRESS_GROUP, TRACES
+from recorded_cluster import cluster, installed, protected_defaults
 
 PROD = cluster("prod", "198.51.100")
 WITH_EDGE = cluster("prod", "198.51.100", edge=True)
-PROTECTED = PROD.setting(plainkube_deletion_protection=True)
+UNPROTECTED = PROD.setting(plainkube_deletion_protection=False)
 FILE = ("plainkube_firewall", "plainkube_api_address", "plainkube_backup_repository", "plainkube_backup_password")
 
 
@@ -32,7 +32,7 @@ def test_a_second_run_keeps_the_record_and_says_nothing():
 def test_the_record_has_no_secret():
     text = installed(PROD).compare(PROD).record.text()
     assert [word for word in ("the password", "the token") if word in text] == []
-    with_login = PROD.setting(etcd_backup_repository="rest:https://backup:a@b@backups.example.org/prod/")
+    with_login = PROD.setting(plainkube_backup_repository="rest:https://backup:a@b@backups.example.org/prod/")
     assert installed(PROD).compare(with_login).record.text() == text
 
 
@@ -94,11 +94,11 @@ def test_a_new_machine_may_take_the_address_of_a_lost_node():
 
 
 def test_only_etcd_and_control_plane_hosts_are_believed():
-    site = installed(PROTECTED)
-    forged = replace(site.compare(PROD).record, number=99, protected=False)
+    site = installed(PROD)
+    forged = replace(site.compare(PROD).record, number=99, options={})
     address = PROD.addresses["worker-1"]
     site.machines[address] = replace(site.machines[address], record=forged)
-    assert site.compare(PROD).record.protected
+    assert site.refusals(PROD.omitting(*FILE))
 
 
 # Harm
@@ -164,87 +164,120 @@ def test_keys_that_two_clusters_share_are_named():
 # Options
 
 
-def test_a_forgotten_file_is_announced_without_protection_and_refused_with_it():
-    site = installed(PROD)
-    assert site.refusals(PROD.omitting(*FILE)) == []
-    assert sorted(site.compare(PROD.omitting(*FILE)).omitted) == sorted(FILE[:3])
-    site.run(PROTECTED)
+def given_up(plan, refusals):
+    """Return the inventory with the lines that the refusals ask for."""
+    return plan.setting(**yaml.safe_load("\n".join(text.split("`")[1] for text in refusals)))
+
+
+@pytest.mark.parametrize("before", [PROD, UNPROTECTED], ids=["no option", "turned off before"])
+def test_a_forgotten_file_is_refused_unless_this_run_turns_the_protection_off(before):
+    site = installed(before)
     refusals = site.refusals(PROD.omitting(*FILE))
-    assert [text.split()[0] for text in refusals] == sorted(FILE[:3])
+    assert [text.split()[0] for text in refusals] == sorted(FILE)
     assert refusals[-1].endswith("set `plainkube_firewall: false`.")
+    assert site.refusals(UNPROTECTED.omitting(*FILE)) == []
+    assert sorted(site.compare(UNPROTECTED.omitting(*FILE)).omitted) == sorted(FILE)
 
 
-def test_only_false_ends_the_protection():
-    site = installed(PROTECTED, PROD, PROD)
-    assert site.compare(PROD).record.protected
-    site.run(PROD.setting(plainkube_deletion_protection=False))
-    assert not site.compare(PROD).record.protected
-
-
-def test_a_damaged_record_does_not_end_the_protection():
-    site = installed(PROTECTED)
-    site.change(record=None, damaged=True, options=["plainkube_firewall"])
-    assert "damaged" in site.compare(PROD).warnings[0]
-    assert site.refusals(PROD) == []
-    assert len(site.refusals(PROD.omitting("plainkube_firewall"))) == 1
-
-
-def test_a_cluster_without_a_record_is_protected_by_what_its_hosts_show():
+def test_a_damaged_or_missing_record_does_not_end_the_protection():
     site = installed(PROD)
     site.change(record=None, options=["plainkube_firewall", "plainkube_api_address"])
-    assert len(site.refusals(PROTECTED.omitting(*FILE))) == 2
+    assert len(site.refusals(PROD.omitting(*FILE))) == 2
+    site.change(damaged=True)
+    assert "damaged" in site.compare(PROD).warnings[0]
+    assert site.refusals(PROD) == []
+    assert len(site.refusals(PROD.omitting(*FILE))) == 2
+    assert TRACES.keys() <= protected_defaults().keys()
 
 
 def test_the_state_directory_stands_in_for_hosts_that_have_lost_the_record():
-    site = installed(PROTECTED)
+    site = installed(PROD)
     copy = site.compare(PROD).record
     site.change(record=None)
     assert site.compare(PROD, copy=copy).record == copy
 
 
-@pytest.mark.parametrize("name", OPTIONS)
-def test_each_option_can_be_omitted_and_turned_off_as_its_message_says(name):
-    assert name == INGRESS_GROUP or name in defaults()
-    site = installed(PROTECTED)
-    site.change(record=None, options=[name])
-    bare = replace(PROTECTED.omitting(name), groups={key: own for key, own in PROD.groups.items() if key != "ingress"})
-    bare = bare.omitting("plainkube_monitoring") if name == "plainkube_metrics" else bare
-    [message] = site.compare(bare).omitted.values()
-    assert site.compare(bare.setting(**yaml.safe_load(message.split("`")[1]))).omitted == {}
+def test_every_protected_input_stops_a_run_until_it_is_given_up_as_its_message_says():
+    site, bare = installed(PROD), PROD.omitting(*PROD.variables.keys() - {"plainkube_cluster_name"})
+    names = protected_defaults().keys() - {"plainkube_cluster_name"}
+    site.change(record=replace(site.compare(PROD).record, options=dict.fromkeys(names, ())))
+    omitted = site.compare(bare).omitted
+    assert omitted.keys() == names
+    lines = yaml.safe_load("\n".join(text.split("`")[1] for text in omitted.values()))
+    # As the variables of a host, which the simulation does not render. tests/integration/test_slips.py does.
+    assert site.run(bare.setting_for("worker-1", **lines)).omitted == {}
+    assert site.compare(bare).omitted == {}
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("host_firewall_admin_networks", ["192.0.2.0/24"]),
+        ("plainkube_state_passphrase", "x7Qm-2vLp-9dRt-Hk4w-Zb8n-Fy3s-Cj6g"),
+        ("plainkube_network_policy", False),
+        ("node_maximum_pods", 200),
+        ("dns_image", "registry.example.org/coredns"),
+    ],
+)
+def test_an_input_is_given_up_by_one_run_with_its_default(name, value):
+    site = installed(PROD.setting(**{name: value}))
+    assert str(value) not in site.compare(PROD.setting(**{name: value})).record.text()
+    [refusal] = site.refusals(PROD)
+    site.run(given_up(PROD, [refusal]))
+    assert site.refusals(PROD) == []
+
+
+def test_a_default_that_is_given_as_text_is_the_default():
+    assert installed(PROD.setting(node_maximum_pods="110")).refusals(PROD) == []
+
+
+def test_tuning_and_the_arguments_of_one_run_leave_no_trace():
+    once = {"etcd_heartbeat_milliseconds": 150, "etcd_backup_new_repository": True, "drill_seconds": 20}
+    once |= {"plainkube_accept_risks": ["api"], "plainkube_artifact_source": "push", "plainkube_applications": []}
+    assert installed(PROD.setting(**once)).compare(PROD).record == installed(PROD).compare(PROD).record
+
+
+def test_the_ingress_group_is_given_up_as_its_message_says():
+    plan = PROD.omitting("plainkube_ingress_address")
+    site, bare = (
+        installed(plan),
+        replace(plan, groups={key: own for key, own in plan.groups.items() if key != "ingress"}),
+    )
+    assert list(site.compare(bare).omitted) == [INGRESS_GROUP]
+    assert site.run(given_up(bare, site.refusals(bare))).omitted == {}
+    assert site.refusals(bare) == []
+
+
+def test_the_first_run_of_make_cluster_may_leave_out_the_ingress_controller():
+    assert installed(PROD.setting(plainkube_ingress="none")).compare(PROD).omitted == {}
 
 
 @pytest.mark.parametrize(
     "plan",
     [
         PROD.omitting("plainkube_backup_repository").setting(etcd_backup_repository=PROD.variables[FILE[2]]),
-        PROD.omitting("plainkube_backup_environment", "etcd_backup_keep").setting(plainkube_backup_repository=""),
         PROD.setting(plainkube_monitoring=False),
     ],
-    ids=["moved to the role's input", "parts of an option that is off", "what follows the monitoring"],
+    ids=["moved to the role's input", "what follows the monitoring"],
 )
 def test_what_is_asked_for_is_no_omission(plan):
-    site = installed(PROTECTED)
+    site = installed(PROD)
     verdict = site.run(plan)
-    assert (verdict.omitted, verdict.missing, site.compare(plan).warnings) == ({}, {}, [])
+    assert (verdict.omitted, verdict.missing, verdict.warnings, site.compare(plan).warnings) == ({}, {}, [], [])
+
+
+def test_an_input_of_a_role_that_only_passes_a_variable_on_does_not_hide_its_loss():
+    plan = PROD.setting(etcd_backup_repository="{{ plainkube_backup_repository }}")
+    assert list(installed(plan).compare(plan.omitting(FILE[2])).omitted) == [FILE[2]]
 
 
 def test_a_forgotten_retention_that_keeps_everything_is_an_omission():
-    site = installed(PROTECTED.setting(etcd_backup_keep={}))
+    site = installed(PROD.setting(etcd_backup_keep={}))
     assert list(site.compare(PROD.omitting("etcd_backup_keep")).omitted) == ["etcd_backup_keep"]
 
 
-def test_an_option_that_another_one_keeps_on_is_no_omission():
-    assert installed(PROTECTED.setting(plainkube_metrics=True)).refusals(PROD) == []
-
-
-def test_a_variable_of_the_play_with_the_default_value_is_set():
-    inventory = PROD.omitting("plainkube_firewall").inventory
-    assert "plainkube_firewall" in sources.given(inventory, {}, [], defaults())["unset"]
-    assert "plainkube_firewall" not in sources.given(inventory, {}, ["plainkube_firewall"], defaults())["unset"]
-
-
 def test_another_address_is_announced_and_a_larger_pool_is_not():
-    site = installed(PROTECTED)
+    site = installed(PROD)
     plan = PROD.setting(
         plainkube_api_address="198.51.100.99", plainkube_load_balancer_addresses=["198.51.100.110-198.51.100.119"]
     )
@@ -252,11 +285,54 @@ def test_another_address_is_announced_and_a_larger_pool_is_not():
     assert site.compare(plan).warnings == ["plainkube_api_address has changed, so site.yml gives up 198.51.100.100."]
 
 
+# Variables of single hosts
+
+LARGE = PROD.setting_for("worker-3", node_maximum_pods=200)
+
+
+def test_an_input_must_stay_on_each_host_that_had_it_for_itself():
+    site = installed(LARGE.setting_for("worker-2", **LARGE.of_hosts["worker-3"]))
+    [refusal] = site.refusals(LARGE)
+    assert refusal.startswith("node_maximum_pods is no longer set for worker-2.")
+    site.run(LARGE.setting_for("worker-2", **yaml.safe_load(refusal.split("`")[1])))
+    assert site.refusals(LARGE) == []
+
+
+def test_an_input_of_all_hosts_may_move_to_those_that_need_it():
+    moved = PROD.omitting("etcd_backup_keep")
+    for host in PROD.groups["etcd"]:
+        moved = moved.setting_for(host, etcd_backup_keep={"daily": 400})
+    assert installed(PROD).refusals(moved) == []
+
+
+def test_a_missing_host_keeps_its_inputs_and_a_removed_one_takes_them_along():
+    site, plan = installed(LARGE), PROD.without("worker-3")
+    before = site.compare(LARGE).record
+    verdict = site.run(plan)
+    assert (verdict.omitted, verdict.record) == ({}, before)
+    assert len(site.refusals(PROD)) == 1
+    delete_node(site, "worker-3")
+    verdict = site.run(plan)
+    assert (verdict.omitted, verdict.record.option_hosts, "node_maximum_pods" in verdict.record.options) == (
+        {},
+        {},
+        False,
+    )
+
+
 # --limit
 
 
+def test_a_limited_run_only_gives_up_an_input_for_its_own_hosts():
+    site, plan = installed(LARGE), PROD.setting(node_maximum_pods=110)
+    site.run(plan, limit=["worker-1"])
+    assert len(site.refusals(PROD)) == 1
+    site.run(plan, limit=["worker-3"])
+    assert site.refusals(PROD) == []
+
+
 def test_a_limited_run_records_its_hosts_and_forgets_nothing():
-    site = installed(PROTECTED)
+    site = installed(PROD)
     plan = PROD.adding("worker-4", "198.51.100.24", "workers").adding("worker-5", "198.51.100.25", "workers")
     verdict = site.run(plan.setting(plainkube_firewall=False), limit=["worker-4"])
     assert (verdict.warnings, sorted(verdict.record.hosts)) == ([], sorted([*PROD.addresses, "worker-4"]))

@@ -28,16 +28,16 @@ def outcome(plan, keys=KEYS, site=None, alive="", limit=None):
 
 @pytest.mark.parametrize("keys", [KEYS, Keys("/keys", Record("prod")), Keys("/keys", None, "198.51.100.11")])
 def test_the_same_machines_may_start_again_after_a_reset(keys):
-    assert outcome(PROD.setting(plainkube_deletion_protection=True), keys) == ("silent", "", [])
+    assert outcome(PROD, keys) == ("silent", "", [])
 
 
 def test_any_machines_may_start_after_a_reset():
-    keys = Keys("/keys", Record("prod", protected=True), "198.51.100.11", "/production")
+    keys = Keys("/keys", Record("prod"), "198.51.100.11", "/production")
     assert outcome(MOVED, keys) == ("silent", "", [keys.server])
 
 
-def test_new_machines_with_the_old_keys_only_get_a_warning():
-    result, words, asked = outcome(MOVED)
+def test_new_machines_with_the_old_keys_only_get_a_warning_without_protection():
+    result, words, asked = outcome(MOVED.setting(plainkube_deletion_protection=False))
     assert (result, asked) == ("warned", CONTROL_PLANE)
     assert "docs/restore.md" in words
 
@@ -52,11 +52,11 @@ def test_the_keys_of_a_running_cluster_are_refused(keys, asked):
 @pytest.mark.parametrize(
     ("plan", "keys"),
     [
-        (MOVED, replace(KEYS, other_inventory="/production")),
-        (MOVED, replace(KEYS, copy=replace(RECORD, protected=True))),
-        (MOVED.setting(plainkube_deletion_protection=True), KEYS),
+        (MOVED.setting(plainkube_deletion_protection=False), replace(KEYS, other_inventory="/production")),
+        (MOVED, replace(KEYS, copy=replace(RECORD, protected=False))),
+        (MOVED, KEYS),
     ],
-    ids=["another inventory", "protected before", "protected now"],
+    ids=["another inventory", "unprotected before", "no option"],
 )
 def test_without_an_answer_the_keys_can_still_be_refused_until_the_rebuild_is_declared(plan, keys):
     result, words, _asked = outcome(plan, keys)
@@ -93,7 +93,7 @@ def test_nodes_that_have_joined_a_lost_etcd_stop_the_run(plan, hosts):
 def test_nodes_outside_the_limit_are_not_taken_for_empty():
     site, keys = reinstalled(ALONE, "control-1"), Keys("/keys", installed(ALONE).compare(ALONE).record)
     result, words, _asked = outcome(ALONE, keys, site, limit=["control-1"])
-    assert (result, "worker-1" in words) == ("warned", True)
+    assert (result, "worker-1" in words) == ("refused", True)
 
 
 def test_one_member_that_is_left_is_no_new_cluster():

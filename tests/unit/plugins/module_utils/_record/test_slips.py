@@ -81,7 +81,7 @@ def two_clusters(edge, protected, api_answers):
 def test_no_slip_removes_a_member_an_address_a_key_or_a_backup_unannounced(data, edge, protected, api_answers):
     plan, other, site, before = two_clusters(edge, protected, api_answers)
     slip = data.draw(slipped(plan, other))
-    if slip.variables.get("plainkube_deletion_protection", protected) is not protected or site.refusals(slip):
+    if slip.variables.get("plainkube_deletion_protection", True) is not protected or site.refusals(slip):
         return
     verdict = site.compare(slip)
     said = " ".join([*verdict.omitted.values(), *verdict.warnings])
@@ -94,7 +94,7 @@ def test_no_slip_removes_a_member_an_address_a_key_or_a_backup_unannounced(data,
 @settings(max_examples=40)
 @given(st.data(), st.booleans())
 def test_an_addition_is_neither_refused_nor_announced(data, edge):
-    whole = cluster("prod", "198.51.100", edge).setting(plainkube_deletion_protection=True)
+    whole = cluster("prod", "198.51.100", edge)
     hosts = data.draw(st.sets(st.sampled_from(["control-2", "control-3", "worker-2", "worker-3", "edge-2"])))
     names = data.draw(st.sets(st.sampled_from(sorted(whole.variables.keys() - {"plainkube_cluster_name"}))))
     names |= {"plainkube_backup_repository"} if "plainkube_backup_password" in names else set()

@@ -12,7 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._record import s
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.record import forget_in_state
 from recorded_cluster import cluster, installed
 
-PROD = cluster("prod", "198.51.100").setting(plainkube_deletion_protection=True)
+PROD = cluster("prod", "198.51.100")
 ALL = sorted(PROD.addresses)
 
 
@@ -33,4 +33,4 @@ def test_only_what_was_reset_is_forgotten(tmp_path, hosts, everything, check_mod
     task = SimpleNamespace(check_mode=check_mode)
     result = forget_in_state(task, hosts=hosts, state_dir=str(tmp_path), everything=everything)
     copy = state_copy.read(folder)
-    assert (sorted(copy.hosts), copy.protected, bool(result["warnings"])) == (left, True, warns)
+    assert (sorted(copy.hosts), bool(result["warnings"])) == (left, warns)
