@@ -139,7 +139,8 @@ def test_other_services_cut_no_connection_and_take_no_address(lab):
 
 def test_removing_the_chart_keeps_its_claim_and_removing_the_pool_leaves_nothing(lab):
     core = api_at(lab, "alpha")
-    run = lab.converge(extra={"plainkube_applications": [], "plainkube_load_balancer_addresses": []})
+    removed = {"plainkube_applications": [], "plainkube_load_balancer_addresses": [], "load_balancer_reach": "nodes"}
+    run = lab.converge(extra=removed)
     assert "PersistentVolumeClaim shop/data is in no application, but stays" in run.output
     wait_for("the end of the pods", lambda: not core.list_namespaced_pod("shop").items, 60)
     assert core.list_namespaced_service("shop").items == core.list_namespaced_secret("shop").items == []

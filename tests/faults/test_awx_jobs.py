@@ -17,7 +17,7 @@ import yaml
 from awx_jobs import Jobs, KilledJob, build_execution_environment
 from certificates_past import Past
 from etcd_faults import STORE_ACCESS, backup_store, cluster_name, hashes
-from faults_lab import CHECKOUT, FOLDER, Lab, at_once, restarted
+from faults_lab import CHECKOUT, FOLDER, NO_FLAGS, Lab, at_once, restarted
 from plainkube_lab.access import lab_folder
 
 TENANTS = {
@@ -105,7 +105,7 @@ def survey_of_the_restore() -> dict[str, str]:
 @pytest.mark.usefixtures("repository")
 def test_jobs_restore_what_a_job_has_backed_up(jobs: Jobs) -> None:
     lab = jobs.lab
-    jobs.run("site.yml")
+    jobs.run("site.yml", **NO_FLAGS)
     kubectl(lab, "create secret generic kept --from-literal=word=before")
     stored = jobs.run("playbooks/backup_etcd.yml").output
     snapshot = re.search(r"\bsnapshot ([0-9a-f]{8})\b", stored)

@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
-from faults_lab import KUBERNETES, Lab, api_at, containers, fetch_kubernetes, installed, restarted, wait_for
+from faults_lab import KUBERNETES, NO_FLAGS, Lab, api_at, containers, fetch_kubernetes, installed, restarted, wait_for
 from kubernetes import client
 from plainkube_lab.system import cache_folder
 
@@ -151,7 +151,7 @@ def test_a_killed_change_does_not_go_on_to_the_other_hosts(lab: Lab) -> None:
     assert with_the_flag() == 1
     lab.converge(extra=extra)
     assert with_the_flag() == len(hosts)
-    lab.converge()
+    lab.converge(extra=NO_FLAGS)
     assert with_the_flag() == 0
 
 
@@ -229,12 +229,13 @@ def test_a_newer_default_upgrades_no_cluster_by_itself(lab: Lab, patch: dict[str
     assert installed(lab) == {older}
     # Simulate a later release of the collection that has dropped this version.
     before = lab.processes()
-    refused = lab.site()
+    unknown: dict[str, Any] = {"plainkube_artifact_checksums": {}}
+    refused = lab.site(extra=unknown)
     assert refused.code != 0
     said = " ".join(refused.output.split())
     assert f"The cluster runs Kubernetes {older}, which this release of the collection does not have." in said
     assert f"Set plainkube_kubernetes_version: {present} to upgrade" in said
     assert lab.processes() == before
-    lab.converge(extra={"plainkube_kubernetes_version": present})
+    lab.converge(extra={**unknown, "plainkube_kubernetes_version": present})
     assert installed(lab) == {present}
     assert lab.converge().changed == set()

@@ -7,7 +7,7 @@ from __future__ import annotations
 import subprocess
 from typing import Any
 
-from faults_lab import Lab, Run, restarted, wait_for
+from faults_lab import NO_FLAGS, Lab, Run, restarted, wait_for
 from killed_run import KilledRun, exists
 from plainkube_lab.access import lab_folder
 
@@ -73,7 +73,7 @@ def test_a_change_killed_before_the_restart_is_finished_by_the_next_run(single: 
 
 
 def test_a_host_that_loses_power_in_the_middle_of_a_change_starts_as_before(single: Lab) -> None:
-    single.converge()
+    single.converge(extra=NO_FLAGS)
     unit = "/etc/systemd/system/kube-apiserver.service"
     before = single.ssh(HOST, f"cat {unit}")
     # The API server exits immediately, and the run waits a while for it to recover.

@@ -78,7 +78,7 @@ def test_etcd_restarts_member_by_member(lab):
     """So the API servers' connections are no longer spread as in a new cluster."""
     before = lab.processes()
     with served(lab, "restart"):
-        said(lab.converge(extra={"etcd_extra_arguments": {"log-level": "warn"}}))
+        said(lab.converge(extra={"etcd_heartbeat_milliseconds": 110}))
     assert {host for host, unit in restarted(before, lab.processes()) if unit == "etcd.service"} == {
         *lab.members("etcd")
     }

@@ -84,7 +84,7 @@ def test_a_new_host_joins(lab):
     lab.lab("create")
     share_processors(lab)
     with served(lab, "joining"):
-        said(lab.converge())
+        said(lab.converge(extra={"plainkube_etcd_group": "etcd", "plainkube_control_plane_group": "control_plane"}))
     assert (members(lab, "control-1"), len(hashes(lab))) == (dict.fromkeys(lab.members("etcd"), True), 1)
     assert is_ready(api_at(lab, "control-1"), "control-3")
     # The firewalls of the others accept the new host.

@@ -42,8 +42,7 @@ def test_new_machines_with_the_old_state_directory_take_a_backup(lab, tmp_path):
     shutil.copytree(tmp_path / "state", STATE, dirs_exist_ok=True)
     refused = lab.site()
     assert (refused.code, refused.changed, "To rebuild that cluster" in said(refused)) == (2, set(), True)
-    # Inventories of earlier releases have no protection, and need no further word.
-    said(lab.converge(extra={"plainkube_deletion_protection": False}))
+    said(lab.converge(extra={"plainkube_accept_risks": ["rebuild"]}))
     assert "before-the-fire" not in names(lab)
     for host, archive in volumes.items():
         lab.ssh(host, "base64 -d | tar -xP", archive)

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from faults_lab import CHECKOUT, FOLDER, Lab, api_at, is_ready, overlay, restarted, wait_for
+from faults_lab import CHECKOUT, FOLDER, NO_FLAGS, Lab, api_at, is_ready, overlay, restarted, wait_for
 from unused_images import image_archive
 
 PING_PORT = 8082
@@ -109,7 +109,7 @@ def test_a_worker_that_is_off_is_skipped_and_reported(lab: Lab) -> None:
     assert f"No answer from {lab.worker}. Run this again when they are back." in end, end
     api = api_at(lab, lab.members("control_plane")[0])
     wait_for("the worker is back", lambda: is_ready(api, lab.worker), 120)
-    lab.converge()
+    lab.converge(extra=NO_FLAGS)
 
 
 # A disk filled with images
@@ -174,7 +174,7 @@ def test_watches_end_with_their_api_server_alone(lab: Lab) -> None:
     with ThreadPoolExecutor(len(hosts)) as pool:
         watching = {host: pool.submit(lab.ssh, host, command, timeout=1300) for host in hosts}
         time.sleep(10)
-        lab.converge()
+        lab.converge(extra=NO_FLAGS)
         after = lab.processes()
         time.sleep(30)
         lab.each(hosts, "touch /run/plainkube-watches-end")

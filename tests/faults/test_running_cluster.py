@@ -22,6 +22,7 @@ from bench_services import Cluster
 from faults_lab import (
     ALL,
     FOLDER,
+    NO_FLAGS,
     UNITS,
     Lab,
     api_at,
@@ -92,7 +93,7 @@ def test_a_changed_setting_restarts_what_it_is_for_and_one_host_at_a_time(lab: L
     steps: list[tuple[dict[str, Any], list[str]]] = [
         (flag, ["kube-apiserver.service"]),
         ({**flag, **setting}, ["etcd.service"]),
-        ({}, ["etcd.service", "kube-apiserver.service"]),
+        (NO_FLAGS, ["etcd.service", "kube-apiserver.service"]),
     ]
     before = lab.processes()
     for extra, units in steps:
@@ -367,7 +368,7 @@ def test_ten_minutes_renew_a_kubelet_s_certificate_and_spread_the_connections_af
         print(f"connections to each API server: {at_first}, ten minutes later {found}")
         assert sum(found.values()) >= KUBELETS
         assert max(found.values()) <= sum(found.values()) / 2, (at_first, found)
-    lab.converge()
+    lab.converge(extra={**NO_FLAGS, "plainkube_kubelet_certificate_minutes": 129600})
 
 
 def outlives_its_certificate(lab: Lab, host: str) -> None:

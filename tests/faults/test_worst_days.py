@@ -91,7 +91,7 @@ def test_a_full_database_is_cured_by_a_larger_quota_while_a_client_writes(cluste
     writer = threading.Thread(target=write)
     writer.start()
     try:
-        cluster.converge()
+        cluster.converge(extra={"etcd_quota_bytes": 8 * 2**30})
     finally:
         done.set()
         writer.join()
@@ -115,7 +115,7 @@ def test_expired_certificates_together_with_a_pending_restart_are_healed(cluster
     assert at_once(after[member] for member in members) == []
     assert all(is_ready(api(cluster), name) for name in cluster.nodes)
     assert cluster.converge(extra=extra).changed == set()
-    cluster.converge()
+    cluster.converge(extra={"etcd_extra_arguments": {}})
 
 
 def test_an_unknown_flag_stops_no_api_server(cluster):

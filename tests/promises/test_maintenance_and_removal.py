@@ -13,7 +13,8 @@ def test_a_host_is_drained_and_gets_its_update_and_uses_it(lab):
     lab.ssh("beta", OFFER + SOURCES.format("deb [trusted=yes] file:/srv/drill ./"))
     lab.ssh("beta", NEW_LIBRARY)
     # A container cannot reboot. tests/faults/test_machine_2_maintenance.py does that with a virtual machine.
-    run = lab.converge("-e", "maintain_reboot=never", playbook="playbooks/maintain_hosts.yml")
+    # Deletion protection asks for the settings of the scenario's previous step.
+    run = lab.converge("-e", "maintain_reboot=never", extra=RESTARTING, playbook="playbooks/maintain_hosts.yml")
     assert "beta: drain, install updates, restart " in said(run)
     assert lab.ssh("beta", LIBRARY_IN_USE) == "libssl.so.3\n"
     assert [task for task in run.changed_tasks("beta") if "Drain" in task]
@@ -22,7 +23,6 @@ def test_a_host_is_drained_and_gets_its_update_and_uses_it(lab):
 
 
 def test_a_host_leaves_etcd_and_the_api(lab):
-    # A removal ends with site.yml, which would take back the settings of the scenario's previous step.
     extra = {**RESTARTING, "host": "gamma", "confirm": lab.description.name}
     with no_write_lost(lab, "alpha", "removal"):
         run = lab.converge(extra=extra, playbook="playbooks/remove_node.yml")

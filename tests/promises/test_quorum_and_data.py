@@ -34,7 +34,7 @@ def test_the_restore_playbook_recovers_from_the_loss_of_two_members(lab: Lab, tm
     timeouts = "journalctl --unit kube-apiserver | grep -c 'timed out. Killing' || true"
     before = lab.each(lab.members("control_plane"), timeouts)
     # This includes the smoke test.
-    restore(lab, etcd_restore_snapshot=str(snapshot))
+    restore(lab, etcd_restore_snapshot=str(snapshot), **RESTARTING)
     assert names(lab) == {"before-the-snapshot"}
     assert len(hashes(lab)) == 1
     # Without a quorum, API servers do not stop. The restore must not wait until systemd gives up on them.

@@ -60,11 +60,11 @@ def test_missing_edge_and_monitoring_hosts_change_nothing_on_the_others(edited, 
     assert "front, watch: in the cluster, but not in the inventory" in said(dry)
 
 
-def test_forgotten_variables_are_refused_under_protection(edited, run):
+def test_forgotten_variables_are_refused(edited, run):
     names = ["plainkube_firewall", "plainkube_api_address", "plainkube_backup_repository", "plainkube_log_server"]
     for name in names:
         del edited["vars"][name]
-    words = refusal(run("-e", "plainkube_deletion_protection=true"))
+    words = refusal(run())
     assert [name for name in names if f"{name} is no longer set" not in words] == []
 
 

@@ -8,7 +8,6 @@ all:
     verify_ways_deadline: 150
     # And while every client retries with an expired certificate, sudo can take more than Ansible's 10 s to start.
     ansible_ssh_timeout: 60
-    plainkube_deletion_protection: true
     plainkube_hardening: true
     plainkube_firewall: true
     plainkube_monitoring: true
