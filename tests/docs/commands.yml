@@ -102,12 +102,12 @@ last:
     where: controller
     values: {<state directory>: state/faults-documentation}
   - command: >-
-      openssl rand -hex 32 | tee /dev/tty | tr -d '\n' | ansible-vault encrypt_string --stdin-name
+      tr -d '\n' < <state directory>/passphrase | ansible-vault encrypt_string --stdin-name
       plainkube_state_passphrase >> inventories/mine/group_vars/all.yml
     where: controller
     before: echo password > password; export ANSIBLE_VAULT_PASSWORD_FILE=password
-    # There is no terminal, and the lab has a passphrase.
-    values: {/dev/tty: /dev/stderr, inventories/mine/group_vars/all.yml: passphrase.yml}
+    # The lab has a passphrase.
+    values: {<state directory>/passphrase: password, inventories/mine/group_vars/all.yml: passphrase.yml}
   - {command: ansible-vault encrypt_string, add: --vault-password-file password anything}
   - command: ansible-vault view <file>
     before: |-

@@ -325,7 +325,7 @@ def test_a_lost_cluster_comes_back_on_a_host_with_another_address(
     lab: Lab, snapshot: Path, moved: Lab, tmp_path: Path
 ) -> None:
     extra = {"plainkube_cluster_name": cluster_name(lab)}
-    moved.converge(extra=extra)
+    moved.converge(extra={**extra, "plainkube_accept_risks": ["rebuild"]})
     file = tmp_path / "etcd.db"
     shutil.copy(snapshot, file)
     # Mimic a backup's manifest, which names the source cluster.

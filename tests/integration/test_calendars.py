@@ -6,6 +6,9 @@ from __future__ import annotations
 
 import subprocess
 
+import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import condition
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import Record
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.calendars import is_calendar
 
 SCHEDULES = """
@@ -24,3 +27,13 @@ def test_a_schedule_is_accepted_if_systemd_accepts_it() -> None:
     }
     assert {text: is_calendar(text) for text in schedules} == theirs
     assert set(theirs.values()) == {True, False}
+
+
+@pytest.mark.parametrize("zone", ["UTC", "Asia/Tokyo"])
+@pytest.mark.parametrize(
+    ("calendar", "hours", "is_old"), [("hourly", 4, True), ("daily", 40, False), ("daily", 73, True)]
+)
+def test_a_backup_is_old_after_three_runs_of_its_timer(calendar, hours, is_old, zone, monkeypatch):
+    monkeypatch.setenv("TZ", zone)
+    now = 1_800_000_000
+    assert bool(condition.fault(Record(now, now - hours * 3600, ok=True), calendar, 3, now)) == is_old

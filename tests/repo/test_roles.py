@@ -75,9 +75,9 @@ def test_defaults_equal_the_specification(role: str) -> None:
     defaults = defaults_of(role)
     plain = {name: value for name, value in defaults.items() if "{{" not in str(value)}
     assert {name: option["default"] for name, option in options(role).items() if "default" in option} == plain
-    # An empty list would remove all applications, and false ends the protection: a missing variable must differ.
+    # An empty list would remove all applications: a missing variable must differ.
     optional = {name for name, option in options(role).items() if not option.get("required")}
-    assert optional - {"plainkube_applications", "plainkube_deletion_protection"} == set(defaults)
+    assert optional - {"plainkube_applications"} == set(defaults)
 
 
 @pytest.mark.parametrize("role", ROLES)

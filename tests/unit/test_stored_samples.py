@@ -18,7 +18,12 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base import for
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.text_files import has_header
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup, snapshots_io, stored
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import (
+    backup,
+    retention,
+    snapshots_io,
+    stored,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.local_repository import LocalRepository
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import member_data, restore_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import parse_journal
@@ -315,8 +320,8 @@ def test_a_newer_backup_is_neither_restored_nor_removed(samples: Samples) -> Non
         with pytest.raises(PlainkubeError, match=f"snapshot ffffffff has backup {NEWER}"):
             stored.chosen(listed, wanted)
     assert stored.chosen(listed, after.short_id) == after
-    assert [stored.to_forget(line, {"last": 1}) for line in stored.lineages(listed)] == [[]]
-    assert stored.over_size_limit(listed, 1) == []
+    assert [retention.to_forget(line, {"last": 1}, samples.now) for line in stored.lineages(listed)] == [[]]
+    assert retention.over_size_limit(listed, 1, samples.now) == []
 
 
 @every_release

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .._base.errors import shortened
+from .._base.errors import accept, shortened
 from .options import INGRESS_GROUP, MONITORING, REPOSITORY
 from .record import NODE_ROLES, ROLES, Record, RecordedHost, host_of
 
@@ -85,11 +85,6 @@ class Verdict:
     warnings: list[str] = field(default_factory=list)
     omitted: Mapping[str, str] = field(default_factory=dict)
     missing: Hosts = field(default_factory=dict)
-
-
-def accept(risk: str) -> str:
-    """Return the option that overrules a refusal."""
-    return f"""-e '{{"plainkube_accept_risks": ["{risk}"]}}'"""
 
 
 def foreign_host_fault(host: str, other: str, cluster: str) -> str:

@@ -11,7 +11,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from .comparison import Seen, Wanted, accept
+from .._base.errors import accept
+from .comparison import Seen, Wanted
 from .record import Record
 
 RISK = "rebuild"

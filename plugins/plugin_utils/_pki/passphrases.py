@@ -69,9 +69,8 @@ class Passphrases:
         return missing
 
     def retire(self) -> None:
-        """Stop using the generated passphrase if the user has chosen another one. It still opens older backups."""
-        if self.given and self.generated not in ("", self.given):
-            self.directory.file(GENERATED).rename(self.directory.file(f"{GENERATED}.former"))
+        """Stop using the generated passphrase, but keep it."""
+        self.directory.file(GENERATED).rename(self.directory.file(f"{GENERATED}.former"))
 
     def refuse_to_lose(self, task_vars: Mapping[str, Any]) -> None:
         """Raise SealedStateError if a new state would be lost together with the container of an AWX job."""

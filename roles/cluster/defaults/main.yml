@@ -131,6 +131,7 @@ plainkube_monitoring: false
 plainkube_fail_on_drift: false
 
 # Components that are removed, although they would be kept after their option was turned off
+plainkube_deletion_protection: true
 plainkube_remove_kept: []
 
 # Not inputs: old names of derived values, from plugins/data/renamed.yml. As defaults, they give way to users' own variables.

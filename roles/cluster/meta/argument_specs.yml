@@ -713,9 +713,10 @@ argument_specs:
         default: false
       plainkube_deletion_protection:
         description:
-          - Whether a run stops if it would remove something only because no source sets its variable any more. See C(docs/options.md).
-          - The cluster remembers it, so only V(false) turns it off. It has no default, and is off until you set it.
+          - Whether a run stops if it lacks a variable that the last run of C(site.yml) had. See C(docs/options.md).
+          - V(false) only counts for the runs that have it.
         type: bool
+        default: true
       plainkube_remove_kept:
         description:
           - Components to remove that still run after you have turned their option off. Each run names them in a warning.

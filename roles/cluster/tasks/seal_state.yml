@@ -10,3 +10,11 @@
   when:
     - plainkube_sealed_state | bool
     - cluster_is_etcd
+
+- name: Stop using the generated passphrase if you have chosen another one
+  plainkube.cluster._step: {do: passphrase, state_dir: "{{ plainkube_state_dir }}"}
+  run_once: true
+  when:
+    - plainkube_state_passphrase | length > 0
+    - (plainkube_state_dir ~ '/passphrase') | expanduser is ansible.builtin.exists
+    - cluster_facts.topology.etcd | map(attribute='name') is subset(ansible_play_hosts)

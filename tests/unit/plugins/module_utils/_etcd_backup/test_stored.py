@@ -9,6 +9,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.retention import to_forget
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.stored import (
     PROVEN_TAG,
     SNAPSHOT_TAG,
@@ -17,19 +18,13 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.sto
     Stored,
     candidates,
     chosen,
-    files_to_forget,
     fresh,
     from_the_future,
     lineages,
     new_lineage,
     of_quorum,
-    over_size_limit,
     own_lineage,
-    parse_moment,
     snapshot_tags,
-    stored_from,
-    to_forget,
-    uid_in,
 )
 
 NOW = datetime(2026, 11, 21, 17, 0, tzinfo=timezone.utc)
@@ -56,7 +51,7 @@ class Repository:
         item = Stored(f"{self.count:064x}"[::-1], moment, tuple(snapshot_tags(manifest, "e1", name, cluster)))
         self.stored.append(item)
         (line,) = (line for line in lineages(self.stored) if line.name == name)
-        gone = {old.id for old in to_forget(line, keep or {})}
+        gone = {old.id for old in to_forget(line, keep or {}, moment)}
         self.stored = [item for item in self.stored if item.id not in gone]
         return item
 
@@ -275,128 +270,6 @@ def test_a_snapshot_from_the_future_puts_nothing_off_and_pushes_nothing_out() ->
     assert from_the_future(stored, NOW) == [ahead]
     assert fresh(line, NOW, NOW - 2 * HOUR) == LINE[2]
     assert chosen(stored, "newest") == LINE[2]
-    assert to_forget(line, {"yearly": 1}) == [LINE[0], ahead]
+    assert to_forget(line, {"yearly": 1}, NOW) == [ahead]
     (alone,) = lineages([ahead])
     assert fresh(alone, NOW, NOW - HOUR) is None
-
-
-# Retention
-
-
-def test_each_period_keeps_its_newest_snapshot() -> None:
-    moments = [NOW - 40 * DAY, NOW - 3 * DAY, NOW - DAY, NOW - DAY + HOUR, NOW - HOUR, NOW - HOUR / 2, NOW]
-    (line,) = lineages(before_lineages(number, moment) for number, moment in enumerate(moments, start=1))
-
-    def kept(**keep: int) -> list[int]:
-        gone = to_forget(line, keep)
-        return [item.revision for item in line.snapshots if item not in gone]
-
-    assert kept(last=2) == [6, 7]
-    assert kept(hourly=2) == [6, 7]
-    assert kept(daily=2) == [4, 7]
-    assert kept(weekly=9) == [1, 7]
-    assert kept(monthly=2, last=3) == [1, 5, 6, 7]
-    assert kept(yearly=1) == [7]
-    assert kept() == kept(hourly=0) == [1, 2, 3, 4, 5, 6, 7]
-
-
-def test_a_folder_holds_no_more_than_it_may() -> None:
-    def sized(item: Stored) -> Stored:
-        return replace(item, tags=(*item.tags, "size=100"))
-
-    stored = [sized(item) for item in LINE] + [sized(before_lineages(9, NOW - DAY, cluster_id="def"))]
-    assert over_size_limit(stored, 400) == []
-    assert over_size_limit(stored, 399) == [stored[0]]
-    assert over_size_limit(stored, 50) == stored[:2], "the newest of each cluster stays"
-
-
-def test_ten_states_of_a_host_s_files_are_kept() -> None:
-    states = [Stored(f"{number:064x}", NOW, ()) for number in range(12)]
-    assert files_to_forget(states) == states[:2]
-    assert files_to_forget(states[:10]) == []
-
-
-# Parsing
-
-
-def test_the_uid_is_read_as_the_api_server_stores_it() -> None:
-    uid = "0f3a9c1e-1111-4222-8333-944445555666"
-    stored = b'k8s\x00\n\x0f\n\x02v1\x12\tNamespace\x12\xc4\x01\n\xa9\x01\n\x0bkube-system\x12\x00\x1a\x00"\x00*$'
-    assert uid_in(stored + uid.encode() + b"2\x008\x00B\x08\x08\x90") == uid
-    assert uid_in(b'{"kind":"Namespace","metadata":{"name":"kube-system","uid":"%s"}}' % uid.encode()) == uid
-    assert uid_in(b"k8s:enc:secretbox:v1:key1:\x00\x01") == uid_in(b"") == ""
-
-
-@pytest.mark.parametrize(
-    ("text", "wanted"),
-    [
-        ("2026-11-21T17:05:22.106916623Z", datetime(2026, 11, 21, 17, 5, 22, 106916, timezone.utc)),
-        ("2026-11-21T17:05:22.5+01:00", datetime(2026, 11, 21, 16, 5, 22, 500000, timezone.utc)),
-        ("2026-11-21 17:05", datetime(2026, 11, 21, 17, 5, tzinfo=timezone.utc)),
-        ("2026-11-21", datetime(2026, 11, 21, tzinfo=timezone.utc)),
-    ],
-)
-def test_a_moment_is_read(text: str, wanted: datetime) -> None:
-    assert parse_moment(text) == wanted
-
-
-@pytest.mark.parametrize("text", ["", "yesterday", "2026-13-01", "2026-11-21T25:00Z", "2026-11-21T17"])
-def test_what_is_no_moment_is_said_so(text: str) -> None:
-    with pytest.raises(ValueError):
-        parse_moment(text)
-
-
-def test_the_list_is_read_oldest_first() -> None:
-    answer = [
-        {"id": "b" * 64, "time": "2026-11-21T17:00:00.1Z", "tags": ["proven", "revision=7", "node=e1"]},
-        {"id": "a" * 64, "time": "2026-11-20T17:00:00Z"},
-    ]
-    first, second = stored_from(answer)
-    assert (first.id[0], second.id[0]) == ("a", "b")
-    assert (second.revision, second.tag("node"), second.number("keys"), first.proven) == (7, "e1", -1, False)
-    assert stored_from(None) == []
-    with pytest.raises(BackupError):
-        stored_from([{"id": "a"}])
-
-
-# Backups of the first format, from before and after a restore
-
-BEFORE = before_lineages(500, NOW - DAY)
-AFTER = before_lineages(1_000_000_500, NOW, cluster_id="def")
-
-
-@pytest.mark.parametrize("running", [None, Cluster("def", 1_000_000_600, OLD.uid)])
-def test_old_backups_with_the_same_uid_in_their_data_are_one_cluster(running: Cluster | None) -> None:
-    assert chosen([BEFORE, AFTER], "newest", running, uid_of=lambda _item: OLD.uid) == AFTER
-    assert chosen([BEFORE, AFTER], "2026-11-21T00:00", running, uid_of=lambda _item: OLD.uid) == BEFORE
-
-
-def test_old_backups_are_joined_with_those_that_continue_them() -> None:
-    repository, running = Repository(), Cluster("def", 1_000_000_600, OLD.uid)
-    repository.stored = [BEFORE, AFTER]
-    newest = repository.back_up(running, NOW + HOUR)
-    assert chosen(repository.stored, "newest", running, uid_of={BEFORE: OLD.uid}.__getitem__) == newest
-
-
-@pytest.mark.parametrize(
-    ("stored", "uids", "reason"),
-    [
-        ([BEFORE, AFTER], [OLD.uid, NEW.uid], "their namespaces kube-system have different UIDs"),
-        ([BEFORE, AFTER], ["", ""], f"snapshot {BEFORE.short_id} has no namespace kube-system"),
-        ([BEFORE, AFTER], [], rf"snapshot {BEFORE.short_id} cannot be read \(it is damaged\)"),
-        ([BEFORE, before_lineages(7, NOW, cluster_id="def")], [], "the revision did not rise between abc and def"),
-        ([BEFORE, AFTER, before_lineages(9, NOW - 2 * DAY, cluster_id="def")], [], "abc and def were backed up during"),
-    ],
-)
-def test_old_backups_that_may_be_from_two_clusters_are_a_choice(stored: list, uids: list, reason: str) -> None:
-    def uid_of(item: Stored) -> str:
-        if not uids:
-            raise BackupError("it is damaged")
-        return uids[stored.index(item)]
-
-    with pytest.raises(BackupError, match=f"of 2 clusters.*because {reason}.*Choose a snapshot by its ID"):
-        chosen(stored, uid_of=uid_of)
-
-
-def test_a_new_backup_has_its_format() -> None:
-    assert Repository().back_up(OLD, NOW).tag("format") == "2"

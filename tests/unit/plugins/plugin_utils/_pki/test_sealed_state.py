@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import sealed_copies as on_host
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.passphrases import Passphrases
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.sealed_state import (
     ARRIVING,
     SealedDirectory,
     SealedStateError,
     State,
     name_of,
-    refuse_to_lose,
     seal,
     takes_place,
     unseal,
@@ -223,9 +223,9 @@ def test_a_job_makes_no_keys_that_would_go_with_it(
     monkeypatch.setenv("HOME", str(tmp_path / "home"))
     folder, job = StateDirectory(str(tmp_path / where)), {"awx_job_id": 7}
     with contextlib.nullcontext() if kept else pytest.raises(SealedStateError, match="is removed when this AWX job"):
-        refuse_to_lose(folder, "", job)
-    refuse_to_lose(folder, WORD, job)
-    refuse_to_lose(folder, "", {})
+        Passphrases(folder, "", "").refuse_to_lose(job)
+    Passphrases(folder, WORD, "").refuse_to_lose(job)
+    Passphrases(folder, "", "").refuse_to_lose({})
 
 
 def test_check_mode_seals_nothing(tmp_path: Path) -> None:
@@ -236,3 +236,17 @@ def test_check_mode_seals_nothing(tmp_path: Path) -> None:
     one.folder.sealed(True)
     assert one.folder.files() == KEYS
     assert not (one.path / "sealed-state").exists()
+
+
+def test_a_generated_passphrase_is_private_is_in_no_copy_and_gives_way_to_the_user_s(tmp_path: Path) -> None:
+    folder = StateDirectory(str(tmp_path))
+    none, own = Passphrases(folder, "", ""), Passphrases(folder, WORD, "")
+    assert (none.reminder, own.generate(), none.generate(), none.generate()) == ("", False, True, False)
+    generated = none.present
+    assert (len(generated), (tmp_path / "passphrase").stat().st_mode & 0o777) == (64, 0o600)
+    assert none.sealing("lab").files() == {}
+    assert str(tmp_path / "passphrase") in none.reminder
+    assert generated not in none.reminder + repr(none)
+    assert (own.every, own.reminder) == ([WORD, generated], "")
+    own.retire()
+    assert (own.every, (tmp_path / "passphrase.former").read_text().strip()) == ([WORD], generated)
