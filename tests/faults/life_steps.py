@@ -21,7 +21,7 @@ from life import (
 from plainkube_lab.access import lab_folder
 from procedures import said
 
-NO_APPLICATIONS = {"plainkube_applications": []}
+NO_APPLICATIONS = {"plainkube_applications": [{"name": name, "state": "absent"} for name in ("demo", "till")]}
 OBJECTS = (
     f"{KUBECTL} get deploy,ds,svc,cm,sa,role,rolebinding,clusterrole,clusterrolebinding,netpol,pdb,sc,apiservice,"
     "ingressclass -A -o name -l 'plainkube.io/part-of,plainkube.io/part-of notin (app.demo)'"

@@ -139,11 +139,31 @@ def test_other_services_cut_no_connection_and_take_no_address(lab):
 
 def test_removing_the_chart_keeps_its_claim_and_removing_the_pool_leaves_nothing(lab):
     core = api_at(lab, "alpha")
-    removed = {"plainkube_applications": [], "plainkube_load_balancer_addresses": [], "load_balancer_reach": "nodes"}
-    run = lab.converge(extra=removed)
+    removed = {"plainkube_load_balancer_addresses": [], "load_balancer_reach": "nodes"}
+    run = lab.converge(extra={**removed, "plainkube_applications": [{"name": "shop", "state": "absent"}]})
     assert "PersistentVolumeClaim shop/data is in no application, but stays" in run.output
     wait_for("the end of the pods", lambda: not core.list_namespaced_pod("shop").items, 60)
-    assert core.list_namespaced_service("shop").items == core.list_namespaced_secret("shop").items == []
+    assert core.list_namespaced_service("shop").items == []
+    assert [secret.metadata.name for secret in core.list_namespaced_secret("shop").items] == ["shop"]
     assert core.read_namespaced_persistent_volume_claim("data", "shop").status.phase == "Bound"
     left = lab.ssh("front", "nft list tables; ip route show proto 76; ip address; ls /etc/plainkube")
     assert [word for word in ("load_balancer", "load-balancer", "10.244.", ADDRESS) if word in left] == []
+
+
+def test_a_deleted_claim_s_directory_stays_until_its_days_are_over(lab):
+    core = api_at(lab, "alpha")
+    volume = core.read_namespaced_persistent_volume_claim("data", "shop").spec.volume_name
+    removed = [{"name": "shop", "state": "absent", "delete_data": True}]
+    lab.converge(extra={"plainkube_applications": removed, "plainkube_load_balancer_addresses": []})
+    assert core.list_namespaced_secret("shop").items == []
+    wait_for("the release", lambda: core.read_persistent_volume(volume).status.phase == "Released", 60)
+
+    def is_there():
+        return volume in "".join(lab.each(["alpha", "beta"], "ls /var/lib/plainkube-volumes; true").values())
+
+    lab.ssh("alpha", "systemctl start plainkube-volume-expiry.service")
+    assert core.read_persistent_volume(volume).spec.persistent_volume_reclaim_policy == "Retain"
+    assert is_there()
+    core.patch_persistent_volume_status(volume, {"status": {"lastPhaseTransitionTime": "2020-01-01T00:00:00Z"}})
+    lab.ssh("alpha", "systemctl start plainkube-volume-expiry.service")
+    wait_for("the end of its directory", lambda: not is_there(), 120)

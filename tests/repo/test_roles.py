@@ -150,6 +150,7 @@ JUDGED = {
     "etcd_restore": {"ignore_unreachable", "ignore_errors"},
     "explain": {"ignore_unreachable", "ignore_errors"},
     "evidence": {"ignore_unreachable", "ignore_errors"},
+    "kube_applications": {"ignore_unreachable"},
     "remove_node": {"ignore_unreachable"},
 }
 

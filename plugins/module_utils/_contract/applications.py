@@ -45,7 +45,13 @@ def faults(applications: Sequence[Mapping[str, Any]]) -> Iterator[Words]:
 def _faults_of(application: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if not DNS_LABEL.fullmatch(str(application.get("namespace", "default"))):
         yield "has no valid namespace", "Use lower-case letters, digits and -."
-    if application.get("unmanaged"):
+    is_absent = application.get("state") == "absent"
+    if application.get("delete_data") and not is_absent:
+        yield "has delete_data, but is not being removed", "Add state: absent, or remove delete_data."
+    if is_absent:
+        if application.get("unmanaged"):
+            yield "has both unmanaged and state: absent", "Remove one."
+    elif application.get("unmanaged"):
         if application.get("take_over"):
             yield "has both unmanaged and take_over", "Remove one."
     elif len([source for source in SOURCES if application.get(source)]) != 1:

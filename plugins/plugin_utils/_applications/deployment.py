@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from functools import partial
 
@@ -19,14 +20,29 @@ from .cluster import Cluster, Refused
 from .definitions import Definitions
 from .owners import Owners
 from .record import Record, kind_of, object_of
-from .sources import Application, Capabilities, Files, about
+from .sources import Application, Capabilities, Files, about, is_managed
+from .stored_data import StoredData, is_data, uid
+
+
+class BackupNeeded(PlainkubeError):
+    """The applications are applied, and the run would now delete Secrets or claims. The message names one."""
 
 
 class Deployment:
     """One run over the applications."""
 
-    def __init__(self, cluster: Cluster, kubeconfig: str, files: Files, kubernetes: str, is_held: bool = False) -> None:
-        """is_held: the cluster is a twin, which gets its record from the other cluster."""
+    def __init__(
+        self,
+        cluster: Cluster,
+        kubeconfig: str,
+        files: Files,
+        kubernetes: str,
+        is_held: bool = False,
+        *,
+        has_backup: bool = False,
+    ) -> None:
+        """is_held: the cluster is a twin, which gets its record from the other cluster. has_backup: from this run."""
+        self._has_backup = has_backup
         self._cluster, self._files, self._kubernetes = cluster, files, kubernetes
         self._helm, self._is_held = helm.Connection(cluster.api, kubeconfig), is_held
         self._record = Record(cluster.api, read_only=cluster.check or is_held)
@@ -41,13 +57,16 @@ class Deployment:
         # The objects of applications that this run lets go.
         self._let_be: set[Key] = set()
 
-    def converge(self, applications: Sequence[Application], early: bool = False) -> None:
-        """Apply, wait and prune. early: these are not all, and their pods may not run yet. Raises PlainkubeError."""
-        managed = [one for one in applications if not one.get("unmanaged")]
+    def converge(self, applications: Sequence[Application], early: bool = False, later: Collection[str] = ()) -> None:
+        """Apply, wait and prune. Raises BackupNeeded before anything is pruned, and PlainkubeError.
+
+        early: these are not all, and their pods may not run yet. later: the names of the others.
+        """
+        managed = list(filter(is_managed, applications))
         unmanaged = {one["name"]: one["namespace"] for one in applications if one.get("unmanaged")}
         self._ours -= {release for release in self._ours if release.partition("/")[2] in unmanaged}
         with ExitStack() as charts:
-            self._prepare(managed, charts)
+            self._prepare(managed, charts, {one["name"] for one in applications if not is_managed(one)} | {*later})
             for name, namespace in unmanaged.items():
                 with about(name):
                     self._let_go(name, namespace, namespaces.levels(managed))
@@ -55,15 +74,16 @@ class Deployment:
                 with self._about(application):
                     self._apply(application, early)
         if not early:
-            self._prune()
+            self._prune({one["name"] for one in applications if one.get("delete_data")})
             if not (unmanaged and self._cluster.check):
                 namespaces.remove_other_levels(self._cluster, namespaces.levels(managed))
         elif self._is_held:
             # A twin cannot record them for later.
-            pruning.delete(self._cluster, self._deletable(revising.left(self._context, self._keys())))
+            left = revising.left(self._context, self._keys())
+            pruning.delete(self._cluster, pruning.harmless(self._cluster, left, self._owners.of))
 
-    def _prepare(self, applications: Sequence[Application], charts: ExitStack) -> None:
-        """Read and check all sources, without a change to the cluster."""
+    def _prepare(self, applications: Sequence[Application], charts: ExitStack, others: Collection[str]) -> None:
+        """Read and check all sources, without a change to the cluster. others: the list's remaining names."""
         for application in applications:
             with self._about(application):
                 if self._is_release(application):
@@ -87,6 +107,7 @@ class Deployment:
                 applying.require_schema(self._cluster, self._wanted[application["name"]])
         self._live = self._labelled()
         refusals = [*plan.conflicts(self._wanted, self._live), *self._objections(applications), *self._doubts(plain)]
+        refusals += self._omissions({one["name"] for one in applications}, others)
         if refusals:
             raise PlainkubeError("\n".join(["No application was changed.", *dict.fromkeys(refusals)]))
 
@@ -142,7 +163,10 @@ class Deployment:
         for live in cluster.existing(own).values():
             cluster.note_change(live, cluster.update(live, plan.unlabelled))
         self._let_be |= set(map(key, own))
-        record.leaving = {uid: one for uid, one in record.leaving.items() if one["application"] != name}
+        record.leaving, record.kept = (
+            {at: one for at, one in noted.items() if one["application"] != name}
+            for noted in (record.leaving, record.kept)
+        )
         record.save()
 
     @contextmanager
@@ -161,7 +185,7 @@ class Deployment:
         return [thing for thing in self._live if plan.is_labelled(thing) and plan.application_of(thing) == name]
 
     def _was_rendered(self, name: str) -> bool:
-        return any(thing["kind"] not in plan.WITH_DATA for thing in self._applied_for(name))
+        return not all(map(is_data, self._applied_for(name)))
 
     def _is_release(self, application: Application) -> bool:
         wish = application.get("helm_release", True if _id(application) in self._record.releases else None)
@@ -245,9 +269,6 @@ class Deployment:
         planned = [release.things for release in found]
         return self._let_be | {key(thing) for things in (hooks, *planned, *self._wanted.values()) for thing in things}
 
-    def _deletable(self, things: Sequence[Object]) -> list[Object]:
-        return pruning.deletable(self._cluster, things, self._owners.of)
-
     def _labelled(self) -> list[Object]:
         """Return the metadata of the objects that belong to any set, of the kinds that applications have had."""
         return [
@@ -260,7 +281,7 @@ class Deployment:
         """Return the objects that have left an application, and will be deleted."""
         keys = self._keys()
         unwanted = [one for one in self._applied_for(name) if key(one) not in keys and not plan.is_inherited(one)]
-        kept = pruning.reasons_to_keep(self._cluster, unwanted)
+        kept = StoredData(self._cluster).reasons_to_keep(unwanted)
         return [
             thing
             for thing in self._cluster.existing(unwanted).values()
@@ -272,38 +293,150 @@ class Deployment:
             if leaving := self._leaving(application["name"]):
                 yield from rendering.doubts(application, self._files, leaving)
 
-    def _prune(self) -> None:
+    def _removals(self, keys: Collection[Key], but: Collection[str] = ()) -> list[revising.Removal]:
+        """Plan the end of the releases that the list no longer has, in the order of their removal."""
+        listed, found = {f"{one.namespace}/{one.name}" for one in self._releases.values()}, []
+        for release, owner in reversed(self._record.releases.items()):
+            namespace, name = release.split("/")
+            if release not in listed and owner == self._record.cluster and name not in but:
+                with about(name):
+                    found.append(revising.removal(self._context, namespace, name, keys))
+        return found
+
+    def _omissions(self, managed: Collection[str], others: Collection[str]) -> Iterator[str]:
+        """Yield a refusal for each application with data that would be removed although the list does not say so."""
+        keys, data = self._keys(), StoredData(self._cluster)
+        removals = [one for one in self._removals(keys, but=others) if one.revisions]
+        unwanted: dict[str, list[Object]] = {one.name: [] for one in removals}
+        for thing in self._live:
+            is_unwanted = plan.is_labelled(thing) and key(thing) not in keys and not plan.is_inherited(thing)
+            if is_unwanted and (name := plan.application_of(thing)) not in (*managed, *others):
+                unwanted.setdefault(name, []).append(thing)
+        for name, labelled in unwanted.items():
+            ending = [one for one in removals if one.name == name]
+            things = [*labelled, *(thing for one in ending for thing in one.things)]
+            things = [thing for thing in things if not self._owners.of(thing)]
+            # Of an application that was removed earlier, only what stays is left.
+            if not ending and len(data.reasons_to_keep(things)) == len(things):
+                continue
+            claims = data.claims_of(things, keys)
+            has = [*map(title, [*claims.own, *claims.shared])]
+            has += [f"the deletion hook {hook['kind']} {hook['name']}".strip() for one in ending for hook in one.hooks]
+            if has:
+                yield _omission(name, has, ending[0].namespace if name in managed else "")
+
+    def _prune(self, with_data: Collection[str]) -> None:
+        """with_data: the applications whose claims and Secrets are deleted too."""
         cluster, record, keys = self._cluster, self._record, self._keys()
         labelled = list(filter(plan.is_labelled, self._labelled()))
         unwanted = [thing for thing in labelled if key(thing) not in keys]
         cluster.notes += _inheritance(list(filter(plan.is_inherited, unwanted)))
-        gone = [*(thing for thing in unwanted if not plan.is_inherited(thing)), *revising.left(self._context, keys)]
-        deleted = self._deletable(gone)
-        pruning.delete_custom(cluster, deleted)
-        self._remove_releases(keys)
-        pruning.delete(cluster, deleted)
-        left = {kind_of(thing) for thing in labelled if thing not in deleted}
+        removals, data = self._removals(keys), StoredData(cluster)
+        cluster.notes += [note for one in removals for note in one.notes]
+        removals = [one for one in removals if one.revisions]
+        gone, given_up = self._with_claims(self._gone(unwanted, removals, with_data, keys), with_data, data, keys)
+        deleted = pruning.deletable(cluster, gone, data.reasons_to_keep(gone, given_up), self._owners.of)
+        # Helm keeps a release's values in Secrets.
+        precious = [*filter(data.needs_backup, deleted), *(revising.summary(*one[:2]) for one in removals)]
+        if precious and not self._has_backup:
+            raise BackupNeeded(title(precious[0]))
+        if precious:
+            there = set(map(uid, cluster.existing(record.kept.values()).values()))
+            record.kept = {at: one for at, one in record.kept.items() if at in there}
+        # First, because nothing else leads to the claims of a StatefulSet that is gone.
+        record.save()
+        in_releases, doomed = {key(thing) for one in removals for thing in one.things}, set(map(key, deleted))
+        rest = [thing for thing in deleted if key(thing) not in in_releases]
+        pruning.delete_custom(cluster, rest)
+        for removal in removals:
+            with about(removal.name):
+                revising.remove(self._context, removal, keys, doomed)
+        self._forget_releases()
+        pruning.delete(cluster, rest)
+        left = {kind_of(thing) for thing in labelled if key(thing) not in doomed}
         record.kinds = {kind: resource for kind, resource in record.kinds.items() if kind in left}
+        record.kept = {at: one for at, one in record.kept.items() if key(one) not in doomed and key(one) not in keys}
         record.leaving = {}
         record.unfinished = {name: state for name, state in record.unfinished.items() if name in record.releases}
         record.save()
 
-    def _remove_releases(self, keys: Collection[Key]) -> None:
+    def _gone(
+        self,
+        unwanted: Sequence[Object],
+        removals: Sequence[revising.Removal],
+        with_data: Collection[str],
+        keys: Collection[Key],
+    ) -> dict[str, list[Object]]:
+        """Return the stored objects that have left each application."""
+        cluster, record, found = self._cluster, self._record, defaultdict(list)
+        for thing in (one for one in unwanted if not plan.is_inherited(one)):
+            found[plan.application_of(thing)].append(thing)
+        for thing in revising.left(self._context, keys):
+            found[record.leaving[uid(thing)]["application"]].append(thing)
+        for removal in removals:
+            found[removal.name] += removal.things
+            # Helm never deletes what its hooks have left, such as a generated key.
+            hooks = [one for one in removal.revisions[-1].hooks if is_data(one) and key(one) not in keys]
+            self._note_kept(removal.name, cluster.existing(hooks).values())
+        noted = [one for one in record.kept.values() if one["application"] in with_data and key(one) not in keys]
+        for thing in (one for one in cluster.existing(noted).values() if uid(one) in record.kept):
+            found[record.kept[uid(thing)]["application"]].append(thing)
+        return found
+
+    def _with_claims(
+        self, gone: Mapping[str, list[Object]], with_data: Collection[str], data: StoredData, keys: Collection[Key]
+    ) -> tuple[list[Object], set[str]]:
+        """Return these objects with the claims of their StatefulSets, and the UIDs of those that delete_data covers."""
+        found: list[Object] = []
+        given_up: set[str] = set()
+        for name, things in gone.items():
+            claims = data.claims_of([thing for thing in things if not self._owners.of(thing)], keys)
+            # A claim that stays with its owner is named with that.
+            found += [
+                *things,
+                *(one for one in claims.own if name in with_data or "ownerReferences" not in one["metadata"]),
+            ]
+            self._note_kept(name, [*filter(is_data, things), *claims.own])
+            if name in with_data:
+                # While one of its claims stays, so do its Secrets.
+                given_up |= set(map(uid, [*claims.own, *(() if claims.shared else things)]))
+        return list({key(thing): thing for thing in found}.values()), given_up
+
+    def _note_kept(self, name: str, things: Iterable[Object]) -> None:
+        self._record.kept |= {uid(thing): {**objects.identity(thing), "application": name} for thing in things}
+
+    def _forget_releases(self) -> None:
         cluster, record = self._cluster, self._record
         listed = {f"{one.namespace}/{one.name}": record.cluster for one in self._releases.values()}
         inherited = {}
-        for release, owner in [item for item in reversed(record.releases.items()) if item[0] not in listed]:
+        for release, owner in record.releases.items():
             namespace, name = release.split("/")
-            if owner == record.cluster:
-                with about(name):
-                    revising.remove(self._context, namespace, name, keys)
-            elif history.read(cluster, namespace, name):
+            if release not in listed and owner != record.cluster and history.read(cluster, namespace, name):
                 inherited[release] = owner
                 cluster.notes.append(
                     f"Application {name}: this former twin keeps its recovered release in the namespace {namespace}, "
                     "which the inventory does not have. Add it to plainkube_applications."
                 )
-        record.releases = {**dict(reversed(inherited.items())), **listed}
+        record.releases = inherited | listed
+
+
+def _omission(name: str, has: Sequence[str], former_namespace: str) -> str:
+    """former_namespace: that of its release, if the list still has its name."""
+    data = ", ".join(has[:3]) + (f" and {len(has) - 3} more" if len(has) > 3 else "")
+    if former_namespace:
+        problem = (
+            f"Application {name} would lose its Helm release in the namespace {former_namespace}, which has {data}."
+        )
+        keep = "change its entry back. Otherwise, replace the entry with one of these for one run"
+    else:
+        problem = f"Application {name} is no longer in plainkube_applications, but has {data}."
+        keep = "put its entry back. Otherwise, add one of these"
+    return (
+        f"{problem} To keep it, {keep}:\n"
+        f"  - {{name: {name}, unmanaged: true}}  # leaves it running\n"
+        f"  - {{name: {name}, state: absent}}  # removes it, and keeps its claims and Secrets\n"
+        f"  - {{name: {name}, state: absent, delete_data: true}}  # deletes them too"
+    )
 
 
 def _id(application: Application) -> str:

@@ -4,35 +4,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._base.waiting import wait_for
-from ...module_utils._kubernetes.api import RESOURCES, Object, title
+from ...module_utils._kubernetes.api import Object, title
 from .._api import objects
 from .._api.object_set import POLL_SECONDS
-from .._api.owners import claims_by_owner
 from . import plan
 from .cluster import Cluster
+from .stored_data import StoredData
 
 FINALIZER_SECONDS = 300
 
 
-def reasons_to_keep(cluster: Cluster, things: Sequence[Object]) -> dict[objects.Key, str]:
-    """Return why some of these stored objects must not be deleted."""
-
-    def owner(reference: Object, namespace: str) -> Object | None:
-        return cluster.live({**reference, "metadata": {"namespace": namespace, "name": reference["name"]}})
-
-    listed = cluster.api.list_metadata(RESOURCES["PersistentVolumeClaim"].path()) if things else ()
-    claims = claims_by_owner(listed, owner)
-    return {objects.key(thing): reason for thing in things if (reason := plan.reason_to_keep(thing, claims))}
-
-
-def deletable(cluster: Cluster, things: Sequence[Object], owner_of: Callable[[Object], str]) -> list[Object]:
+def deletable(
+    cluster: Cluster, things: Sequence[Object], kept: Mapping[objects.Key, str], owner_of: Callable[[Object], str]
+) -> list[Object]:
     """Return those of these stored objects that may be deleted, and note why the others stay."""
     owners = {objects.key(thing): owner for thing in things if (owner := owner_of(thing))}
-    reasons = {name: f"{reason}. Delete it with kubectl" for name, reason in reasons_to_keep(cluster, things).items()}
+    reasons = {name: f"{reason}. Delete it with kubectl" for name, reason in kept.items()}
     reasons |= {name: f"it belongs to {owner}" for name, owner in owners.items()}
     notes = [
         f"{title(thing)} is in no application, but stays: {reasons[objects.key(thing)]}."
@@ -41,6 +32,13 @@ def deletable(cluster: Cluster, things: Sequence[Object], owner_of: Callable[[Ob
     ]
     cluster.notes += [note for note in notes if note not in cluster.notes]
     return [thing for thing in things if objects.key(thing) not in reasons]
+
+
+def harmless(cluster: Cluster, things: Sequence[Object], owner_of: Callable[[Object], str]) -> list[Object]:
+    """Like deletable(), without what needs a backup first. That is left to the end of a run."""
+    data = StoredData(cluster)
+    found = deletable(cluster, things, data.reasons_to_keep(things), owner_of)
+    return [thing for thing in found if not data.needs_backup(thing)]
 
 
 def delete_custom(cluster: Cluster, things: Sequence[Object]) -> None:

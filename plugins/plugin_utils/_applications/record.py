@@ -30,6 +30,7 @@ class Record:
     releases: for each namespace/name, in order, the cluster whose inventory has listed it. A twin has another's.
     unfinished: by namespace/name. leaving: by UID, what has left a release and is still to be deleted.
     definitions: for each CRD from a chart's crds/, the application that has last changed it.
+    kept: by UID, the claims and Secrets that have outlived their application, so that delete_data still finds them.
     """
 
     def __init__(self, api: Api, read_only: bool) -> None:
@@ -40,13 +41,19 @@ class Record:
         self.releases: dict[str, str] = json.loads(data.get("releases", "{}"))
         self.unfinished = {name: Unfinished(*one) for name, one in json.loads(data.get("unfinished", "{}")).items()}
         self.leaving: dict[str, Object] = json.loads(data.get("leaving", "{}"))
+        self.kept: dict[str, Object] = json.loads(data.get("kept", "{}"))
         self.definitions: dict[str, str] = json.loads(data.get("definitions", "{}"))
         self.cluster: str = (api.get(RESOURCES["Namespace"].path(name="kube-system")) or {})["metadata"]["uid"]
         self._saved = self._data()
 
     def _data(self) -> dict[str, str]:
         kinds = {kind: [resource.plural, resource.namespaced] for kind, resource in sorted(self.kinds.items())}
-        more = {"unfinished": self.unfinished, "leaving": self.leaving, "definitions": self.definitions}
+        more = {
+            "unfinished": self.unfinished,
+            "leaving": self.leaving,
+            "definitions": self.definitions,
+            "kept": self.kept,
+        }
         parts = {"kinds": kinds, "releases": self.releases, **{name: one for name, one in more.items() if one}}
         return {name: json.dumps(part) for name, part in parts.items()}
 

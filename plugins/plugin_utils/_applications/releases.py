@@ -168,7 +168,7 @@ class Release:
 
     def _leaving(self, wanted: Collection[Key]) -> list[Object]:
         left = revising.left(self._context, wanted, self.name)
-        return pruning.deletable(self._cluster, left, self._context.owners.of)
+        return pruning.harmless(self._cluster, left, self._context.owners.of)
 
     def _require_admission(self, due: Sequence[Object]) -> None:
         # The chart may label the namespace itself.

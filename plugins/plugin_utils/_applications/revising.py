@@ -70,26 +70,50 @@ def left(context: Context, wanted: Collection[Key], name: str = "") -> list[Obje
     return [one for one in cluster.existing(map(cluster.served, noted)).values() if one["metadata"]["uid"] in leaving]
 
 
-def remove(context: Context, namespace: str, name: str, wanted: Collection[Key]) -> None:
-    """Uninstall a release, without its data and what others have. Raises PlainkubeError."""
+class Removal(NamedTuple):
+    """The end of a release. things: its stored objects that nobody wants. hooks: those that run, as Helm lists them."""
+
+    namespace: str
+    name: str
+    revisions: Sequence[Revision]
+    things: Sequence[Object] = ()
+    hooks: Sequence[Object] = ()
+    notes: Sequence[str] = ()
+
+
+def removal(context: Context, namespace: str, name: str, wanted: Collection[Key]) -> Removal:
+    """Plan the end of a release. Without revisions, there is nothing to uninstall."""
     cluster, owners, revisions = context.cluster, context.owners, history.read(context.cluster, namespace, name)
     if not revisions:
-        return
+        return Removal(namespace, name, ())
     live = cluster.existing(thing for revision in revisions for thing in revision.things)
     for thing in live.values():
         if plan.release_of(thing) == f"{namespace}/{name}" and (owner := owners.in_git(thing)):
-            cluster.notes.append(f"Application {name} was let go instead of removed, because {owner} manages it.")
-            return
-    note_leaving(context, name, revisions, wanted)
-    deleted = pruning.deletable(cluster, [one for one in live.values() if key(one) not in wanted], owners.of)
-    last, keys = revisions[-1], set(map(key, deleted))
-    ending = hooks.on("delete", last.hooks)
+            note = f"Application {name} was let go instead of removed, because {owner} manages it."
+            return Removal(namespace, name, (), notes=[note])
+    ending, notes = hooks.on("delete", revisions[-1].hooks), []
     # An application that has a new name, source or owner runs on, and must not be cleaned up.
     runs_on = any(objects.has_pods(one) and (key(one) in wanted or owners.of(one)) for one in live.values())
     if endangered := hooks.with_data(ending, cluster.existing(ending)):
-        cluster.notes.append(f"Application {name}: its deletion hooks were skipped, to keep {title(endangered[0])}.")
-    options = ["--no-hooks"] if runs_on or endangered else []
-    if options or not any("pre-delete" in plan.hook_events(hook) for hook in ending):
+        notes.append(f"Application {name}: its deletion hooks were skipped, to keep {title(endangered[0])}.")
+    things = [one for one in live.values() if key(one) not in wanted]
+    # Helm's own list, because a hook with a generateName is not among the objects.
+    due = [
+        one
+        for one in revisions[-1].content.get("hooks", ())
+        if {"pre-delete", "post-delete"} & {*one.get("events", ())}
+    ]
+    return Removal(namespace, name, revisions, things, () if runs_on or endangered else due, notes)
+
+
+def remove(context: Context, planned: Removal, wanted: Collection[Key], deletable: Collection[Key]) -> None:
+    """Uninstall a release, of whose objects Helm only sees the deletable ones. Raises PlainkubeError."""
+    cluster, namespace, name = context.cluster, planned.namespace, planned.name
+    note_leaving(context, name, planned.revisions, wanted)
+    deleted = [one for one in planned.things if key(one) in deletable]
+    last, keys = planned.revisions[-1], set(map(key, deleted))
+    options = [] if planned.hooks else ["--no-hooks"]
+    if not any("pre-delete" in hook["events"] for hook in planned.hooks):
         pruning.delete_custom(cluster, deleted)
     if not cluster.check:
         last.show(keys)

@@ -40,6 +40,11 @@ class Files(NamedTuple):
         raise PlainkubeError(f"{' or '.join(map(str, places))} does not exist on the controller")
 
 
+def is_managed(application: Application) -> bool:
+    """Return whether an entry is applied, rather than removed or let go."""
+    return not application.get("unmanaged") and application.get("state") != "absent"
+
+
 def is_installed(program: str) -> bool:
     """Return whether the controller has a program."""
     return shutil.which(program, path=commands.search_path()) is not None

@@ -15,8 +15,8 @@ from .._api.cluster_api import connect
 from .._api.object_set import Outcome
 from .._applications import rendering
 from .._applications.cluster import Cluster
-from .._applications.deployment import Deployment
-from .._applications.sources import Files, about
+from .._applications.deployment import BackupNeeded, Deployment
+from .._applications.sources import Files, about, is_managed
 from .._procedures.task import Task
 from .._run.controller_files import content_of
 from .._run.steps import PathName, Result
@@ -26,7 +26,7 @@ DEFAULTS = {"namespace": "default", "deadline": 300}
 TYPES: dict[str, Callable[[Any], Any]] = {
     **dict.fromkeys(("name", "namespace"), str),
     **dict.fromkeys(("early", "helm_release", "rollback", "take_over", "unmanaged"), boolean),
-    **dict.fromkeys(("plain_http", "skip_crds", "skip_hooks"), boolean),
+    **dict.fromkeys(("delete_data", "plain_http", "skip_crds", "skip_hooks"), boolean),
     "deadline": int,
 }
 
@@ -39,13 +39,19 @@ def run(
     kubeconfig: PathName | None = None,
     twin: bool = False,
     early: bool = False,
+    has_backup: bool = False,
 ) -> Result:
-    """Apply the applications, or only those that come early. Without a kubeconfig, only check their files."""
+    """Apply the applications, or only those that come early. Without a kubeconfig, only check their files.
+
+    Without has_backup, it ends with the result needs_backup before it would delete a Secret or a claim.
+    """
     check = task.check_mode
-    applications = [one for one in map(_complete, applications) if one.get("early") or not early]
+    complete = list(map(_complete, applications))
+    applications = [one for one in complete if one.get("early") or not early]
+    later = [one["name"] for one in complete if one not in applications]
     bases = [task.variables.get("inventory_dir"), task.variables["playbook_dir"], Path.cwd()]
     files = Files([str(base) for base in bases if base], lambda path: content_of(task.loader, path, path))
-    managed = [one for one in applications if not one.get("unmanaged")]
+    managed = list(filter(is_managed, applications))
     if not kubeconfig:
         for application in managed:
             with about(application["name"]):
@@ -59,7 +65,11 @@ def run(
         if api is None:
             return _result(task, Outcome(created=rendering.foreseen(managed, files, kubernetes_version)), [])
         cluster = Cluster(api, check)
-        Deployment(cluster, kubeconfig, files, kubernetes_version, is_held).converge(applications, early)
+        deployment = Deployment(cluster, kubeconfig, files, kubernetes_version, is_held, has_backup=has_backup or check)
+        try:
+            deployment.converge(applications, early, later)
+        except BackupNeeded as first:
+            return {**_result(task, cluster.outcome, list(dict.fromkeys(cluster.notes))), "needs_backup": str(first)}
         return _result(task, cluster.outcome, list(dict.fromkeys(cluster.notes)))
 
 

@@ -12,3 +12,9 @@
     early: "{{ __kube_applications_early | default(false) }}"
   run_once: true
   when: plainkube_applications is defined
+  register: __kube_applications_applied
+
+- name: Back up etcd, and delete what has left the applications
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/_prune.yml"
+  run_once: true
+  when: __kube_applications_applied.needs_backup is defined

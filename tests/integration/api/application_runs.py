@@ -70,20 +70,25 @@ def owned_by(owner, item, **more):
     return {**item, "metadata": item["metadata"] | metadata}
 
 
+def absent(name, **keys):
+    return {"name": name, "state": "absent", **keys}
+
+
 class Site:
     """Runs the applications of one namespace. notes: those of the last run."""
 
     def __init__(self, server, directory, namespace):
         self.server, self.directory, self.namespace = server, directory, namespace
 
-    def run(self, *applications, check=False, deadline=90, early=False):
+    def run(self, *applications, check=False, deadline=90, early=False, has_backup=True):
         cluster, files = (
             Cluster(self.server.api(), check),
             Files([str(self.directory)], lambda path: Path(path).read_bytes()),
         )
         complete = [{"namespace": self.namespace, "deadline": deadline, **given} for given in applications]
         self.notes = cluster.notes
-        Deployment(cluster, str(self.server.kubeconfig), files, self.server.version).converge(complete, early)
+        kubeconfig = str(self.server.kubeconfig)
+        Deployment(cluster, kubeconfig, files, self.server.version, has_backup=has_backup).converge(complete, early)
         return cluster.outcome
 
     def write(self, name, things):

@@ -14,7 +14,7 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.cluster import served_apis
-from application_runs import CLAIM, custom, definition, job, owned_by, thing, workload
+from application_runs import CLAIM, absent, custom, definition, job, owned_by, thing, workload
 from imitated_node import Webhook
 
 DEFINITION = """
@@ -39,11 +39,11 @@ def test_an_application_comes_and_goes_but_its_data_stays(site):
     assert site.titles(site.run(shop).created) == site.titles(foretold.created)
     assert "apps.plainkube.io/v1/Shade" in served_apis(site.server.api())
     assert not site.run(shop).changed
-    assert site.titles(site.run(check=True).removed) == ["Secret key", "Shade blue"]
-    assert site.titles(site.run().removed) == ["Secret key", "Shade blue"]
-    assert site.kubectl("get", "pvc,secret,shades", "-o", "name").split() == ["persistentvolumeclaim/data"]
+    assert site.titles(site.run(absent("shop"), check=True).removed) == ["Shade blue"]
+    assert site.titles(site.run(absent("shop")).removed) == ["Shade blue"]
+    assert site.names("pvc,secret,shades") == ["persistentvolumeclaim/data", "secret/key"]
     assert not site.run().changed
-    assert ["PersistentVolumeClaim" in line for line in site.notes] == [True]
+    assert sorted(line.split()[0] for line in site.notes) == ["PersistentVolumeClaim", "Secret"]
 
 
 def test_an_object_that_moves_to_another_application_is_not_deleted(site):
@@ -64,7 +64,7 @@ def test_the_owner_of_the_owner_of_a_claim_stays(site, source):
     site.run(site.manifests("kinds", DEFINITION), getattr(site, source)("db", SHADE, thing("ConfigMap", "other")))
     site.server.apply(owned_by(site.get("shade/blue"), thing("Secret", "middle")))
     site.server.apply(owned_by(site.get("secret/middle"), thing("PersistentVolumeClaim", "data", spec=CLAIM)))
-    assert "ConfigMap other" in site.titles(site.run().removed)
+    assert "ConfigMap other" in site.titles(site.run(absent("db")).removed)
     assert site.names("shades,configmaps") == ["shade.apps.plainkube.io/blue"]
     assert ["the volume claim data would be deleted" in line for line in site.notes] == [True]
 

@@ -13,7 +13,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from application_runs import CLAIM, custom, definition, job, thing, workload
+from application_runs import CLAIM, absent, custom, definition, job, thing, workload
 
 GENERATED = """
 {{- $stored := lookup "v1" "Secret" .Release.Namespace "login" }}
@@ -75,7 +75,7 @@ def test_each_hook_runs_on_its_occasion(site, imitated_node):
     for image in ("a:1", "a:1", "a:2"):
         site.run(shop(image))
     assert site.get("configmap/mode")["data"] == {"upgrade": "true"}
-    assert site.titles(site.run().removed) == ["ConfigMap mode", "Release shop"]
+    assert site.titles(site.run(absent("shop")).removed) == ["ConfigMap mode", "Release shop"]
     assert imitated_node.pods(site.namespace) == ["post-install", "post-install", "pre-upgrade", "pre-delete"]
     assert helm(site, "list", "--short") == ""
 
@@ -121,7 +121,7 @@ def test_a_renamed_application_runs_on(site, imitated_node):
 def test_helm_deletes_no_claim_namespace_or_crd(site, by):
     kept = [DATA, thing("Namespace", f"{site.namespace}-more"), definition(by.title())]
     site.run(site.chart("shop", MODE, thing("ConfigMap", "old"), *kept))
-    following = [site.chart("shop", MODE)] if by == "upgrade" else []
+    following = [site.chart("shop", MODE)] if by == "upgrade" else [absent("shop")]
     assert site.titles(site.run(*following, check=True).removed) == site.titles(site.run(*following).removed)
     assert "configmap/old" not in site.names("configmaps")
     assert ["PersistentVolumeClaim" in note for note in site.notes] == [True]

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import objects
 from api_servers import CHECKOUT
-from application_runs import CLAIM, KEY, LOGIN, custom, definition, job, thing, workload
+from application_runs import CLAIM, KEY, LOGIN, absent, custom, definition, job, thing, workload
 
 DATA = thing("PersistentVolumeClaim", "data", spec=CLAIM)
 EITHER = pytest.mark.parametrize("source", ["manifests", "chart"])
@@ -78,7 +78,7 @@ def test_a_hook_that_would_delete_a_namespace_is_refused_before_any_change(site)
 def test_a_new_installation_replaces_no_key_that_a_volume_may_need(site):
     shop = site.chart("shop", KEY, DATA, workload("web"))
     site.run(shop)
-    site.run()
+    site.run(absent("shop"))
     with pytest.raises(PlainkubeError, match=r"Secret .*/shop-key is a hook"):
         site.run(shop)
     site.kubectl("delete", "secret/shop-key")
@@ -301,7 +301,7 @@ def test_what_a_chart_only_needs_or_generates_at_its_installation_stays(site):
 def test_a_removal_whose_hook_fails_names_a_way_out_that_keeps_the_data(site):
     site.run(site.chart("shop", DATA, thing("ConfigMap", "page"), job("fail:1", "wipe", "pre-delete")))
     with pytest.raises(PlainkubeError, match="helm uninstall --no-hooks") as error:
-        site.run()
+        site.run(absent("shop"))
     site.helm(*str(error.value).rpartition("again: helm ")[2].split())
     site.run()
     assert (site.names("configmaps"), site.helm("list", "--short"), bool(uid(site, "pvc/data"))) == ([], "", True)

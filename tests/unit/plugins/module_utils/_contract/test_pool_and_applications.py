@@ -54,6 +54,9 @@ def test_a_pool_takes_nothing_that_is_in_use(entries, edge, words):
         ([{"name": "a", "chart": "https://me:pw@example.org/a.tgz"}], "credentials"),
         ([{"name": "a", "kustomize": "a", "skip_crds": True}], "but no chart"),
         ([{"name": "a", "unmanaged": True, "take_over": True}], "both"),
+        ([{"name": "a", "state": "absent", "delete_data": True}, {"name": "b", "chart": "b", "state": "absent"}], None),
+        ([{"name": "a", "state": "absent", "unmanaged": True}], "both"),
+        ([{"name": "a", "chart": "a", "delete_data": True}], "is not being removed"),
     ],
 )
 def test_applications(given, words):

@@ -1,0 +1,2 @@
+---
+__kube_applications_backup_program: /usr/local/lib/plainkube/etcd-backup
