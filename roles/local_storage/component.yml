@@ -17,6 +17,30 @@ local-storage:
   objects: [objects/local-storage.yml.j2]
   object_set: storage
 
+volume-expiry:
+  purpose: has local volumes deleted seven days after their claim
+  hosts: control_plane
+  when: "{{ plainkube_storage | bool }}"
+  option: "`plainkube_storage`"
+  when_off: remove
+  certificates:
+    - name: volume-expiry
+      purpose: volume-expiry, as a client of the API
+      certificate: /etc/plainkube/volume-expiry/client.crt
+      key: /etc/plainkube/volume-expiry/client.key
+      authority: cluster
+      common_name: "plainkube:volume-expiry"
+      usages: [client]
+      days: "{{ plainkube_certificate_days }}"
+  files:
+    - {path: /usr/local/lib/plainkube/volume-expiry, entry_point: roles/local_storage/files/volume_expiry.py}
+    - {template: etc/systemd/system/plainkube-volume-expiry.service.j2, mode: "0600"}
+    - {template: etc/systemd/system/plainkube-volume-expiry.timer.j2, mode: "0600"}
+  units:
+    - {name: plainkube-volume-expiry.timer, inputs: [/etc/systemd/system/plainkube-volume-expiry.timer]}
+  cleanup:
+    folders: [/etc/plainkube/volume-expiry]
+
 nfs-clients:
   purpose: lets the kubelet mount NFS volumes
   hosts: nodes

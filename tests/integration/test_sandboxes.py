@@ -52,6 +52,7 @@ EXPOSURES = {
     "plainkube-shared-addresses": 8.9,
     "plainkube-undo": 1.9,
     "plainkube-unit-metrics": 1.7,
+    "plainkube-volume-expiry": 2.0,
     "pod-routes": 2.0,
 }
 # Scores vary slightly between systemd releases.

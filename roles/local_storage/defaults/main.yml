@@ -1,7 +1,7 @@
 ---
 # Volumes on the nodes' own disks. Documented in meta/argument_specs.yml.
 local_storage_directory: /var/lib/plainkube-volumes
-local_storage_reclaim_policy: Delete
+local_storage_reclaim_policy: DeleteLater
 local_storage_is_default: true
 local_storage_image: >-
   {{ 'local-path-provisioner' | plainkube.cluster.image_reference(cluster_versions['local-path-provisioner'], cluster_facts.image_sources) }}

@@ -11,9 +11,9 @@ argument_specs:
         default: /var/lib/plainkube-volumes
       local_storage_reclaim_policy:
         type: str
-        description: What happens to a volume's data when its claim is deleted.
-        choices: [Delete, Retain]
-        default: Delete
+        description: What happens to a volume's data when its claim is deleted. V(DeleteLater) keeps it for seven days, and V(Retain) for ever.
+        choices: [DeleteLater, Delete, Retain]
+        default: DeleteLater
       local_storage_is_default:
         type: bool
         description: Whether claims without a class get this one.

@@ -2,6 +2,12 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
+# First, because the StorageClass still shows under which policy they were created.
+- name: Prepare existing volumes for another reclaim policy
+  plainkube.cluster._step: {do: retain_volumes.prepare, policy: "{{ local_storage_reclaim_policy }}"}
+  run_once: true
+  when: plainkube_storage | bool
+
 - name: Run or remove local-path-provisioner
   plainkube.cluster.objects:
     name: storage
@@ -9,8 +15,11 @@
     deadline: 300
   run_once: true
 
-# Never the other way round: somebody may have protected a volume on purpose.
 - name: Keep the data of existing volumes too
-  plainkube.cluster._step: {do: retain_volumes, storage_class: local}
+  plainkube.cluster._step: {do: retain_volumes}
   run_once: true
-  when: plainkube_storage | bool and local_storage_reclaim_policy == 'Retain'
+  when: plainkube_storage | bool and local_storage_reclaim_policy != 'Delete'
+
+- name: Schedule the deletion of expired volumes
+  plainkube.cluster.component:
+    name: [volume-expiry]
