@@ -1,6 +1,6 @@
 ---
 # Starts the workloads that a twin (standby cluster) has held: ansible-playbook plainkube.cluster.activate_twin -e confirm=NAME
-# Add its workers with site.yml first. With --check it only shows what would start: docs/twin.md.
+# Add its workers with site.yml first. It refuses while production runs. With --check it only shows what would start: docs/twin.md.
 # Changes: workloads in the twin, which cannot be refreshed afterwards.
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml

@@ -137,6 +137,8 @@ def test_without_production_a_grown_twin_answers_with_its_secret(labs):
     assert answer("10.89.95.11") == PASSWORD
     generated = till(labs.production)[0]
     labs.grown.lab("create")
+    early = labs.twin.site(extra={**labs.theirs, "confirm": "faults-twin"}, playbook="playbooks/activate_twin.yml")
+    assert (early.code, early.changed, "still answers" in said(early)) == (2, set(), True)
     labs.production.cut_power("alpha")
     began = time.monotonic()
     grown = labs.grown.converge(extra=labs.theirs)

@@ -11,6 +11,7 @@ import base64
 import json
 import os
 import shlex
+import signal
 import sys
 import zlib
 from collections.abc import Callable, Iterator, Mapping
@@ -42,6 +43,21 @@ def chosen(source: Source, uid: str) -> dict[str, Any]:
             stored = [item for item in stored if item in known.snapshots or item.unreadable]
         found = etcd_stored.chosen(stored, source["snapshot"], uid_of=restic.uid_of)
     return {**found.described(), "tags": found.tags}
+
+
+def newest_time(source: Source, uid: str, seconds: int) -> str:
+    """Return when the last backup was taken. restic would wait for minutes if the repository is lost too."""
+
+    def give_up(*_signal: object) -> None:
+        raise PlainkubeError(f"the repository does not answer within {seconds} s")
+
+    before = signal.signal(signal.SIGALRM, give_up)
+    signal.alarm(seconds)
+    try:
+        return str(chosen({**source, "snapshot": etcd_stored.NEWEST}, uid)["time"])
+    finally:
+        signal.alarm(0)
+        signal.signal(signal.SIGALRM, before)
 
 
 def read(source: Source, backup: Mapping[str, Any], keys: Mapping[str, str]) -> str:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
+from dataclasses import replace
 from functools import partial
 from typing import Any, Literal
 
@@ -18,25 +19,11 @@ from ...module_utils._twin import source_backups
 from .._pki.state_directory import CLUSTER_NAME, ENCRYPTION_KEY, StateDirectory
 from .._procedures.task import Task, refuse
 from .._run.base_action import Faults
-from .._run.no_log import without_logging
 from .._run.steps import Result
-from .._run.task_arguments import validated
-from .._twin import outlook, plan, portable, procedures, record
+from .._twin import liveness, outlook, plan, portable, procedures, record
 from .._twin.record import Record
+from .._twin.source import answering, secrets_of, silent_call
 
-# They are not task arguments, since callbacks could show them.
-SECRETS = frozendict(
-    password="plainkube_twin_password",
-    environment="plainkube_twin_environment",
-    sftp_key="twin_sftp_key",
-    keys="twin_encryption_keys",
-)
-SECRET_TYPES = {
-    "password": {"type": "str"},
-    "environment": {"type": "dict"},
-    "sftp_key": {"type": "str"},
-    "keys": {"type": "dict"},
-}
 # Backups are taken every hour, and at least once a day if nothing changes.
 OLD_SECONDS = 26 * 3600
 
@@ -65,7 +52,7 @@ def run(
         "directory": directory,
         "service_cidrs": service_cidrs,
     }
-    given |= validated({name: task.variable(held) for name, held in SECRETS.items()}, SECRET_TYPES)
+    given |= secrets_of(task)
     with task.api() as api:
         known, pods = record.read(api), list(api.list_metadata(RESOURCES["Pod"].path()))
         refuse("The refresh", list(plan.cluster_refusals(cluster_name, known, pods, running_namespaces)))
@@ -81,17 +68,18 @@ def run(
         if task.check_mode:
             return {**result, "report": [f"{cluster_name} would become a copy of {origin.words}."]}
         source = source_backups.unpacked(_silent_call(task, partial(source_backups.read, given, backup, keys)))
-        new = Record(record.HELD, origin.of, plan.uid_among(source["things"]), origin.backup, origin.time)
+        uid, (servers, ca) = plan.uid_among(source["things"]), liveness.api_among(source["things"])
+        new = replace(origin, state=record.HELD, uid=uid, servers=servers, ca=ca)
+        earlier = known.answered if known.uid == uid else ""
+        new = replace(new, answered=new.time if answering(task, new) else earlier)
         return {**result, **_copy(api, source, known, new, snapshot, exclude, running_namespaces)}
 
 
 def _silent_call(task: Task, call: partial[Any]) -> Any:
     try:
-        with without_logging(task.connection):
-            return task.call(call)[0]
+        return silent_call(task, call)
     except PlainkubeError as error:
-        reason = str(error).replace("plainkube_backup_", "plainkube_twin_")
-        raise PlainkubeError(f"The twin was not changed, because the backup cannot be read: {reason}") from None
+        raise PlainkubeError(f"The twin was not changed, because the backup cannot be read: {error}") from None
 
 
 def _keys_of(cluster: str, path: str) -> dict[str, str]:

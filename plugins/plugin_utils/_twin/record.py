@@ -20,13 +20,20 @@ ACTIVE = "active"
 
 @dataclass(frozen=True)
 class Record:
-    """state: empty in a cluster that never was a twin. uid: of kube-system in the cluster that it is a copy of."""
+    """state: empty in a cluster that never was a twin. uid: of kube-system in the cluster that it is a copy of.
+
+    servers, ca: the URLs of that cluster's API, and what proves its identity.
+    answered: the time of the last backup during whose refresh that API has answered.
+    """
 
     state: str = ""
     of: str = ""
     uid: str = ""
     backup: str = ""
     time: str = ""
+    servers: str = ""
+    ca: str = ""
+    answered: str = ""
     version: str = field(default="", compare=False)
 
     @property

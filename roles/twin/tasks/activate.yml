@@ -9,6 +9,12 @@
     accept_incomplete: "{{ twin_accept_incomplete }}"
     deadline: "{{ twin_deadline }}"
     cluster_name: "{{ plainkube_cluster_name }}"
+    accept_risks: "{{ plainkube_accept_risks }}"
+    repository: "{{ plainkube_twin_repository }}"
+    sftp_known_hosts: "{{ twin_sftp_known_hosts }}"
+    directory: "{{ twin_directory }}"
+  # The refresh has installed restic there.
+  delegate_to: "{{ __twin_host if plainkube_twin_of else inventory_hostname }}"
   run_once: true
   register: __twin_activated
 

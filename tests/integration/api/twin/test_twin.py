@@ -20,6 +20,7 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import backup_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import Configuration
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin import comparison, plan, procedures, record
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._twin.writer import listing
 from api_servers import CHECKOUT, ApiServer, artifacts, extract, programs
@@ -30,6 +31,8 @@ KEY = base64.b64encode(b"k" * 32).decode()
 PASSWORD = "password of 'production'"
 SECRETS = (KEY, PASSWORD, "correct-horse", base64.b64encode(b"correct-horse").decode())
 EXCLUDED = ["Namespace ci"]
+# As on a host. Portable builds of Python lack os.memfd_create().
+HOST_PYTHON = "/usr/bin/python3"
 
 
 class World:
@@ -55,13 +58,25 @@ class World:
         self.backups = Configuration("production", "one", (production.etcd_url,), *paths, verify="file", **tools)
         backup_io.initialize(self.backups, replaced=False)
 
+    def announce_api(self):
+        """Store what controllers would. The API refuses an endpoint on loopback, so the number is swapped in etcd."""
+        production, port = self.production, int(self.production.url.rpartition(":")[2])
+        ca = f"--from-file={production.folder}/ca.crt"
+        production.kubectl("-n", "kube-system", "create", "configmap", "kube-root-ca.crt", ca)
+        named = {"metadata": {"namespace": "default", "name": "kubernetes"}, "addressType": "IPv4"}
+        servers = {"endpoints": [{"addresses": ["192.0.2.1"]}], "ports": [{"name": "https", "port": port}]}
+        production.apply({"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", **named, **servers})
+        name = "/registry/endpointslices/default/kubernetes"
+        stored = base64.b64decode(production.stored()[name]).replace(b"192.0.2.1", b"127.0.0.1")
+        production.store({name: base64.b64encode(stored).decode()})
+
     def back_up(self):
         backup_io.back_up(self.backups, datetime.now(UTC))
 
     def play(self, playbook, *words, code=0, **more):
         variables = {
             "ansible_connection": "local",
-            "ansible_python_interpreter": sys.executable,
+            "ansible_python_interpreter": HOST_PYTHON,
             "plainkube_address": "192.0.2.11",
             "plainkube_cluster_name": "recovery",
             "plainkube_state_dir": str(self.folder / "own"),
@@ -160,6 +175,7 @@ def world(tmp_path_factory, request):
     database = {"apiVersion": "example.org/v1", "kind": "Database", "metadata": {"name": "orders"}}
     _status, database = production.api().ask("create", "/apis/example.org/v1/namespaces/shop/databases", database)
     production.apply(owned(database, "v1", "Secret", "orders", stringData={"password": "generated"}))
+    found.announce_api()
     found.back_up()
     return found
 
@@ -266,6 +282,31 @@ def test_the_wrong_direction_is_refused(world):
     assert "The direction is wrong" in refusal
     pods = [{"metadata": {"namespace": name}} for name in ("kube-system", "plainkube-ingress", "calico", "shop")]
     assert "has pods in shop, so it is in use" in next(plan.cluster_refusals("production", known, pods, ["calico"]))
+
+
+def test_the_activation_is_refused_while_production_may_run(world):
+    api, versions = world.twin.api(), world.versions()
+    said = world.play("activate_twin", code=2, twin_confirm="recovery")
+    assert f"The API of production still answers at {world.production.url}." in said
+    assert '"plainkube_accept_risks": ["production_runs"]' in said
+    assert world.versions() == versions
+    # As an earlier release has left it.
+    known = record.read(api)
+    record.write(api, replace(known, servers="", ca="", answered=""))
+    assert "but its backups have gone on" in world.play("activate_twin", code=2, twin_confirm="recovery")
+    assert "would start" in world.play("activate_twin", "--check", plainkube_accept_risks=["production_runs"])
+    # Production is lost, and another cluster has its address.
+    record.write(api, replace(known, servers=world.twin.url, version=record.read(api).version))
+
+
+def test_a_repository_that_is_lost_too_does_not_hold_up_the_activation():
+    with socket.create_server(("127.0.0.1", 0)) as mute:
+        source = dict.fromkeys(("of", "sftp_key", "sftp_known_hosts", "directory"), "")
+        source |= {"environment": {}, "password": "any", "repository": f"rest:http://127.0.0.1:{mute.getsockname()[1]}"}
+        code = f"from {source_backups.__name__} import newest_time; newest_time({source}, '', 1)"
+        command = [HOST_PYTHON, "-Bc", code]
+        done = subprocess.run(command, cwd=CHECKOUT / "collections", capture_output=True, timeout=20, check=False)
+    assert done.stderr.endswith(b"the repository does not answer within 1 s\n")
 
 
 def test_the_activation_starts_what_was_held_and_ends_refreshes(world):

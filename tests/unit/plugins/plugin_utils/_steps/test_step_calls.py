@@ -92,7 +92,7 @@ def test_steps_name_no_private_variable_and_other_plugins_only_those_that_exist(
 OF_THE_RUN = {"cluster_facts", "cluster_kinds", "cluster_preflight", "cluster_traffic", "cluster_admin_kubeconfig"}
 NAMED_BY_STEPS = {
     # Secrets, which callbacks could show if they were arguments.
-    "twin_refresh": {
+    "source": {
         *("plainkube_twin_password", "plainkube_twin_environment", "twin_sftp_key", "twin_encryption_keys"),
         # These are only words of a message, as is the next.
         *("plainkube_backup_", "plainkube_twin_"),
@@ -110,7 +110,7 @@ def test_steps_get_their_inputs_as_arguments():
     files = [path for part in ("defaults", "vars") for path in ROOT.glob(f"roles/*/{part}/main.yml")]
     variables = {name for path in files for name in re.findall(r"(?m)^(\w+):", path.read_text())} - OF_THE_RUN
     named = {}
-    for path in ROOT.glob("plugins/plugin_utils/_steps/*.py"):
+    for path in (*ROOT.glob("plugins/plugin_utils/_steps/*.py"), ROOT / "plugins/plugin_utils/_twin/source.py"):
         nodes = list(ast.walk(ast.parse(path.read_text())))
         texts = {node.value for node in nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)}
         if found := {text for text in texts if text in variables or re.fullmatch(r"plainkube_\w*", text)}:
