@@ -203,7 +203,7 @@
       ansible.builtin.import_role: {name: plainkube.cluster.shared_addresses, rolespec_validate: false, public: true}
 
 - name: Add the StorageClass
-  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_control_plane') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true

@@ -280,6 +280,12 @@ last:
 
 # Run by another test, which names the playbook, the target or the subcommand.
 elsewhere:
+  tests/integration/api/test_reclaim_policy.py::test_the_commands_of_the_manual_keep_bind_and_free_a_volume:
+    - kubectl label pv <volume> plainkube.io/keep=true
+    - >-
+      kubectl patch pv <volume> --patch '{"spec": {"claimRef": {"uid": null, "resourceVersion": null}}}'
+    - >-
+      kubectl patch pv <volume> --patch '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}'
   tests/run.py:
     - make check
     - make test

@@ -31,7 +31,7 @@ def test_they_run_where_and_in_the_order_that_site_yml_has():
     assert [rotated[role] for role in ("host", "edge", "local_storage")] == [
         ["and_edge"],
         ["edge"],
-        ["first_control_plane"],
+        ["control_plane"],
     ]
     assert all(rotated.values())
 

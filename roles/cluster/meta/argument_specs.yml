@@ -664,7 +664,7 @@ argument_specs:
       plainkube_applications:
         description:
           - Your applications, in the order in which they are applied. See C(docs/applications.md).
-          - With an empty list, all are removed. Without the variable, they stay as they are.
+          - One that leaves the list is removed, unless it has volume claims or deletion hooks. Without the variable, all stay as they are.
         type: list
         elements: dict
         options:
@@ -686,6 +686,8 @@ argument_specs:
           skip_hooks: {type: bool, description: "Whether to install, upgrade and roll back without the chart's hooks."}
           take_over: {type: bool, description: "Whether to take objects that another Helm release, Argo CD or Flux has."}
           unmanaged: {type: bool, description: "Whether to let go of the application, and leave it running. It then only needs its name."}
+          state: {type: str, choices: [present, absent], description: "With V(absent), it is removed, and its data stays. It then only needs its name."}
+          delete_data: {type: bool, description: "With C(state=absent), whether to delete its volume claims and Secrets too."}
           helm_release:
             type: bool
             description: Whether Helm installs the chart, or only renders it. By default it installs it, unless the cluster has it in rendered form.
