@@ -15,3 +15,4 @@
   tasks:
     - name: Get the keys out of a backup
       ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: _keys, rolespec_validate: false, public: true}
+      vars: {__etcd_backup_with_keys: "{{ etcd_restore_snapshot | default('') | string }}"}

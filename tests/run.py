@@ -65,7 +65,7 @@ BESIDE = {"molecule:default": [*(f"artifacts:{scenario}" for scenario in SCENARI
 KEPT_LINES = 8
 KEPT_COLUMNS = 160
 ERRORS = re.compile(r"\s*(E   |(FAILED|ERROR) \S+\.py|\[ERROR\]: )")
-DEPRECATION = re.compile(rb"\[DEPRECATION WARNING\]: .* removed from ansible-core.*")
+DEPRECATION = re.compile(rb"\[DEPRECATION WARNING\]: .* removed from ansible-core.*|Value for result key .*")
 
 
 def stages() -> dict[str, list[str]]:
@@ -141,7 +141,7 @@ class Outcome:
 
 
 def run(command: list[str], live: bool = True) -> Outcome:
-    """Run a stage. It also fails if ansible-core has reported a deprecation in any of its runs."""
+    """Run a stage. It also fails if ansible-core has reported a deprecation in a run, or converted a result."""
     with tempfile.NamedTemporaryFile(prefix="ansible-", suffix=".log") as log:
         outcome = run_logged(command, live, log.name)
         if found := sorted({match[0].decode() for line in log if (match := DEPRECATION.search(line))}):

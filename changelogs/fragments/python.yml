@@ -10,3 +10,6 @@ breaking_changes:
     - For AWX, build and push the `execution environment <docs/awx.md>`__ again before you update the project. Its base image is now
       Fedora, and ``make execution-environment`` needs ``micromamba``.
   - Artifacts - Builds from source need Go 1.27. Downloads need no Go.
+  - >-
+    Modules - The result ``finished`` of ``etcd_restore`` and ``etcd_restore_info`` is now ``finished_token``, because ansible-core turns a
+    result of that name into a boolean. Rename it in your own playbooks.

@@ -54,6 +54,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "members": {**NAMES, "required": True},
     "addresses": {**NAMES, "default": []},
     "control_plane": {**NAMES, "required": True},
+    "nodes": {**NAMES, "default": []},
     "absent": {**NAMES, "default": []},
     "proof": {"type": "str", "default": ""},
     "lost_nodes": {**NAMES, "default": []},
@@ -95,7 +96,7 @@ class Decision:
         left_out = [name for name in self.names if name not in task_vars["ansible_play_hosts_all"]]
         texts = ("cluster", "confirm", "source", "snapshot", "cluster_id", "member", "undo", "folder")
         asked: dict[str, Any] = {key: arguments[key] for key in texts}
-        for key in ("members", "absent", "lost_nodes"):
+        for key in ("members", "nodes", "absent", "lost_nodes"):
             asked[key] = tuple(arguments[key])
         self.options = RestoreOptions(**asked, left_out=tuple(left_out))
 

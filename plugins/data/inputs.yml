@@ -257,6 +257,7 @@ absolute_path:
   - preflight_resolv_conf
   - twin_directory
 controller_path:
+  - etcd_backup_controller_folder?
   - log_shipping_ca?
   - log_shipping_certificate*?
 word:
@@ -304,6 +305,7 @@ checked_elsewhere:
   - etcd_backup_fetch_*
   - etcd_replace_member
   - etcd_restore_*
+  - rotate_keys_lost_hosts[]
   - explain_*
   - grant_access_*
   - guard_rails_rules

@@ -119,16 +119,8 @@ options:
     type: list
     elements: str
     default: []
-  require_manifest:
-    description: Refuse a O(snapshot) without a manifest, whose cluster is unknown.
-    type: bool
-    default: false
-    version_added: 2.0.0
-  accept_damaged_log:
-    description: Let O(state=salvaged) copy the database alone if the log is not readable. Otherwise that fails.
-    type: bool
-    default: false
-    version_added: 2.0.0
+  require_manifest: {description: Refuse a file without a manifest., type: bool, default: false, version_added: 2.0.0}
+  accept_damaged_log: {description: Salvage without a damaged log., type: bool, default: false, version_added: 2.0.0}
   encryption_keys:
     description: If set, a O(snapshot) with Secrets under a C(secretbox) key of another name than these is refused.
     type: list
@@ -207,10 +199,10 @@ phase:
   type: str
   sample: staged
 token: {description: The token of the latest restore., returned: always, type: str}
-finished: {description: The token of the latest finished restore., returned: always, type: str}
+finished_token: {description: The token of the latest finished restore., returned: always, type: str}
 restored_revision: {description: The revision of the data from the latest restore., returned: always, type: int}
 kept: {description: Folder of the data that was live before the latest restore., returned: always, type: str}
-kept_revision: {description: The revision of the data that RV(finished) kept., returned: with V(known), type: int}
+kept_revision: {description: The revision of the data that RV(finished_token) kept., returned: with V(known), type: int}
 has_data: {description: Whether there is a live database., returned: always, type: bool}
 running: {description: Whether the member is running., returned: always, type: bool}
 same_request:
@@ -277,7 +269,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._base.errors import PlainkubeError, accept
+from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._base.present import present
 from ..module_utils._etcd import secret_keys
 from ..module_utils._etcd.client import CONNECTION_ARGUMENTS, connection_from
@@ -490,17 +482,8 @@ class Restore:
             return
         self.require_obedience()
         proof, reason = host_control.salvage(params, self.places, member)
-        if reason and not params["accept_damaged_log"]:
-            io.remove(params["snapshot"])
-            raise RestoreError(
-                f"etcd refuses the log of {member}, which has the latest writes: {reason}. Choose another member or a "
-                f"backup. To use its database alone, and lose those writes, add {accept('damaged_log')}"
-            )
         if reason:
-            self.module.warn(
-                f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only and lacks "
-                f"the latest writes: {reason}"
-            )
+            self.module.warn(host_control.accepted_damage(params, member, reason))
         self.answer.update(host_control.snapshot_facts(proof))
         self.answer["raw"] = bool(reason)
 
@@ -589,11 +572,7 @@ class Restore:
             host = replace(host, copied=True)
         faults += plan.proof_faults(request, expected, path, proof, manifest, host)
         faults += secret_keys.unknown_in(path, params["encryption_keys"])
-        if params["require_manifest"] and not manifest:
-            faults.append(
-                f"{path} has no manifest, so it is unknown which cluster it is from. Put the manifest beside it, with "
-                f".json after its name. To restore it without one, add {accept('no_manifest')}"
-            )
+        faults += plan.without_manifest(path) if params["require_manifest"] and not manifest else []
         if faults:
             raise RestoreError("; ".join(faults))
         for warning in plan.warnings(request, expected, path, proof, manifest, host):

@@ -18,7 +18,7 @@ options:
   kept:
     description:
       - Token of a restore whose kept data is read for RV(kept_revision). This takes seconds per gigabyte. V(latest) is
-        the restore RV(finished).
+        the restore RV(finished_token).
       - If it is empty, nothing is read.
     type: str
     default: latest
@@ -83,18 +83,18 @@ source:
   returned: always
   type: str
   sample: member alpha
-finished:
+finished_token:
   description: The token of the latest finished restore. A later unfinished one does not count.
   returned: always
   type: str
   sample: restore-20261120T030000Z
 finished_source:
-  description: The source of the restore RV(finished). Empty if it is unknown.
+  description: The source of the restore RV(finished_token). Empty if it is unknown.
   returned: always
   type: str
   sample: member alpha
 finished_sha256:
-  description: SHA-256 of the snapshot of the restore RV(finished). Empty if it is unknown.
+  description: SHA-256 of the snapshot of the restore RV(finished_token). Empty if it is unknown.
   returned: always
   type: str
 cancelled:
@@ -242,7 +242,7 @@ def gather(params: dict[str, Any]) -> dict[str, Any]:
     refusal = replace_refusal(params["data_dir"], params["others"]) if params["member"] else ""
     if refusal:
         raise RestoreError(refusal)
-    token = answer["finished"] if params["kept"] == "latest" else params["kept"]
+    token = answer["finished_token"] if params["kept"] == "latest" else params["kept"]
     kept = io.find_layout(params["data_dir"], token).kept_member if token else ""
     said = host.ask(connection_from(params)) if answer["running"] else {}
     return {

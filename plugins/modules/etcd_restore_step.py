@@ -69,6 +69,11 @@ options:
     type: list
     elements: str
     required: true
+  nodes:
+    description: Names of all nodes of the run.
+    type: list
+    elements: str
+    default: []
   absent:
     description: Names of the etcd members in the cluster's record that the inventory lacks.
     type: list

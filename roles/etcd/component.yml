@@ -184,12 +184,12 @@ etcd:
   explained:
     mounts: {/var/lib/etcd: etcd data}
 
-etcd-fence:
-  purpose: stops the etcd member if the cluster has been restored without this host
+etcd-watch:
+  purpose: notes which peers the etcd member does not reach, and stops it if they were restored without this host
   hosts: etcd
   files:
-    - {path: /usr/local/lib/plainkube/etcd-fence, entry_point: plugins/module_utils/_etcd_members/fence.py}
-    - {template: etc/systemd/system/plainkube-etcd-fence.service.j2, mode: "0600"}
+    - {path: /usr/local/lib/plainkube/etcd-watch, entry_point: plugins/module_utils/_etcd_restore/watch.py}
+    - {template: etc/systemd/system/plainkube-etcd-watch.service.j2, mode: "0600"}
   units:
-    - name: plainkube-etcd-fence.service
-      inputs: [/etc/systemd/system/plainkube-etcd-fence.service, /usr/local/lib/plainkube/etcd-fence]
+    - name: plainkube-etcd-watch.service
+      inputs: [/etc/systemd/system/plainkube-etcd-watch.service, /usr/local/lib/plainkube/etcd-watch]

@@ -9,7 +9,7 @@
 programs:
   controller: >-
     ansible ansible-builder ansible-galaxy ansible-playbook ansible-vault artifacts cd
-    export generate-docs git helm kubectl make mkdir mv pip pytest python python3 python3.15
+    export generate-docs git helm kubectl make mkdir mv pip pytest python python3 python3.15 tr
   alpha: >-
     apt-get cat chown cp crictl curl dnf echo etcd-backup etcdctl etcdutl ip ipset iptables journalctl mount nft openssl
     restic rm set setsebool skopeo socat ss stat sysctl systemctl systemd-analyze tcpdump umount wg

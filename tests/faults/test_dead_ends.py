@@ -153,13 +153,15 @@ def test_the_leader_stays_while_the_others_do_not_reach_each_other(lab):
         lab.ssh(one, "nft -f -", f"table ip cut {{\n{chain}\n}}\n")
         try:
             link = "{} has no connection to {}".format(*sorted((one, other)))
-            # etcd gives a silent connection up after five seconds.
-            time.sleep(6)
+            # Hosts try their peers every ten seconds.
+            time.sleep(15)
             assert link in fails(lab, "verify_cluster", *IMPATIENT)
             refusal = fails(lab, "remove_node", host=leader)
             assert link in refusal and "nothing was changed" in refusal
         finally:
             lab.ssh(one, "nft delete table ip cut")
+        notes = f"{ETCDCTL} get --prefix plainkube/unreached/ --print-value-only"
+        wait_for("the end of the notes", lambda: not lab.ssh(leader, notes).strip(), 30)
     assert len(hashes(lab)) == 1
 
 
@@ -214,11 +216,12 @@ def test_two_hosts_are_lost_and_are_harmless_when_they_return(lab):
         assert command_in(finished, "remove_node")[1:] == ["-e", "host=node2,node3", "-e", "remove_node_lost=true"]
         put(lab, marker)
         # They return before anybody has removed them.
+        journal = f"journalctl --since=@{time.time():.0f}"
         lab.lab("create")
         for host in lost:
-            wait_for("the fence", lambda at=host: "run site.yml" in lab.ssh(at, "journalctl -bt etcd-fence"), 60)
-            assert "ready to serve client requests" not in lab.ssh(host, "journalctl -bu etcd")
-            assert lab.ssh(host, "ls -d /var/lib/etcd.before-lost-*/member")
+            wait_for("the fence", lambda at=host: "run site.yml" in lab.ssh(at, f"{journal} -t etcd-watch"), 60)
+            assert "ready to serve client requests" not in lab.ssh(host, f"{journal} -u etcd")
+            assert lab.ssh(host, "ls -d /var/lib/etcd/before-lost-*/member")
         works(lab, "site")
     for host in lab.nodes:
         assert api_at(lab, host).read_namespaced_config_map(marker, "default")

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import ast
 import json
+import re
 import subprocess
 import sys
 from functools import lru_cache
@@ -83,3 +84,19 @@ def test_module_utils_do_not_need_ansible(path: Path) -> None:
 def test_a_private_plugin_is_labelled_as_internal(kind: str) -> None:
     private = {name: found["doc"] for name, found in documentation()[kind].items() if "._" in name}
     assert [name for name, doc in private.items() if "INTERNAL" not in doc["short_description"].upper()] == []
+
+
+def test_no_result_has_a_name_whose_value_ansible_converts() -> None:
+    """ansible-core makes a bool of the text in a result called finished, for example."""
+    types = {
+        "changed": "bool",
+        "failed": "bool",
+        "finished": "bool",
+        "skipped": "bool",
+        "unreachable": "bool",
+        "rc": "int",
+    }
+    for path in (ROOT / "plugins/modules").glob("*.py"):
+        documented = re.search(r'(?s)\nRETURN = r"""(.*?)"""', path.read_text(encoding="utf-8"))
+        results = (documented and yaml.safe_load(documented[1])) or {}
+        assert [name for name in types.keys() & results if results[name]["type"] != types[name]] == [], path.name

@@ -99,8 +99,8 @@ class Seen:
     hash: Hash | None = None
     # The member list as this member knows it, without asking the others.
     known: tuple[Member, ...] | None = None
-    # The IDs of the members to which it reports a connection. None: it has no such report.
-    peers: frozenset[int] | None = None
+    # The IDs of the members that do not answer its host. See _etcd_members/links.py.
+    unreached: frozenset[int] = frozenset()
 
     @property
     def id(self) -> int:
@@ -300,10 +300,9 @@ def parse_hash(answer: Mapping[str, Any], revision: int) -> Hash:
     return Hash(as_int(answer.get("hash")), as_int(answer.get("hash_revision"), revision) or revision, compacted)
 
 
-def parse_peers(metrics: str) -> frozenset[int] | None:
-    """Return the IDs of the members to which a page of metrics shows a connection, None if it does not tell."""
-    found = re.findall(r'(?m)^etcd_network_active_peers\{.*Remote="([0-9a-f]+)".*\} (\S+)$', metrics)
-    return frozenset(int(remote, 16) for remote, value in found if float(value) > 0) if found else None
+def unreached_key(member_id: int) -> str:
+    """Return the key in which a member's host notes the IDs of the peers that do not answer it."""
+    return f"plainkube/unreached/{member_id:x}"
 
 
 def assemble(
@@ -370,12 +369,8 @@ def fragmentation(status: Status) -> float | None:
 
 def broken_links(members: Iterable[Seen]) -> list[tuple[Seen, Seen]]:
     """Return the pairs of healthy members that are not connected. Both may well be connected to the leader."""
-
-    def lacks(one: Seen, other: Seen) -> bool:
-        return one.peers is not None and other.id not in one.peers
-
     pairs = combinations([seen for seen in members if seen.healthy], 2)
-    return [(one, other) for one, other in pairs if lacks(one, other) or lacks(other, one)]
+    return [(one, other) for one, other in pairs if other.id in one.unreached or one.id in other.unreached]
 
 
 def unconnected(view: View, seen: Seen) -> list[str]:
@@ -386,7 +381,7 @@ def unconnected(view: View, seen: Seen) -> list[str]:
 def link_fault(pairs: Iterable[tuple[str, str]]) -> str:
     """Return which members, given by their names, are not connected, and what to do. Empty without any."""
     faults = ", ".join(f"{one} has no connection to {other}" for one, other in pairs)
-    return faults and f"{faults}: allow etcd's peer port, 2380, between these hosts in both directions"
+    return faults and f"{faults}: allow etcd's peer port between these hosts in both directions"
 
 
 def damaged(view: View) -> list[Seen]:

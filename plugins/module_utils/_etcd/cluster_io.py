@@ -8,6 +8,7 @@ name in their certificate, etcdctl is used instead.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import threading
 import time
@@ -32,11 +33,11 @@ from .cluster import (
     parse_alarms,
     parse_hash,
     parse_members,
-    parse_peers,
     parse_status,
     revision_faults,
+    unreached_key,
 )
-from .gateway import Gateway, encode
+from .gateway import Gateway, decode, encode
 
 # The share of the time for finding out who answers; the rest is for hashes.
 SHARE_OF_STATUS = 0.5
@@ -76,6 +77,13 @@ class MemberApi:
     def alarms(self, deadline: float | None = None) -> tuple[Alarm, ...]:
         """Return the alarms. Needs a quorum."""
         return parse_alarms(self._call("maintenance/alarm", {"action": "GET"}, ["alarm", "list"], deadline))
+
+    def unreached(self, member_id: int, deadline: float | None = None) -> frozenset[int]:
+        """Return the IDs of the members that a member's host has found silent. Needs no quorum."""
+        found = self._gateway.call(
+            "kv/range", {"key": encode(unreached_key(member_id)), "serializable": True}, deadline
+        )
+        return frozenset(int(word, 16) for item in found.get("kvs", ()) for word in decode(item.get("value")).split())
 
     def require_quorum(self, deadline: float | None = None) -> None:
         """Do a read that only succeeds with a leader and a quorum. Raises EtcdError if it fails.
@@ -260,7 +268,7 @@ class _Survey:
             # Without a quorum the health check takes long.
             asking = threading.Thread(target=self._ask_health, args=(endpoint,), daemon=True)
             asking.start()
-            for ask in (self._ask_list, self._ask_version, self._ask_alarms, self._ask_peers):
+            for ask in (self._ask_list, self._ask_version, self._ask_alarms, self._ask_links):
                 ask(endpoint, api)
             asking.join(self.deadline.left)
         finally:
@@ -301,14 +309,10 @@ class _Survey:
             except EtcdError as error:
                 self._fault("alarms", endpoint, error)
 
-    def _ask_peers(self, endpoint: str, api: MemberApi) -> None:
-        try:
-            _status, page = api.get("/metrics", self.deadline.left)
-        except EtcdError as error:
-            # A connection that nobody has confirmed must not count.
-            self._fault("connections", endpoint, error, peers=frozenset())
-            return
-        self._note(endpoint, peers=parse_peers(page.decode(errors="replace")))
+    def _ask_links(self, endpoint: str, api: MemberApi) -> None:
+        # A cluster that the collection has not installed has no such notes, and may not let this user read keys.
+        with contextlib.suppress(EtcdError):
+            self._note(endpoint, unreached=api.unreached(self.found[endpoint].id, self.deadline.left))
 
     def _ask_health(self, endpoint: str) -> None:
         try:

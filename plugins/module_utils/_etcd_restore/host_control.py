@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from .._base.atomic_files import write_atomically
-from .._base.errors import EtcdError
+from .._base.errors import EtcdError, accept
 from .._etcd.bbolt import open_database
 from .._etcd.client import Connection, connection_from
 from .._etcd.cluster import Alarm, hexadecimal
@@ -113,6 +113,16 @@ def salvage(params: Mapping[str, Any], places: Layout, member: str) -> tuple[Sna
         return salvaging.salvage(*arguments)
 
 
+def accepted_damage(params: Mapping[str, Any], member: str, reason: str) -> str:
+    """Return the warning about a snapshot without the log. Unless accepted, remove it and raise RestoreError."""
+    problem = f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only"
+    problem += f" and lacks the latest writes: {reason}"
+    if not params["accept_damaged_log"]:
+        io.remove(params["snapshot"])
+        raise RestoreError(f"{problem}. Choose another member or a backup, or add {accept('damaged_log')}")
+    return problem
+
+
 # --- The state of a host ----------------------------------------------------------------------------------------------
 
 # The options of modules that inspect a host.
@@ -143,7 +153,7 @@ def restore_state(params: Mapping[str, Any]) -> dict[str, Any]:
         "phase": journal.phase if journal else "",
         "token": journal.token if journal else "",
         "source": journal.source if journal else "",
-        "finished": journal.latest_finished if journal else "",
+        "finished_token": journal.latest_finished if journal else "",
         "finished_source": journal.finished_source if journal else "",
         "finished_sha256": journal.finished_sha256 if journal else "",
         "cancelled": bool(journal and journal.cancelled),

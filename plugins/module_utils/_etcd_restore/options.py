@@ -16,13 +16,14 @@ class RestoreOptions:
     """The request. source: one of SOURCES. snapshot: a path, or a name from the backups or the hosts.
 
     folder: on the hosts, for copies of the snapshot; it is removed at the end.
-    members: inventory hosts. absent: members in the cluster's record that the inventory lacks. left_out: etcd and
-    control-plane hosts that this run does not include.
+    members, nodes: the hosts of the run. absent: members in the cluster's record that the inventory lacks.
+    left_out: etcd and control-plane hosts that this run does not include.
     """
 
     cluster: str
     confirm: str
     members: tuple[str, ...]
+    nodes: tuple[str, ...] = ()
     absent: tuple[str, ...] = ()
     left_out: tuple[str, ...] = ()
     lost_nodes: tuple[str, ...] = ()
@@ -68,6 +69,11 @@ class RestoreOptions:
             yield (
                 f"A restore needs the whole cluster, but this run leaves out {', '.join(self.left_out)}: run it "
                 "without --limit"
+            )
+        if here := sorted(set(self.nodes) & set(self.lost_nodes)):
+            yield (
+                f"etcd_restore_lost_nodes: {', '.join(here)} is in the inventory. Only the playbook "
+                "plainkube.cluster.restore_etcd can leave such a host out"
             )
         if dropped := sorted(set(self.absent) - set(self.lost_nodes)):
             yield (

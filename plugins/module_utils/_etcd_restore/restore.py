@@ -16,6 +16,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
+from .._base.errors import accept
 from .._etcd.cluster import View, data_agree, minor_of, problems
 from .._etcd.proofs import SnapshotProof
 from .restore_journal import (
@@ -268,6 +269,14 @@ def with_whole_bump(request: Request, expected: Expectation, proof: SnapshotProo
     """
     ahead = max(0, expected.revision - proof.revision)
     return replace(request, bump_revision=request.bump_revision + ahead) if request.bump_revision else request
+
+
+def without_manifest(path: str) -> list[str]:
+    """Return the refusal of a file that has no manifest."""
+    return [
+        f"{path} has no manifest, so it is unknown which cluster it is from. Put the manifest beside it, with .json "
+        f"after its name. To restore it without one, add {accept('no_manifest')}"
+    ]
 
 
 def warnings(

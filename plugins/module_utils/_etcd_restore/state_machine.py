@@ -68,7 +68,7 @@ ORDER_BACK = (STOP_WRITERS, STOP_MEMBERS, PUT_BACK, START_MEMBERS, START_WRITERS
 class Member:
     """The state of an etcd host. phase, token, source, cancelled, restored_revision: of its journal.
 
-    finished: token of the latest finished restore. written: clients wrote to the data of an unfinished restore, known
+    finished_token: of the latest finished restore. written: clients wrote to the data of an unfinished restore, known
     only while the member is stopped. kept_revision: revision of the data that the finished restore kept, 0 if that is
     gone. revision: of the live data, 0 if unknown.
     """
@@ -76,7 +76,7 @@ class Member:
     phase: str = ""
     token: str = ""
     source: str = ""
-    finished: str = ""
+    finished_token: str = ""
     has_copy: bool = False
     has_data: bool = False
     running: bool = False
@@ -136,7 +136,7 @@ class Run:
         """Return whether this run asks for what a member's latest finished restore has restored."""
         if self.sha256 and member.finished_sha256:
             return self.sha256 == member.finished_sha256
-        return bool(member.finished) and self.source == member.finished_source
+        return bool(member.finished_token) and self.source == member.finished_source
 
     def after(self, command: Command, faults: Mapping[str, str]) -> Run:
         """Return the run after a step that failed on these hosts, with the reasons."""
@@ -236,9 +236,9 @@ def _decide(run: Run, cluster: _Cluster) -> Step:
 
 def _begin(run: Run, cluster: _Cluster) -> Step:
     """Return the first step of a restore, or what is left of the latest finished one if that had the same source."""
-    if run.find and any(member.finished for member in cluster.members.values()):
+    if run.find and any(member.finished_token for member in cluster.members.values()):
         return Step(FIND, run)
-    holders = {name: one.finished for name, one in cluster.members.items() if run.asks_for(one)}
+    holders = {name: one.finished_token for name, one in cluster.members.items() if run.asks_for(one)}
     holders = {name: token for name, token in holders.items() if not cluster.members[name].has_lost_data}
     token = max(holders.values(), default="")
     if not cluster.is_majority(holders) or run.again in (ANY, token):
@@ -337,13 +337,13 @@ def _begin_undo(run: Run, cluster: _Cluster) -> Step:
         if cluster.at(STAGED) or not cancelled:
             return cluster.step_for(PUT_BACK, run, cluster.at(STAGED) or list(unused))
         said = f"The restore {cancelled[0].token} did not finish, and is undone: the data from before it is live."
-        if cancelled[0].finished:
+        if cancelled[0].finished_token:
             said += (
                 " To undo the restore before it too: "
-                f"-e etcd_restore_from=kept -e etcd_restore_snapshot={cancelled[0].finished}"
+                f"-e etcd_restore_from=kept -e etcd_restore_snapshot={cancelled[0].finished_token}"
             )
         return _leave(run, cluster, Step(DONE, run, reason=said))
-    tokens = sorted({member.finished for member in cluster.members.values() if member.finished})
+    tokens = sorted({member.finished_token for member in cluster.members.values() if member.finished_token})
     if not tokens:
         return Step(REFUSED, run, reason="There is no restore to undo on these hosts.")
     if len(tokens) > 1:

@@ -9,11 +9,14 @@ import time
 from pathlib import Path
 
 from .._base import commands
+from .._base.text_files import text_of
+from .._etcd.unit_file import data_directory
 from .._etcd_backup import condition
 
-AUDIT_LOG = "/var/log/kube-apiserver"
+SNAPSHOTS = "var/lib/etcd-backup/snapshots"
 # From before changes of etcd's version.
-OTHER_SNAPSHOTS = "/var/lib/etcd-snapshots"
+OTHER_SNAPSHOTS = "var/lib/etcd-snapshots"
+AUDIT_LOG = "var/log/kube-apiserver"
 
 
 def back_up() -> dict[str, object]:
@@ -21,16 +24,13 @@ def back_up() -> dict[str, object]:
     return condition.back_up("--now") if Path(condition.PROGRAM).exists() else {"ok": False, "stored": False}
 
 
-def keep(
-    cluster: str, backup_folder: str, data_dir: str, is_backed_up: bool, has_successor: bool, root: str = "/"
-) -> list[str]:
+def keep(cluster: str, is_backed_up: bool, has_successor: bool, root: str = "/") -> list[str]:
     """Move what must outlast a reset to new directories, and return these. Raises OSError, PlainkubeError.
 
     Without a backup, the member's data itself is kept. has_successor: the backup is on a host that stays.
     """
-    snapshots, data, others, log = (
-        Path(root, path.lstrip("/")) for path in (f"{backup_folder}/snapshots", data_dir, OTHER_SNAPSHOTS, AUDIT_LOG)
-    )
+    data = Path(root, data_directory(text_of(f"{root}/etc/systemd/system/etcd.service")).lstrip("/"))
+    snapshots, others, log = (Path(root, path) for path in (SNAPSHOTS, OTHER_SNAPSHOTS, AUDIT_LOG))
     earlier = [*data.parent.glob(f"{data.name}.before-*"), *data.glob("before-*"), *others.glob("*")]
     of_etcd = [] if is_backed_up and has_successor else [*snapshots.glob("[!.]*"), *earlier]
     if not is_backed_up and (data / "member").exists():

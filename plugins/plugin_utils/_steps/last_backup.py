@@ -23,11 +23,9 @@ def take(task: Task) -> Result:
     return {"changed": done["stored"], "ok": done["ok"]}
 
 
-def keep(
-    task: Task, *, cluster_name: str, backup_folder: str, data_dir: str, is_backed_up: bool, has_successor: bool
-) -> Result:
+def keep(task: Task, *, cluster_name: str, is_backed_up: bool, has_successor: bool) -> Result:
     """Move the snapshots and the audit log out of the way of the reset."""
-    [kept] = task.locked_call(partial(keeping.keep, cluster_name, backup_folder, data_dir, is_backed_up, has_successor))
+    [kept] = task.locked_call(partial(keeping.keep, cluster_name, is_backed_up, has_successor))
     return {"changed": bool(kept), "kept": kept}
 
 

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any
 
 from ...module_utils._components.records import ports
-from ...module_utils._etcd_members import fence
+from ...module_utils._etcd_restore import fence
 from ...module_utils._lifecycle import host_removal
 from .._procedures.task import Task, refuse
 from .._run.steps import Result

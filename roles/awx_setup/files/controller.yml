@@ -219,7 +219,7 @@ controller_templates:
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'rotate_keys_confirm', 'rotate_keys_only', 'rotate_keys_stop_after', 'rotate_keys_roll_back',
-      'rotate_keys_accept_dependents', 'rotate_keys_lost', 'rotate_keys_minimum_age_hours') }}
+      'rotate_keys_accept_dependents', 'rotate_keys_lost', 'rotate_keys_lost_hosts', 'rotate_keys_minimum_age_hours') }}
   - <<: *common
     name: "{{ awx_setup_name }}: back up etcd"
     description: Back up etcd now

@@ -21,9 +21,9 @@
     take_turns: "etcd of {{ plainkube_cluster_name }}"
   when: __etcd_member.deferred
 
-- name: Let the member stop itself if the cluster is ever restored without this host
+- name: Watch the member's peers
   plainkube.cluster.component:
-    name: etcd-fence
+    name: etcd-watch
 
 - name: Allow writes again if a full database has room now
   plainkube.cluster._etcd_alarm:

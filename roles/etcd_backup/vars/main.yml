@@ -82,6 +82,5 @@ __etcd_backup_unit_files:
   - {template: etc/systemd/system/etcd-rehearsal.timer.j2, mode: "0600"}
   - {template: etc/plainkube/etcd-backup/prometheus-rules.yml.j2, mode: "0644"}
 
-# For restore_keys.yml, which names a backup as restore_etcd.yml does.
-__etcd_backup_with_keys: "{{ etcd_restore_snapshot | default('') | string }}"
+# restore_keys.yml sets __etcd_backup_with_keys.
 __etcd_backup_keys_are_in_repository: "{{ __etcd_backup_has_repository and __etcd_backup_with_keys | expanduser is not file }}"

@@ -21,6 +21,7 @@
     members: "{{ __etcd_restore_names }}"
     addresses: "{{ cluster_facts.topology.etcd | map(attribute='address') | list }}"
     control_plane: "{{ cluster_facts.topology.control_plane | map(attribute='name') | list }}"
+    nodes: "{{ cluster_facts.topology.nodes | map(attribute='name') | list }}"
     absent: "{{ __etcd_restore_absent | list }}"
     proof: __etcd_restore_proof
     lost_nodes: "{{ etcd_restore_lost_nodes }}"

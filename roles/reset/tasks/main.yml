@@ -43,8 +43,6 @@
   plainkube.cluster._step:
     do: last_backup.keep
     cluster_name: "{{ plainkube_cluster_name }}"
-    backup_folder: "{{ etcd_backup_folder | default('/var/lib/etcd-backup') }}"
-    data_dir: "{{ etcd_data_dir | default('/var/lib/etcd') }}"
     is_backed_up: "{{ __reset_backup.ok | default(false) }}"
     has_successor: "{{ __reset_staying | length > 0 }}"
   register: __reset_kept

@@ -3,7 +3,7 @@
 """When a host that returns counts as given up, by a real etcd."""
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.http_client import Tls
-from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_members import fence
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import fence
 from etcd_servers import V3_7, cluster
 
 # Nobody connects to it.

@@ -115,7 +115,7 @@ def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Pat
         first.all("finished")
         newest = servers.put("/registry/since", "lost by the undo")
         known = [first.known(member) for member in servers.members]
-        assert {(answer["finished"], answer["kept_revision"] > 0) for answer in known} == {("t1", True)}
+        assert {(answer["finished_token"], answer["kept_revision"] > 0) for answer in known} == {("t1", True)}
         assert "clients have seen its revisions" in refusal(first.step(servers.member(0), "rolled_back"))
 
         # Salvage the old data while the cluster is running.
@@ -127,7 +127,7 @@ def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Pat
         undo.all("staged")
         known = [undo.known(member) for member in servers.members]
         # While the undo is only staged or rolled back, the first restore remains the one that can be undone.
-        assert {(answer["phase"], answer["finished"], answer["kept_revision"] > 0) for answer in known} == {
+        assert {(answer["phase"], answer["finished_token"], answer["kept_revision"] > 0) for answer in known} == {
             ("staged", "t1", True)
         }
         seen = tmp_path / "seen"
@@ -149,7 +149,7 @@ def test_a_finished_restore_is_undone_by_another_one(version: str, tmp_path: Pat
         }
         assert servers.put("/registry/again", "x") > newest + BUMP
         known = [undo.known(member) for member in servers.members]
-        assert {(answer["finished"], answer["kept_revision"] > 0) for answer in known} == {("undo-1", True)}
+        assert {(answer["finished_token"], answer["kept_revision"] > 0) for answer in known} == {("undo-1", True)}
 
 
 def test_what_was_written_to_an_unfinished_restore_is_not_lost(tmp_path: Path) -> None:

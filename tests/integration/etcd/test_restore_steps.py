@@ -183,7 +183,7 @@ def test_a_run_that_ends_after_any_step_is_gone_on_with(one: Hosts, tmp_path: Pa
     for number, command in enumerate(ORDER):
         print(f"cut off after: {command.title}")
         servers.put("/later", "1")
-        again = one.look(servers.member(0))["finished"]
+        again = one.look(servers.member(0))["finished_token"]
         assert one.run(snapshot, until=command.title, again=again)["title"] == command.title
         if number >= in_place:
             one.start()

@@ -148,7 +148,7 @@ def test_members_agree_only_if_all_with_a_vote_told_the_same_hash(monkeypatch: p
         (whole, True, "identical at revision 50"),
         (cluster(3, learners=1), True, "identical at revision 50"),
         (silent, False, "only m1 (1), m2 (2) returned a hash"),
-        (other, False, "different data"),
+        (other, False, "m3 is damaged"),
         (cluster(3, down=3), False, "no quorum"),
         (replace(whole, members=tuple(replace(one, hash=None) for one in whole.members)), False, "no member returned"),
         (None, False, "no etcd endpoint answers"),

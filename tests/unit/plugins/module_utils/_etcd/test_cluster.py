@@ -347,7 +347,7 @@ def test_a_cluster_that_is_well_has_no_problems() -> None:
         (cluster(3, down=3), "no quorum: only 0 of 3"),
         (cluster(3, down=1), "m3 (3) is not healthy: down"),
         (changed(cluster(3), 2, alarms=(Alarm(2, "NOSPACE"),)), "alarm NOSPACE on m2 (2): compact"),
-        (changed(cluster(3), 2, alarms=(Alarm(77, "CORRUPT"),)), "alarm CORRUPT on 4d: replace"),
+        (changed(cluster(3), 2, alarms=(Alarm(77, "CORRUPT"),)), "alarm CORRUPT on 4d: rebuild"),
         (changed(cluster(3), 2, version="3.6.14"), "different minor versions, 3.6 and 3.7"),
         (changed(cluster(1), 1, version="3.5.1"), "can lose data when it is killed"),
         (changed(cluster(3), 2, cluster_id=8), "different clusters"),

@@ -26,24 +26,18 @@ def alarmed(view, number):
     return changed(view, 1, alarms=(etcd.Alarm(number, "CORRUPT"),))
 
 
-def test_connections_come_from_the_metrics():
-    line = 'etcd_network_active_peers{{Local="1",Remote="{}"}} {}\n'.format
-    assert etcd.parse_peers(line("a", 1) + line("b", 0)) == {10}
-    assert etcd.parse_peers("# nothing") is None
-
-
 @pytest.mark.parametrize(
     "refusal", [quorum.stop_refusal, quorum.restart_refusal, quorum.remove_refusal, quorum.replace_refusal]
 )
 @pytest.mark.parametrize("reporter", [2, 3])
 def test_no_member_goes_unless_those_that_stay_are_connected(refusal, reporter):
-    view = with_member(cluster(3), reporter, peers=frozenset({1}))
+    view = with_member(cluster(3), reporter, unreached=frozenset({2, 3} - {reporter}))
     assert [LINK in refusal(view, seen) for seen in view.members] == [True, False, False]
 
 
 @pytest.mark.parametrize("for_good", [False, True])
 def test_procedures_follow_the_same_rule(for_good):
-    view = with_member(cluster(3), 2, peers=frozenset({1}))
+    view = with_member(cluster(3), 2, unreached=frozenset({3}))
     service = redundancy.of_etcd([member_facts(view, seen) for seen in view.members])
     assert LINK in redundancy.refusals(["m1"], [service], for_good=for_good)[0]
     assert redundancy.refusals(["m2"], [service], for_good=for_good) == []

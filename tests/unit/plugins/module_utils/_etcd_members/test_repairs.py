@@ -29,12 +29,15 @@ def test_the_first_member_is_rolled_back_unless_the_quorum_needs_it_or_others_ar
 
 
 def test_the_alarm_stays_until_every_member_has_room():
-    assert disarm_refusal(cluster(3), 2000) == ""
-    assert "takes 1000 of 1100 bytes" in disarm_refusal(cluster(3), 1100)
+    def full(view, *more):
+        return changed(view, 1, alarms=(Alarm(1, "NOSPACE"), *more))
+
+    assert disarm_refusal(full(cluster(3)), 2000) == ""
+    assert "takes 1000 of 1100 bytes" in disarm_refusal(full(cluster(3)), 1100)
     # This member has not restarted with the larger quota.
-    assert "m2 (2) takes 1000 of 1000 bytes" in disarm_refusal(changed(cluster(3), 2, db_quota=1000), 2000)
-    assert "m3 (3) does not answer" in disarm_refusal(cluster(3, down=1), 2000)
-    assert "another alarm" in disarm_refusal(changed(cluster(3), 1, alarms=(Alarm(1, "CORRUPT"),)), 2000)
+    assert "m2 (2) takes 1000 of 1000 bytes" in disarm_refusal(full(changed(cluster(3), 2, db_quota=1000)), 2000)
+    assert "m3 (3) does not answer" in disarm_refusal(full(cluster(3, down=1)), 2000)
+    assert "m1 is damaged" in disarm_refusal(full(cluster(3), Alarm(1, "CORRUPT")), 2000)
 
 
 def test_a_certificate_counts_as_expired_an_hour_ahead_or_if_it_cannot_be_read(tmp_path, monkeypatch):

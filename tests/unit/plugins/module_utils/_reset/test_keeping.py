@@ -32,7 +32,7 @@ def test_a_reset_keeps_what_no_newer_backup_replaces(is_backed_up, has_successor
     for name in FILES:
         (tmp_path / "var" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "var" / name).touch()
-    kept = keeping.keep("lab", "/var/lib/etcd-backup", "/var/lib/etcd", is_backed_up, has_successor, str(tmp_path))
+    kept = keeping.keep("lab", is_backed_up, has_successor, str(tmp_path))
     assert {path.name for folder in kept for path in Path(folder).iterdir()} == names
     assert {Path(folder).stat().st_mode & 0o777 for folder in kept} == {0o700}
     assert stopped == ([] if is_backed_up else ["etcd.service"])

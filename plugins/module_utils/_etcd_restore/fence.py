@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The program etcd-fence: it ends this host's etcd member if the cluster has been restored without this host.
+"""Ends this host's etcd member if the cluster has been restored without this host.
 
 Hosts that were lost together may still have a quorum of their own when they return, and would serve a second cluster.
 So a restore notes them in etcd, and each host asks its peers about itself: before etcd starts, and then regularly.
@@ -8,25 +8,21 @@ So a restore notes them in etcd, and each host asks its peers about itself: befo
 
 from __future__ import annotations
 
-import argparse
 import base64
 import contextlib
 import json
 import time
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 from .._base import commands
 from .._base.atomic_files import write_atomically
 from .._base.errors import EtcdError
 from .._base.http_client import Tls, ask
 from .._base.text_files import text_of
-from .member_condition import HEALTH, listed_members
+from .._etcd_members.member_condition import HEALTH, listed_members
 
 # A later restore replaces the keys in etcd, so the members also keep the addresses in a file.
 LOST = "/var/lib/plainkube/lost-hosts"
-PAUSE_SECONDS = 10
 ANSWER_SECONDS = 2
 
 
@@ -60,32 +56,9 @@ def has_given_up(peer: str, address: str, tls: Tls = HEALTH) -> bool:
 
 def fence(data_dir: str) -> str:
     """Stop the member and set its data aside, without which it does not start. Return where the data is."""
-    from .._etcd_restore import restore_io
+    from . import restore_io
 
     commands.output(["systemctl", "stop", "etcd.service"], EtcdError, 300)
     places = restore_io.find_layout(data_dir, time.strftime("lost-%Y%m%dT%H%M%SZ", time.gmtime()))
     restore_io.set_aside(places)
     return places.kept
-
-
-def main(arguments: Sequence[str] | None = None) -> int:
-    """Ask the peers once, or for ever."""
-    parser = argparse.ArgumentParser(prog="etcd-fence", description=__doc__)
-    parser.add_argument("--address", required=True, help="of this host")
-    parser.add_argument("--data-dir", required=True)
-    parser.add_argument("--once", action="store_true")
-    parser.add_argument("peers", nargs="*", help="the client URLs of the other members")
-    options = parser.parse_args(arguments)
-    while True:
-        if Path(options.data_dir, "member").exists():
-            with ThreadPoolExecutor() as pool:
-                answers = list(pool.map(lambda peer: has_given_up(peer, options.address), options.peers))
-            if any(answers):
-                print(
-                    f"The cluster was restored without this host, so its etcd member is stopped. Its data is in "
-                    f"{fence(options.data_dir)}. To add the host again, run site.yml.",
-                    flush=True,
-                )
-        if options.once:
-            return 0
-        time.sleep(PAUSE_SECONDS)
