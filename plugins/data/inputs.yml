@@ -88,6 +88,7 @@ limit:
   - kube_router_as_number
   - kube_router_peers[].as_number
 -1..:
+  - etcd_backup_local_mib
   - etcd_backup_*keep.*
   - etcd_quota_bytes
   - etcd_restore_quota_bytes
@@ -122,7 +123,6 @@ limit:
   - edge_retries
   - etcd_backup_*_minutes
   - etcd_backup_limit_upload_kib
-  - etcd_backup_local_mib
   - etcd_restore_bump_revision
   - ingress_traefik_attempts
   - node_dns_concurrent

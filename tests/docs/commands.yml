@@ -255,9 +255,12 @@ last:
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> -e etcd_restore_snapshot=<file>
       --check
     values: &snapshot {<file>: $PWD/etcd.db}
+    add: &without_manifest >-
+      -e '{"plainkube_accept_risks": ["no_manifest"]}'
   - command: >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> -e etcd_restore_snapshot=<file>
     values: *snapshot
+    add: *without_manifest
   - shell: systemctl start etcd-backup@backup
     where: alpha
   - >-
@@ -371,6 +374,8 @@ elsewhere:
     - >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name> -e etcd_restore_snapshot=<snapshot>
       -e etcd_restore_cluster_id=<cluster ID> -e '{"etcd_restore_lost_nodes": ["old-1", "old-2"]}'
+  tests/faults/test_dead_ends.py::test_new_hosts_serve_the_old_secrets_with_the_backup_and_the_passphrase:
+    - ansible-playbook -i <inventory> playbooks/restore_keys.yml
   tests/faults/test_etcd_restore.py::test_undoing_a_finished_restore:
     - >-
       ansible-playbook -i <inventory> playbooks/restore_etcd.yml -e confirm=<cluster name>

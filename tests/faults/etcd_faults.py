@@ -51,6 +51,10 @@ def cluster_name(lab: Lab) -> str:
 
 def command(lab: Lab, playbook: str, *words: str, **extra: Any) -> list[str]:
     variables = {"confirm": cluster_name(lab), **extra}
+    snapshot = str(extra.get("etcd_restore_snapshot"))
+    # That of save_snapshot() has none.
+    if Path(snapshot).suffix == ".db" and not Path(f"{snapshot}.json").exists():
+        variables.setdefault("plainkube_accept_risks", ["no_manifest"])
     path = str(CHECKOUT / "playbooks" / playbook)
     return [
         program("ansible-playbook"), "-i", str(lab.inventory), "--extra-vars", json.dumps(variables), *words, path

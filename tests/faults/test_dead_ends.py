@@ -247,7 +247,8 @@ def test_the_state_directory_its_passphrase_and_a_host_are_lost_together(lab):
     put(lab, marker := f"before-the-loss-{time.time_ns()}")
     lab.cut_power("node3")
     shutil.rmtree(lab_folder(lab.description.name) / "state")
-    lost = {"plainkube_state_passphrase": ""}
+    # The cluster remembers that the test before has set the passphrase.
+    lost = {"plainkube_deletion_protection": False}
     rotation = command_in(fails(lab, "remove_node", host="node3", remove_node_lost=True, **lost), "rotate_keys")
     addition = addition_in(fails(lab, *rotation, **lost))
     node = "kubectl --kubeconfig /etc/kubernetes/admin.conf get node node3"

@@ -195,7 +195,7 @@ def test_a_controller_from_before_catches_up_or_refuses(lab, before, tmp_path):
 
 def test_a_backup_from_before_restores_with_its_secrets(lab, before, tmp_path):
     any_api(lab).delete_namespaced_secret("till", NAMESPACE)
-    restore = variables(lab, etcd_restore_snapshot=str(before / "etcd.db"))
+    restore = variables(lab, etcd_restore_snapshot=str(before / "etcd.db"), plainkube_accept_risks=["no_manifest"])
     assert "may have read only the old CA" in said(lab.converge(extra=restore, playbook="playbooks/restore_etcd.yml"))
     assert (the_secret(lab), keys_in(save_snapshot(lab, "beta", tmp_path))) == (b"4711", {"key2"})
     assert answer_to(lab, before / "admin.pem") == {401}

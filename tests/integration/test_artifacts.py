@@ -9,6 +9,7 @@ import io
 import json
 import os
 import platform
+import re
 import subprocess
 import sys
 import tarfile
@@ -19,6 +20,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
+from playbook_output import AS_JSON
 from quick_python import quick_python
 
 CHECKOUT = Path(__file__).resolve().parents[2]
@@ -119,7 +121,9 @@ class Project:
         return {
             **os.environ,
             "ANSIBLE_CONFIG": str(CHECKOUT / "ansible.cfg"),
-            "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.json",
+            **AS_JSON,
+            # With it, the callback shows the result of every task.
+            "ANSIBLE_VERBOSITY": "1",
             "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "collections"),
             "ANSIBLE_PYTHON_INTERPRETER": quick_python(),
             "ANSIBLE_LOCAL_TEMP": str(self.base / "local"),
@@ -136,11 +140,17 @@ class Project:
             text=True,
             check=False,
         )
-        try:
-            result: dict[str, Any] = json.loads(answer.stdout[answer.stdout.index("{") :])["plays"][0]["tasks"][0]
-        except ValueError, IndexError, KeyError:
+        shown = re.search(r"(?m)^(ok|changed|fatal): \[localhost\](?:: FAILED!)? => (?=\{)", answer.stdout)
+        if not shown:
             pytest.fail(answer.stdout + answer.stderr)
-        found: dict[str, Any] = result["hosts"]["localhost"]
+        found: dict[str, Any] = json.JSONDecoder().raw_decode(answer.stdout, shown.end())[0]
+        found["failed"] = shown[1] == "fatal"
+        # The callback prints the difference before the result.
+        lines = answer.stdout[: shown.start()].partition("\n@@")[2].splitlines(keepends=True)
+        sides = {"before": "- ", "after": "+ "}
+        found["diff"] = {
+            side: "".join(line[1:] for line in lines[1:] if line[0] in marks) for side, marks in sides.items()
+        }
         assert answer.returncode == (2 if found.get("failed") else 0)
         return found
 

@@ -28,7 +28,7 @@ etcd_backup_local_keep:
   last: 3
   hourly: 6
   daily: 7
-etcd_backup_local_mib:
+etcd_backup_local_mib: -1
 etcd_backup_controller_folder: "{{ plainkube_state_dir | regex_replace('/+$', '') }}-backups"
 
 # Schedule

@@ -112,10 +112,10 @@ argument_specs:
         type: int
         description:
           - >-
-            Maximum disk space in MiB for these snapshots on each etcd host, V(0) for no limit. By default, a fifth of the disk, and at most half of the
+            Maximum disk space in MiB for these snapshots on each etcd host, V(0) for no limit. With V(-1), a fifth of the disk, and at most half of the
             space that is open to them. Beyond it, the snapshots are thinned out evenly.
           - No snapshot is taken if it would leave less than 5 % of the disk free.
-        default: null
+        default: -1
       etcd_backup_controller_folder:
         type: str
         description:

@@ -69,7 +69,7 @@ __etcd_backup_config:
   fresh_minutes: "{{ etcd_backup_fresh_minutes | int }}"
   include: "{{ etcd_backup_include if __etcd_backup_has_repository else [] }}"
   keep: "{{ etcd_backup_keep if __etcd_backup_has_repository else etcd_backup_local_keep }}"
-  keep_bytes: "{{ 0 if __etcd_backup_has_repository else -1 if etcd_backup_local_mib is none else (etcd_backup_local_mib | int) * 1048576 }}"
+  keep_bytes: "{{ 0 if __etcd_backup_has_repository else (etcd_backup_local_mib | int) * 1048576 }}"
   sealed_folder: "{{ cluster_sealed_state if plainkube_sealed_state | bool else '' }}"
   read_data_subset: "{{ etcd_backup_read_data_subset }}"
   limit_upload: "{{ etcd_backup_limit_upload_kib | int }}"

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup import condition
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.restic_repository import lease_id
 from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
 from backup_host import NAME, PASSWORD, Host, another, laid_out
@@ -173,7 +174,7 @@ def test_files_of_a_host_are_stored_beside_it_when_they_change(host: Host, tmp_p
 
 
 def test_retention_counts_proven_snapshots_alone_and_keeps_the_newest(host: Host, servers: EtcdServers) -> None:
-    host.settings["keep"] = {"yearly": 1}
+    host.settings |= {"keep": {"yearly": 1}, "fresh_minutes": 0}
     host.good("backup")
     # Store an unverified file that is newer than all existing snapshots.
     (host.folder / "etcd.db").write_bytes(b"not proven")
@@ -181,12 +182,36 @@ def test_retention_counts_proven_snapshots_alone_and_keeps_the_newest(host: Host
     for number in range(2):
         servers.put("/registry/a", str(number))
         revision = servers.put("/registry/a", "last")
-        host.good("backup", "--now")
+        before, said = host.listed(), host.good("backup")
     found = host.listed()
-    assert [item["proven"] for item in found] == [False, True]
-    assert found[1]["revision"] == revision
+    # The first one will be the one that is older than a day.
+    assert [item["proven"] for item in found] == [True, False, True]
+    assert found[2]["revision"] == revision
+    assert f"; removed {before[2]['id'][:8]} of " in said
     # The unverified file does not affect when a backup is due either.
+    del host.settings["fresh_minutes"]
     assert host.good("backup").startswith("unchanged: nothing to do")
+
+
+@pytest.mark.parametrize("local", [False, True], ids=["repository", "local"])
+def test_backups_on_demand_stay_and_each_has_the_newest_keys(host, servers, local, tmp_path):
+    (tmp_path / "sealed").mkdir()
+    host.settings |= {"keep": {"last": 1}, "sealed_folder": str(tmp_path / "sealed")}
+    host.settings |= {"environment_file": "", "keep_bytes": 1} if local else {}
+    for number, words in enumerate([[], ["--now"], ["--now"], ["--now"]]):
+        (tmp_path / f"sealed/00000{number}-digest.vault").write_text(f"keys {number}")
+        assert "compared with" in host.good("backup", *words)
+    assert [(item["on_demand"], item["sealed"][5]) for item in host.listed()] == [
+        (number > 0, str(number)) for number in range(4)
+    ]
+    path = str(host.configure())
+    assert condition.inspect("hourly", 3, path) == {"fault": "", "lacks_keys": False}
+    found = (
+        condition.newest_local(path)["sealed-state"] if local else condition.keys_in_repository("newest", path)["keys"]
+    )
+    assert found == "keys 3"
+    (tmp_path / "sealed/000004-digest.vault").write_text("keys 4")
+    assert condition.inspect("hourly", 3, path)["lacks_keys"]
 
 
 def test_a_clock_that_was_ahead_costs_no_snapshot(host: Host, servers: EtcdServers) -> None:

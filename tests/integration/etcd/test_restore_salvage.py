@@ -66,7 +66,8 @@ def test_of_a_member_with_a_broken_log_the_database_is_salvaged(tmp_path: Path) 
         content[2000] ^= 1
         log.write_bytes(content)
         restore = Restore(servers, made)
-        found = restore.step(member, "salvaged", token=None)
+        assert ("damaged_log" in refusal(restore.step(member, "salvaged", token=None)), made.exists()) == (True, False)
+        found = restore.step(member, "salvaged", token=None, accept_damaged_log=True)
         assert "lacks the latest writes" in warnings(found)
         assert found["raw"]
         assert not (tmp_path / "made.db.plainkube-work").exists()
