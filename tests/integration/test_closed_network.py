@@ -15,7 +15,8 @@ from closed_network import CURRENT, machine_network
 from network_namespaces import ip
 
 AS_USER = """
-import ctypes, os, socket
+# The other user may be unable to read the library of this Python.
+import ctypes, encodings.idna, os, socket
 from closed_network import CURRENT, close_network
 os.setgid({0}); os.setuid({0})
 # As after an exec: the process owns its files in /proc again.
