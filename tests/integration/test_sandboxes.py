@@ -34,6 +34,7 @@ EXPOSURES = {
     "plainkube-alertmanager": 1.7,
     "plainkube-api-proxy": 2.8,
     "plainkube-etcd-proxy": 2.8,
+    "plainkube-etcd-watch": 2.4,
     "plainkube-blackbox-exporter": 1.7,
     "plainkube-edge": 2.8,
     "plainkube-edge-address": 8.9,

@@ -203,5 +203,5 @@ def outcome(kinds: Sequence[str], stage: str, ends: bool) -> str:
             f"The rotation of {names} is taken back. The cluster has its old keys, and no longer trusts the new ones."
         )
     return (
-        f"These keys are replaced, and the old ones are no longer accepted: {names}. Back up the state directory again."
+        f"These keys are replaced, and the old ones are no longer accepted: {names}."
     )
