@@ -65,7 +65,10 @@ BESIDE = {"molecule:default": [*(f"artifacts:{scenario}" for scenario in SCENARI
 KEPT_LINES = 8
 KEPT_COLUMNS = 160
 ERRORS = re.compile(r"\s*(E   |(FAILED|ERROR) \S+\.py|\[ERROR\]: )")
-DEPRECATION = re.compile(rb"\[DEPRECATION WARNING\]: .* removed from ansible-core.*|Value for result key .*")
+# Molecule runs ansible-config dump, which loads all of Ansible's own callbacks, and so warns about oneline and tree.
+DEPRECATION = re.compile(
+    rb"\[DEPRECATION WARNING\]: (?!oneline |tree ).* removed from ansible-core.*|Value for result key .*"
+)
 
 
 def stages() -> dict[str, list[str]]:
