@@ -29,6 +29,8 @@ WITHDRAWN = {
     "module certificates option payload": "documented as not for playbooks",
     "module files option payload": "documented as not for playbooks",
     "module authorities option authorities.issuer": "it made a signer that could sign for anybody for ten years",
+    "module etcd_restore returns finished": "ansible-core turns a result of this name into true or false",
+    "module etcd_restore_info returns finished": "ansible-core turns a result of this name into true or false",
 }
 PREFIX = "plainkube.cluster."
 PLUGINS = {"module": "modules", "filter": "filter", "lookup": "lookup", "test": "test", "callback": "callback"}
