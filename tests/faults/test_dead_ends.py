@@ -34,7 +34,7 @@ with open("/var/lib/etcd/member/snap/db", "r+b") as file:
 
 def said(lab, playbook, words, extra, succeeds):
     begin = time.monotonic()
-    run = play(lab, f"{playbook}.yml", *words, **extra)
+    run = play(lab, playbook, *words, **extra)
     print(f"=== {playbook} {words}: {time.monotonic() - begin:.0f} s", run.output[-3500:], sep="\n", flush=True)
     assert (run.code == 0) == succeeds
     return " ".join(run.output.split())
@@ -53,7 +53,7 @@ def works(lab, playbook, *words, **extra):
 def command_in(text, playbook):
     """Return the playbook with the options that a message gives it."""
     options = max(re.findall(rf"plainkube\.cluster\.{playbook}{OPTIONS}", text), key=len)
-    return [playbook, *shlex.split(options)]
+    return [f"{playbook}.yml", *shlex.split(options)]
 
 
 def addition_in(text):
@@ -127,11 +127,11 @@ def test_the_installation_has_a_backup_with_the_keys_and_a_copy_of_it(lab):
 
 def test_a_second_backup_keeps_the_first(lab):
     shop = add_secret(lab)
-    first = re.findall(r"stored snapshot (\w+)", works(lab, "backup_etcd"))[0]
+    first = re.findall(r"stored snapshot (\w+)", works(lab, "backup_etcd.yml"))[0]
     api_at(lab, "node1").delete_namespace(shop)
     wait_for("the deletion", lambda: not api_at(lab, "node1").list_namespaced_secret(shop).items, 60)
-    assert "compared with" in works(lab, "backup_etcd")
-    works(lab, "restore_etcd", etcd_restore_snapshot=first)
+    assert "compared with" in works(lab, "backup_etcd.yml")
+    works(lab, "restore_etcd.yml", etcd_restore_snapshot=first)
     assert password_in(lab, shop) == shop
 
 
@@ -139,8 +139,8 @@ def test_a_full_disk_fails_the_verification_and_site_names_it(lab):
     lab.ssh("node2", "mount -t tmpfs -o size=1m full /var/lib/etcd-backup")
     try:
         lab.ssh("node2", "systemctl start etcd-backup@backup", fatal=False)
-        assert re.search("the last backup has failed: .* free", fails(lab, "verify_cluster"))
-        assert "node2: etcd is not backed up" in works(lab, "site")
+        assert re.search("the last backup has failed: .* free", fails(lab, "verify_cluster.yml"))
+        assert "node2: etcd is not backed up" in works(lab, "site.yml")
     finally:
         lab.ssh("node2", "umount /var/lib/etcd-backup; systemctl reset-failed")
 
@@ -155,8 +155,8 @@ def test_the_leader_stays_while_the_others_do_not_reach_each_other(lab):
             link = "{} has no connection to {}".format(*sorted((one, other)))
             # Hosts try their peers every ten seconds.
             time.sleep(15)
-            assert link in fails(lab, "verify_cluster", *IMPATIENT)
-            refusal = fails(lab, "remove_node", host=leader)
+            assert link in fails(lab, "verify_cluster.yml", *IMPATIENT)
+            refusal = fails(lab, "remove_node.yml", host=leader)
             assert link in refusal and "nothing was changed" in refusal
         finally:
             lab.ssh(one, "nft delete table ip cut")
@@ -172,20 +172,20 @@ def test_a_damaged_value_is_named_is_in_no_backup_and_is_repaired(lab):
     with no_write_is_lost(lab):
         time.sleep(1)
         lab.ssh(victim, "python3 -", DAMAGE)
-        assert f"member {victim} is damaged" in fails(lab, "verify_cluster", *IMPATIENT)
+        assert f"member {victim} is damaged" in fails(lab, "verify_cluster.yml", *IMPATIENT)
         assert "the backup is stored, but" in lab.ssh("node1", f"{BACKUP} backup --now 2>&1", fatal=False)
         assert lab.ssh("node1", "grep -rl WRONG-VALUE /var/lib/etcd-backup", fatal=False) == ""
         # etcd raises it by itself after its next compaction, which can take six minutes.
         alarm = {"action": "ACTIVATE", "alarm": "CORRUPT", "memberID": status_of(lab, victim)["header"]["member_id"]}
         post = "cd /etc/etcd/pki; curl -fsS --cacert ca.crt --cert health.crt --key health.key -d @-"
         lab.ssh("node1", f"{post} https://127.0.0.1:2379/v3/maintenance/alarm", json.dumps(alarm))
-        message = fails(lab, "verify_cluster", *IMPATIENT)
+        message = fails(lab, "verify_cluster.yml", *IMPATIENT)
         assert f"member {victim} is damaged, so etcd refuses all writes" in message
         works(lab, *command_in(message, "replace_etcd_member"))
     key = f"/registry/configmaps/default/{canary}"
     assert "RIGHT-VALUE" in lab.ssh(victim, f"{ETCDCTL} get --consistency=s {key} | tr -cd '[:print:]'")
     assert len(hashes(lab)) == 1
-    works(lab, "backup_etcd")
+    works(lab, "backup_etcd.yml")
 
 
 @pytest.mark.parametrize(
@@ -201,7 +201,7 @@ def test_a_member_that_cannot_start_is_rebuilt(lab, fault):
     victim = max(followers)
     with no_write_is_lost(lab):
         lab.ssh(victim, f"systemctl stop etcd; cd /var/lib/etcd; {fault}; systemctl start --no-block etcd")
-        message = fails(lab, "verify_cluster", *IMPATIENT)
+        message = fails(lab, "verify_cluster.yml", *IMPATIENT)
         works(lab, *command_in(message, "replace_etcd_member"))
     assert len(hashes(lab)) == 1
 
@@ -211,7 +211,7 @@ def test_two_hosts_are_lost_and_are_harmless_when_they_return(lab):
     with no_write_is_lost(lab):
         for host in lost:
             lab.cut_power(host)
-        restore = command_in(fails(lab, "verify_cluster", *IMPATIENT), "restore_etcd")
+        restore = command_in(fails(lab, "verify_cluster.yml", *IMPATIENT), "restore_etcd")
         finished = works(lab, *restore, *addition_in(fails(lab, *restore)))
         assert command_in(finished, "remove_node")[1:] == ["-e", "host=node2,node3", "-e", "remove_node_lost=true"]
         put(lab, marker)
@@ -222,7 +222,7 @@ def test_two_hosts_are_lost_and_are_harmless_when_they_return(lab):
             wait_for("the fence", lambda at=host: "run site.yml" in lab.ssh(at, f"{journal} -t etcd-watch"), 60)
             assert "ready to serve client requests" not in lab.ssh(host, f"{journal} -u etcd")
             assert lab.ssh(host, "ls -d /var/lib/etcd/before-lost-*/member")
-        works(lab, "site")
+        works(lab, "site.yml")
     for host in lab.nodes:
         assert api_at(lab, host).read_namespaced_config_map(marker, "default")
     assert len(hashes(lab)) == 1
@@ -230,14 +230,14 @@ def test_two_hosts_are_lost_and_are_harmless_when_they_return(lab):
 
 def test_new_hosts_serve_the_old_secrets_with_the_backup_and_the_passphrase(lab, tmp_path):
     bank = add_secret(lab)
-    works(lab, "backup_etcd")
+    works(lab, "backup_etcd.yml")
     folder = lab_folder(lab.description.name)
     backup = shutil.copy(max(folder.glob("state-backups/*.zip")), tmp_path)
     secret = {"plainkube_state_passphrase": (folder / "state/passphrase").read_text().strip()}
     lab.renew()
     assert not (folder / "state").exists()
 
-    message = works(lab, "restore_keys", etcd_restore_snapshot=backup, **secret)
+    message = works(lab, "restore_keys.yml", etcd_restore_snapshot=backup, **secret)
     works(lab, *command_in(message, "site"), **secret)
     works(lab, *command_in(message, "restore_etcd"), **secret)
     assert password_in(lab, bank) == bank
@@ -249,7 +249,7 @@ def test_the_state_directory_its_passphrase_and_a_host_are_lost_together(lab):
     shutil.rmtree(lab_folder(lab.description.name) / "state")
     # The cluster remembers that the test before has set the passphrase.
     lost = {"plainkube_deletion_protection": False}
-    rotation = command_in(fails(lab, "remove_node", host="node3", remove_node_lost=True, **lost), "rotate_keys")
+    rotation = command_in(fails(lab, "remove_node.yml", host="node3", remove_node_lost=True, **lost), "rotate_keys")
     addition = addition_in(fails(lab, *rotation, **lost))
     node = "kubectl --kubeconfig /etc/kubernetes/admin.conf get node node3"
     wait_for("the Node", lambda: "NotReady" in lab.ssh("node1", node), 120)
