@@ -202,6 +202,4 @@ def outcome(kinds: Sequence[str], stage: str, ends: bool) -> str:
         return (
             f"The rotation of {names} is taken back. The cluster has its old keys, and no longer trusts the new ones."
         )
-    return (
-        f"These keys are replaced, and the old ones are no longer accepted: {names}."
-    )
+    return f"These keys are replaced, and the old ones are no longer accepted: {names}."

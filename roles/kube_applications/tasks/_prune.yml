@@ -3,9 +3,10 @@
 - name: Back up etcd on the first host that can
   ansible.builtin.command:
     argv: ["{{ __kube_applications_backup_program }}", backup, --now]
-  delegate_to: "{{ item }}"
+  delegate_to: "{{ __kube_applications_host }}"
   loop: "{{ cluster_facts.topology.etcd | map(attribute='name') }}"
   loop_control:
+    loop_var: __kube_applications_host
     break_when: __kube_applications_backup.rc | default(1) == 0
   register: __kube_applications_backup
   changed_when: __kube_applications_backup.rc | default(1) == 0
@@ -18,8 +19,8 @@
     that: __kube_applications_backup.results | select('changed') | list | length > 0
     fail_msg: >-
       Nothing was deleted, because {{ __kube_applications_applied.needs_backup }} needs a backup of etcd first, which has failed.
-      {% for one in __kube_applications_backup.results %}{{ one.item }}: {{ (one.stderr | default('') or one.msg).rstrip('.') }}. {% endfor
-      %}Correct that, and run this again: docs/backups.md.
+      {% for one in __kube_applications_backup.results %}{{ one[one.ansible_loop_var] }}: {{
+      (one.stderr | default('') or one.msg).rstrip('.') }}. {% endfor %}Correct that, and run this again: docs/backups.md.
     quiet: true
 
 - name: Delete what has left the applications

@@ -51,7 +51,7 @@
 - name: Show what is kept
   ansible.builtin.debug:
     msg: "{{ __reset_kept.kept | join(' and ') }}: kept with all data of the Kubernetes API, including Secrets. Remove that when you no longer need it."
-  when: __reset_kept is changed
+  when: __reset_kept.kept | default([]) | length > 0
 
 - name: Remove everything that was installed
   plainkube.cluster.reset:

@@ -33,6 +33,8 @@
 
 - name: Delete the Node objects of the lost hosts
   ansible.builtin.command:
-    argv: "{{ ['/usr/local/bin/kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'delete', 'node', '--ignore-not-found'] + cluster_facts['_leaving'].names }}"
+    argv: >-
+      {{ ['/usr/local/bin/kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'delete', 'node', '--ignore-not-found']
+         + cluster_facts['_leaving'].names }}
   register: __rotate_keys_deletion
   changed_when: __rotate_keys_deletion.stdout | length > 0
