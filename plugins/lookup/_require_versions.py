@@ -37,6 +37,7 @@ _raw:
 import platform
 import re
 from collections.abc import Mapping
+from importlib.util import find_spec
 from typing import Any
 
 from ansible.errors import AnsibleLookupError
@@ -46,6 +47,9 @@ from ansible.release import __version__ as ansible_version
 # As in .python-version and meta/runtime.yml. For the latter, Ansible itself only prints a warning.
 PYTHON, ANSIBLE = "3.15", "2.22"
 
+# Only backups and restores import these, which is too late to find out that they are missing.
+LATE_IMPORTS = ("cryptography.cobblestone", "nacl")
+
 
 def refuse_old(python: str, ansible: str) -> None:
     """Raise an error that Ansible shows as it is, if one of these versions is too old."""
@@ -53,6 +57,15 @@ def refuse_old(python: str, ansible: str) -> None:
         raise AnsibleLookupError(
             f"Install Python {PYTHON} and ansible-core {ANSIBLE} or newer on the controller: "
             f"plainkube.cluster does not run on Python {python} with ansible-core {ansible}."
+        )
+
+
+def refuse_missing(modules: tuple[str, ...]) -> None:
+    """Raise an error that Ansible shows as it is, if one of these modules is not installed."""
+    if missing := [name for name in modules if not find_spec(name)]:
+        raise AnsibleLookupError(
+            "Install the packages in the collection's meta/ee-requirements.txt on the controller: "
+            f"its Python has no {' and no '.join(missing)}."
         )
 
 
@@ -66,4 +79,5 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
         """Return the terms. Raises AnsibleError."""
         refuse_old(platform.python_version(), ansible_version)
+        refuse_missing(LATE_IMPORTS)
         return terms
