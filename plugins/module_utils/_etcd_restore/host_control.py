@@ -118,7 +118,7 @@ def accepted_damage(params: Mapping[str, Any], member: str, reason: str) -> str:
     problem = f"etcd refuses the log of {member}, so {params['snapshot']} is a copy of its database only"
     problem += f" and lacks the latest writes: {reason}"
     if not params["accept_damaged_log"]:
-        io.remove(params["snapshot"])
+        Path(params["snapshot"]).unlink()
         raise RestoreError(f"{problem}. Choose another member or a backup, or add {accept('damaged_log')}")
     return problem
 
