@@ -9,7 +9,7 @@ import os
 import re
 import signal
 import subprocess
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -82,6 +82,10 @@ class Host:
             (self.folder / name).touch(0o600)
             (self.folder / name).write_text(text)
         return path
+
+    def routine(self) -> str:
+        """Run the timer's backup when it is due, and return what it says."""
+        return replace(self, settings={**self.settings, "fresh_minutes": 0}).good("backup")
 
     def start(self, *arguments: str) -> subprocess.Popen[str]:
         """Start the program with only PATH in its environment."""

@@ -109,7 +109,9 @@ class RestoreHosts:
     def command(self, *words: str, **extra: Any) -> list[str]:
         """Return the command line of a restore."""
         inventory = "".join(f"{name}," for name in [*self.services, *self.extra_hosts])
-        variables = [f"@{self.folder / 'variables.json'}", json.dumps({"confirm": "tests", **extra})]
+        # The tests' files are from etcdctl.
+        given = {"confirm": "tests", "plainkube_accept_risks": ["no_manifest"]}
+        variables = [f"@{self.folder / 'variables.json'}", json.dumps({**given, **extra})]
         return [
             str(Path(sys.executable).with_name("ansible-playbook")),
             *("-i", inventory, *words),

@@ -91,7 +91,7 @@ def test_a_proven_snapshot_is_stored_once_and_told_of(host: Host, servers: EtcdS
     assert other.metrics("backup")["snapshot_revision"] == revision
 
     # A backup is due, but the revision has not changed.
-    assert "has the current revision" in host.good("backup", "--now")
+    assert "has the current revision" in host.routine()
     assert len(host.listed()) == 1
     assert host.metrics("backup")["last_run_ok"] == 1
 
@@ -189,7 +189,7 @@ def test_retention_counts_proven_snapshots_alone_and_keeps_the_newest(host: Host
 @pytest.mark.parametrize("local", [False, True], ids=["repository", "local"])
 def test_backups_on_demand_stay_and_each_has_the_newest_keys(host, servers, local, tmp_path):
     (tmp_path / "sealed").mkdir()
-    host.settings |= {"keep": {"last": 1}, "sealed_folder": str(tmp_path / "sealed")}
+    host.settings |= {"keep": {"last": 1}, "sealed_folder": str(tmp_path / "sealed"), "verify": "restore"}
     host.settings |= {"environment_file": "", "keep_bytes": 1} if local else {}
     for number, words in enumerate([[], ["--now"], ["--now"], ["--now"]]):
         (tmp_path / f"sealed/00000{number}-digest.vault").write_text(f"keys {number}")

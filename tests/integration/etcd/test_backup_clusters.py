@@ -1,5 +1,7 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Backups under one cluster name, with real etcd: a rebuilt cluster, two separate clusters, partitioned members.
 
 Also covers a cluster without a repository, whose backups stay on its hosts.
@@ -55,12 +57,12 @@ def test_the_lost_cluster_s_newest_backup_comes_back(program: Path, tmp_path: Pa
         found_kubernetes(servers)
         host = host_of(program, tmp_path, servers, "rebuilt")
         host.good("repository")
-        host.good("backup", "--now")
+        host.routine()
         # The old backup must survive even when the new cluster's revision exceeds the lost one's.
         for _number in range(2 * lost):
             servers.put("/new", "2")
-        host.good("backup", "--now")
-        first, second = host.listed()
+        host.routine()
+        first, *_, second = host.listed()
         assert first["id"] == old["id"]
         assert first["cluster_id"] == second["cluster_id"], (
             "etcd's own ID tells them apart, and this test proves nothing"
@@ -90,9 +92,10 @@ def test_two_clusters_with_one_name_never_see_each_other_s_backups(program: Path
             revisions = []
             for host in hosts:
                 revisions.append(host.servers.put("/a", "1"))
-                host.good("backup", "--now")
+                host.routine()
         for host, revision in zip(hosts, revisions, strict=True):
-            (found,) = host.listed()
+            # The first one stays until a later one is a day old.
+            _first, found = host.listed()
             assert found["revision"] == revision
             assert json.loads(host.good("find"))["id"] == found["id"]
 
@@ -124,19 +127,19 @@ def test_a_member_that_is_cut_off_neither_hides_nor_replaces_newer_backups(progr
             member.wait_healthy()
         # Write more than the frozen member's socket buffers can hold.
         revision = servers.fill(4000, size=4096)
-        healthy.good("backup", "--now")
+        healthy.routine()
         for member in others:
             member.freeze()
         cut_off.thaw()
-        said = alone.good("backup", "--now")
+        said = alone.routine()
         assert "nothing newer" in said and "this member is behind" in said
         for member in others:
             member.thaw()
             member.wait_healthy()
-        assert [item["revision"] for item in healthy.listed()] == [revision]
+        assert [item["revision"] for item in healthy.listed()][1:] == [revision]
         newer = servers.put("/a", "after it")
-        healthy.good("backup", "--now")
-        assert [item["revision"] for item in healthy.listed()] == [newer]
+        healthy.routine()
+        assert [item["revision"] for item in healthy.listed()][1:] == [newer]
 
 
 def test_without_a_repository_proven_snapshots_stay_on_the_host(program: Path, tmp_path: Path) -> None:
@@ -145,23 +148,23 @@ def test_without_a_repository_proven_snapshots_stay_on_the_host(program: Path, t
         host = host_of(program, tmp_path, servers)
         host.settings.update({"environment_file": "", "password_file": "", "keep": {"last": 2}})
         revisions = []
-        for number in range(3):
+        for number in range(4):
             revisions.append(servers.put("/a", str(number)))
-            assert "verified" in host.good("backup", "--now")
+            assert "verified" in host.routine()
         assert host.good("backup").startswith("unchanged: nothing to do")
         found = host.listed()
-        assert [item["revision"] for item in found] == revisions[1:]
-        assert "2 snapshots" in host.good("check")
+        assert [item["revision"] for item in found] == [revisions[0], *revisions[2:]]
+        assert "3 snapshots" in host.good("check")
         assert f"revision {revisions[-1]}" in host.good("rehearse")
-        host.good("fetch", "--snapshot", found[0]["id"][:8], "--to", str(tmp_path / "out/etcd.db"))
-        assert json.loads((tmp_path / "out/etcd.db.json").read_text())["revision"] == revisions[1]
+        host.good("fetch", "--snapshot", found[1]["id"][:8], "--to", str(tmp_path / "out/etcd.db"))
+        assert json.loads((tmp_path / "out/etcd.db.json").read_text())["revision"] == revisions[2]
 
         host.settings["keep_bytes"] = found[0]["size"]
         servers.put("/a", "bounded")
-        host.good("backup", "--now")
-        assert len(host.listed()) == 1
+        host.routine()
+        assert [item["revision"] for item in host.listed()] == [revisions[0], revisions[-1] + 1]
 
-        (path,) = (host.folder / "work/snapshots").glob("*/etcd.db")
+        path = max((host.folder / "work/snapshots").glob("*/etcd.db"))
         content = bytearray(path.read_bytes())
         content[len(content) // 2] ^= 1
         path.write_bytes(content)

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import json
+import os
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -13,7 +15,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
 from backup_host import PASSWORD, Host, laid_out
 from backup_places import Watcher, deletion_status, listens, storage
 from etcd_servers import V3_7, EtcdServers, cluster, free_ports, wait_until
@@ -22,6 +23,11 @@ pytestmark = pytest.mark.long
 
 S3_KEY, S3_SECRET = "the-key-of-the-store", "the-secret-of-the-store"
 REST_PASSWORD = "the-password-of-the-server"
+CHOOSE = """
+import json, sys
+from ansible_collections.plainkube.cluster.plugins.module_utils._twin import source_backups
+assert source_backups.chosen(json.load(sys.stdin), "")["proven"]
+"""
 
 
 @pytest.fixture(scope="module")
@@ -63,11 +69,11 @@ def test_s3_takes_backups_and_gives_them_back_and_no_secret_is_seen(
         said = host.bad("backup")
         assert "there is no repository at this address" in said
         said += host.good("init") + host.good("init")
-        for number in range(2):
+        for number in range(3):
             revision = servers.put("/registry/a", f"in a bucket {number}")
-            said += host.good("backup", "--now")
+            said += host.routine()
         said += host.good("rehearse") + host.good("check") + host.good("fetch", "--to", str(tmp_path / "out/etcd.db"))
-        (kept,) = host.listed()
+        _first, kept = host.listed()
         assert kept["revision"] == revision
         host.environment["AWS_SECRET_ACCESS_KEY"] = "not the secret"
         said += host.bad("backup")
@@ -109,7 +115,7 @@ def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
     said = host.good("init")
     for number in range(2):
         servers.put("/registry/a", f"appended {number}")
-        said += host.good("backup", "--now")
+        said += host.routine()
     said += host.good("rehearse") + host.good("check") + host.good("fetch", "--to", str(tmp_path / "out/etcd.db"))
     assert len(host.listed()) == 2
 
@@ -119,8 +125,9 @@ def test_a_server_that_only_appends_takes_backups_and_keeps_them_all(
         assert deletion_status(f"{address}/snapshots/{snapshot.name}", "east", REST_PASSWORD) == 403
     # If hosts are configured to apply retention, the backup is still stored and the failed cleanup is reported.
     host.settings["keep"] = {"last": 1}
+    host.settings["fresh_minutes"] = 0
     servers.put("/registry/a", "appended again")
-    told = host.run("backup", "--now")
+    told = host.run("backup")
     assert "but old snapshots could not be removed" in told.stdout + told.stderr
     assert len(host.listed()) == 3
     assert REST_PASSWORD not in said + told.stdout + told.stderr
@@ -172,7 +179,10 @@ def test_sftp_takes_backups_and_refuses_a_server_that_is_not_known(
     # A twin has the same files only in memory.
     source = {name: Path(path).read_text() for name, path in sftp["settings"].items()}
     source |= {"of": "east", "password": host.password, "environment": {}, "directory": "", "snapshot": "newest"}
-    assert source_backups.chosen({**source, "repository": sftp["repository"]}, "")["proven"]
+    source["repository"] = sftp["repository"]
+    # With a host's Python: portable builds lack os.memfd_create().
+    twin = {"PATH": os.environ["PATH"], "PYTHONPATH": str(Path(__file__).resolve().parents[3] / "collections")}
+    subprocess.run(["/usr/bin/python3", "-B", "-c", CHOOSE], input=json.dumps(source), text=True, env=twin, check=True)
     Path(host.settings["sftp_known_hosts"]).write_text("")
     host.bad("backup")
     assert host.metrics("backup")["last_run_ok"] == 0

@@ -170,6 +170,11 @@ def test_the_last_message_says_why_the_snapshot_did_not_arrive(hosts, tmp_path):
     assert reason.startswith("m0: ") and "Not a directory" in reason, reason
 
 
+def test_a_file_without_a_manifest_is_refused(hosts, snapshot):
+    given = {"etcd_restore_snapshot": str(snapshot), "etcd_restore_again": True, "plainkube_accept_risks": []}
+    assert '["no_manifest"]' in last_reason(hosts, **given)
+
+
 def test_the_newest_local_snapshot_is_named_and_restored_on_all_hosts(hosts: RestoreHosts, tmp_path: Path) -> None:
     given = local_backups(hosts, tmp_path)
     code, said = hosts.restore("--check", etcd_restore_snapshot="newest", **given)
