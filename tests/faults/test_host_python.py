@@ -13,11 +13,14 @@ TESTS = [UTILS, "tests/unit/plugins/modules", "tests/unit/roles"]
 # These import code of the controller, or render templates.
 OF_CONTROLLER = [
     *(f"{UTILS}/{name}" for name in ("_contract", "_extras/audit", "_extras/ingress_audit", "_record")),
-    f"{UTILS}/_base/test_pem.py",
-    *(f"{UTILS}/_host/test_{name}.py" for name in ("certificate_metrics", "run_lock")),
+    *(f"{UTILS}/_artifacts/test_{name}.py" for name in ("catalogue", "new_host", "versions")),
+    *(f"{UTILS}/_base/test_{name}.py" for name in ("pem", "served")),
+    f"{UTILS}/_old_names/test_old_checks.py",
+    *(f"{UTILS}/_host/test_{name}.py" for name in ("certificate_metrics", "guard", "run_lock")),
     f"{UTILS}/_components/test_hooks.py",
     f"{UTILS}/_explain/test_service_paths.py",
     f"{UTILS}/_kubernetes/test_selectors.py",
+    "tests/unit/plugins/modules/test_explaining_modules.py",
     "tests/unit/roles/test_*_role.py",
     "tests/unit/roles/test_*_inputs.py",
 ]

@@ -14,10 +14,8 @@ from playbook_files import playbooks
 SENTENCE = r"Install Python 3\.15 and ansible-core 2\.22 or newer on the controller: plainkube\.cluster does not run on"
 
 
-# Debian 12's own, that of release 1.2.0, and each of the two too old alone.
-@pytest.mark.parametrize(
-    ("python", "ansible"), [("", "2.14.18"), ("", "2.19.15"), ("3.14", "2.22.1"), ("3.15", "2.21.6")]
-)
+# Debian 12's own, that of release 1.2.0, and an old Python alone. No older ansible-core starts on Python 3.15.
+@pytest.mark.parametrize(("python", "ansible"), [("", "2.14.18"), ("", "2.19.15"), ("3.14", "2.22.1")])
 def test_every_playbook_says_what_to_install(python, ansible, tmp_path):
     programs = environment_of(python, tmp_path / "venv", f"ansible-core=={ansible}")
     (tmp_path / "own.yml").write_text("[{hosts: localhost, roles: [plainkube.cluster.cluster]}]")
