@@ -221,7 +221,7 @@ def test_two_hosts_are_lost_and_are_harmless_when_they_return(lab):
         for host in lost:
             wait_for("the fence", lambda at=host: "run site.yml" in lab.ssh(at, f"{journal} -t etcd-watch"), 60)
             assert "ready to serve client requests" not in lab.ssh(host, f"{journal} -u etcd")
-            assert lab.ssh(host, "ls -d /var/lib/etcd/before-lost-*/member")
+            assert lab.ssh(host, "ls -d /var/lib/etcd/before-lost-*/snap/db")
         works(lab, "site.yml")
     for host in lab.nodes:
         assert api_at(lab, host).read_namespaced_config_map(marker, "default")
