@@ -187,7 +187,7 @@ def main() -> None:
             asked = (size, options.rounds, options.idle_seconds, options.rotation)
             results.append([measure(checkout, *asked) for checkout in checkouts])
             print(f"\n{compare.ratios(*results[-1])}\n", flush=True)
-    print(json.dumps(dict(zip(("figures", "other_checkout"), zip(*results, strict=True), strict=True))))
+    print(json.dumps(dict(zip(("figures", "other_checkout"), zip(*results, strict=True), strict=False))))
 
 
 if __name__ == "__main__":

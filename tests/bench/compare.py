@@ -110,7 +110,7 @@ def main() -> int:
     with checkouts(options.compare) as found:
         codes, figures = zip(*(_run(checkout, command) for checkout in found), strict=True)
     print(f"\n{ratios(*figures)}\n")
-    print(json.dumps(dict(zip(("this", "other_checkout"), figures, strict=True))))
+    print(json.dumps(dict(zip(("this", "other_checkout"), figures, strict=False))))
     return int(codes[0])
 
 
