@@ -34,6 +34,8 @@ SITE = {
         {"name": "Images", "credential_type": "Container Registry", "inputs": {"host": "registry.example.org"}},
     ],
 }
+# The deprecated parts of Ansible that the modules of awx.awx import.
+OF_AWX = re.compile(r"ansible\.module_utils\.(_text|six)\b")
 
 
 def configure(port: int, folder: Path, root: Path = ROOT, **more: Any) -> tuple[dict[str, int], str]:
@@ -44,11 +46,15 @@ def configure(port: int, folder: Path, root: Path = ROOT, **more: Any) -> tuple[
         "CONTROLLER_OAUTH_TOKEN": TOKEN,
         # Otherwise each request loads the system CA bundle, which dominates the run time.
         "SSL_CERT_FILE": os.devnull,
+        # Not the log in which tests/run.py looks for deprecations: awx.awx has some.
+        "ANSIBLE_LOG_PATH": os.devnull,
     }
     (folder / "awx.yml").write_text(json.dumps({**SITE, **more, "ansible_python_interpreter": quick_python()}))
     command = [PLAYBOOK, "playbooks/configure_awx.yml", "-e", f"@{folder}/awx.yml"]
     ended = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
     said = ended.stdout + ended.stderr
+    deprecated = re.findall(r"\[DEPRECATION WARNING\]: .* removed from ansible-core.*", said)
+    assert [line for line in deprecated if not OF_AWX.search(line)] == []
     return {name: int(count) for name, count in re.findall(r"(changed|failed)=(\d+)", said)}, said
 
 
