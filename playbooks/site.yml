@@ -24,6 +24,9 @@
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
 
+- name: Check what safeguards would cut
+  ansible.builtin.import_playbook: included/safeguards.yml
+
 - name: Try the network to new hosts
   hosts: _plainkube_hosts
   gather_facts: false
@@ -145,6 +148,10 @@
   order: sorted
   any_errors_fatal: true
   tasks:
+    - name: Check what safeguards would cut, now that the API answers
+      ansible.builtin.include_role: {name: plainkube.cluster.cluster, tasks_from: _safeguards, rolespec_validate: false}
+      when: __cluster_safeguards.unknown
+
     - name: Restart the pods that have read a CA which has expired
       plainkube.cluster._step: {do: renewed_ca, state_dir: "{{ plainkube_state_dir }}"}
       when: (plainkube_state_dir ~ '/pki/cluster.crt.expired') | expanduser is exists

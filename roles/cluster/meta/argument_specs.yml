@@ -348,9 +348,11 @@ argument_specs:
           - >-
             V(damaged_log) restores a member's database without its log, which has the latest writes. V(no_manifest) restores a file whose cluster is
             unknown. V(production_runs) activates a twin while the cluster that it copies is still running.
+            V(in_use) turns safeguards on, although they cut something that is in use.
         type: list
         elements: str
-        choices: [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade, lost_passphrase, damaged_log, no_manifest, production_runs]
+        choices: [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade, lost_passphrase, damaged_log, no_manifest, production_runs,
+          in_use]
         default: []
       plainkube_network:
         description:
