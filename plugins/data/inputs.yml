@@ -150,6 +150,7 @@ address:
 network:
   - host_firewall_*_networks[]
   - host_firewall_pod_clients[]
+  - host_firewall_link_local[]
 firewall_source:
   - host_firewall_ports[].from[]
 port_range:

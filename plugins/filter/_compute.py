@@ -46,6 +46,7 @@ FUNCTIONS = {
     "api_check": "plugin_utils._text.haproxy_text.api_check",
     "api_recovery": "plugin_utils._text.haproxy_text.api_recovery",
     "awx_ids": "plugin_utils._inputs.awx_objects.with_ids",
+    "base_hardening": "plugin_utils._inputs.hardening_data.base",
     "check_factor": "plugin_utils._text.haproxy_text.check_factor",
     "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
     "containerd_drop_ins": "plugin_utils._text.containerd_text.drop_ins",

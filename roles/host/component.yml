@@ -62,6 +62,20 @@ rollback:
   # The settings that a missing variable has removed, also from a former monitoring host.
   data: [/var/lib/plainkube-kept]
 
+base-hardening:
+  purpose: the hardening that ends no login and no route
+  hosts: and_edge
+  preflight:
+    inspect: plugins.module_utils._preflight.in_use.of_kernel
+  files:
+    - {template: etc/sysctl.d/00-plainkube-base.conf.j2, mode: "0644"}
+    - {template: etc/modprobe.d/plainkube-base.conf.j2, mode: "0644"}
+    - {template: etc/systemd/coredump.conf.d/00-plainkube-base.conf.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-base-hardening.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-base-hardening.service
+      inputs: [/etc/sysctl.d/00-plainkube-base.conf, /etc/systemd/system/plainkube-base-hardening.service]
+
 certificate-metrics:
   purpose: metrics about when certificates expire
   hosts: and_edge

@@ -8,6 +8,8 @@ firewall:
   validators:
     inputs: roles.host_firewall.hooks.firewall_faults
     warnings: roles.host_firewall.hooks.firewall_warnings
+  preflight:
+    inspect: plugins.module_utils._preflight.in_use.of_network
   verify: [firewall]
   packages: {Debian: [nftables], RedHat: [nftables]}
   files:

@@ -8,14 +8,14 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import WITH_PORTS
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each, together
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault, Variables, each
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory, group_variables
 
 PORTS = "host_firewall_ports"
 
 
 def firewall_faults(inputs: Mapping[str, Variables], shared: Variables) -> Iterator[Fault]:
-    """Yield settings that would cut the controller or the pods off, or open more than was meant.
+    """Yield settings that would cut the controller off, or open more than was meant.
 
     inputs: the inputs of roles that each host sets. Wrong types are reported elsewhere.
     """
@@ -25,10 +25,6 @@ def firewall_faults(inputs: Mapping[str, Variables], shared: Variables) -> Itera
         if networks == []:
             remedy = "List the addresses from which the controller and your administrators connect."
             yield Fault(hosts, "host_firewall_admin_networks", "", "is empty, so nobody could use SSH", remedy)
-    if shared.get("plainkube_network") == "none" and not any(PORTS in given for given in inputs.values()):
-        problem = "is not set, but the firewall does not know the protocols of your own pod network"
-        remedy = "List them, such as {protocol: udp, port: 4789, from: [nodes]}, or [] if it needs none."
-        yield Fault(together(list(inputs), inputs), PORTS, "", problem, remedy)
     for hosts, entries in each(inputs, PORTS):
         for number, entry in enumerate(entries if isinstance(entries, list) else ()):
             if isinstance(entry, Mapping):

@@ -52,7 +52,7 @@ kube-proxy:
   ports:
     - {name: node_ports, port: &node_ports 30000-32767, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
     - {port: *node_ports, protocol: udp, program: "", from: [clients, edge, nodes, pods], purpose: node ports of Services}
-    - {name: health, port: 10256, from: [clients, edge], address: 0.0.0.0, purpose: "health check of kube-proxy, for load balancers"}
+    - {name: health, port: 10256, from: [edge], address: 0.0.0.0, purpose: "health check of kube-proxy, for load balancers"}
     - {name: metrics, port: 10249, purpose: metrics}
   metrics:
     - {job: kube-proxy, port: "{{ cluster_ports['kube-proxy'].metrics }}"}
@@ -97,6 +97,28 @@ kube-proxy:
   explained:
     # The API server chooses these ports.
     listeners: {kube-proxy: "health check of a Service with external traffic policy Local, for load balancers"}
+
+source-ranges:
+  purpose: applies the source ranges of Services to their node ports
+  hosts: nodes
+  when: "{{ plainkube_kube_proxy | bool and plainkube_load_balancer_addresses | length > 0 }}"
+  option: "`plainkube_load_balancer_addresses`"
+  when_off: remove
+  verify: [source-ranges]
+  files:
+    - {path: /usr/local/lib/plainkube/source-ranges, entry_point: roles/kube_proxy/files/source_ranges.py}
+    - {template: etc/plainkube/source-ranges.json.j2, mode: "0644"}
+    - {template: etc/systemd/system/plainkube-source-ranges.service.j2, mode: "0600"}
+  units:
+    - name: plainkube-source-ranges.service
+      ready: [source-ranges]
+  checks:
+    source-ranges:
+      type: command
+      argv: [nft, list, table, inet, plainkube_source_ranges]
+      unit: plainkube-source-ranges.service
+  cleanup:
+    tables: {plainkube_source_ranges: drops connections to node ports from outside the source ranges of their Services}
 
 own-services:
   purpose: your pod network forwards Services to their endpoints

@@ -17,6 +17,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._explain import 
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table import difference, restore
 from network_namespaces import MARK, inside, ip, namespaces
 from role_templates import rendered
+from source_ranges import packet_rules
 from test_node_routes import in_network
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/ports.md"
@@ -93,9 +94,10 @@ def host() -> Iterator[None]:
         configure(HOST, "eth0", [*OWN], NODE)
         configure(POD, "eth0", [*SERVER], BRIDGE)
         configure(NEIGHBOUR, "eth0", [*OTHER], BRIDGE)
-        configure(OUTSIDE, "eth0", [*NODE, *CLIENT, *STRANGER, *FAR_POD, *WATCH], OWN)
+        configure(OUTSIDE, "eth0", [*NODE, *CLIENT, *STRANGER, *FAR_POD, *WATCH, *CLOUD, *GIT], OWN)
         inside(HOST, "nft", "-f", "-", stdin=TRANSLATIONS)
-        for name, port in (*((HOST, port) for port in (22, 53, 2379, 6443, 9100, 10250)), (POD, 8080)):
+        ports = {HOST: (22, 53, 2379, 6443, 9100, 10250), POD: (8080,), OUTSIDE: (22, 53, 443, 2379)}
+        for name, port in [(owner, one) for owner in ports for one in ports[owner]]:
             server = stack.enter_context(socket_in(name, ipv6=True))
             server.bind(("::", port))
             server.listen()
@@ -149,6 +151,15 @@ SITE = {
 OF_THE_SITE = [(OUTSIDE, STRANGER, OWN, 9100), (OUTSIDE, NODE, OWN, 8100), (OUTSIDE, WATCH, OWN, 80)]
 NOT_OF_THE_SITE = [(OUTSIDE, CLIENT, OWN, 9100), (OUTSIDE, CLIENT, OWN, 8100), (OUTSIDE, CLIENT, OWN, 22)]
 
+# A server of the cloud, and one on the Internet.
+CLOUD, GIT = ("169.254.77.77",), ("203.0.113.22", "2001:db8::22")
+OF_PODS = [(POD, SERVER, GIT, 22), (POD, SERVER, CLOUD, 53), (POD, SERVER, NODE, 443)]
+NOT_OF_PODS = [
+    (POD, SERVER, CLOUD, 443),
+    (POD, SERVER, BRIDGE, 22),
+    *((POD, SERVER, host, port) for host in (OWN, NODE) for port in (22, 2379)),
+]
+
 
 def changes_are_found_and_undone(file):
     assert difference(str(file)) == ""
@@ -199,3 +210,38 @@ def test_the_host_firewall_passes_the_cluster_s_and_the_site_s_traffic_and_tells
 
     inside(HOST, "nft", "delete", "table", *firewall_view.TABLE)
     assert [case for case, passed in reached(CLOSED + NOT_OF_THE_SITE, 20).items() if not passed] == []
+
+
+def load(tmp_path, **site):
+    """Load the rules of a host that has no option but dual-stack."""
+    names = ("plainkube_address_ipv6", "ansible_host", "plainkube_pod_cidr_ipv6", "plainkube_service_cidr_ipv6")
+    own = {name: SITE[name] for name in names}
+    hosts = {"own": {**own, **site}, "other": {"ansible_host": NODE[0], "plainkube_address_ipv6": NODE[1]}}
+    inside(HOST, "nft", "-f", "-", stdin=rendered("host_firewall", "etc/plainkube/firewall.nft.j2", tmp_path, hosts))
+
+
+@pytest.mark.usefixtures("host")
+def test_pods_reach_no_ssh_no_etcd_and_no_link_local_address_unless_the_site_says_so(tmp_path):
+    load(tmp_path)
+    assert [case for case, passed in reached(OF_PODS, 20).items() if not passed] == []
+    assert [case for case, passed in reached(NOT_OF_PODS, 1).items() if passed] == []
+
+    ports = [{"port": port, "from": ["pods", "nodes"]} for port in (22, "2379-2380")]
+    load(tmp_path, host_firewall_ports=ports, host_firewall_link_local=[*CLOUD])
+    assert [case for case, passed in reached(NOT_OF_PODS, 20).items() if not passed] == []
+
+
+@pytest.mark.usefixtures("host")
+def test_source_ranges_guard_a_node_port_in_both_families():
+    def service(*ranges):
+        return {
+            "metadata": {},
+            "spec": {"loadBalancerSourceRanges": ranges, "ports": [{"protocol": "TCP", "nodePort": 30080}]},
+        }
+
+    client, stranger, edge = ([(OUTSIDE, source, OWN, 30080)] for source in (CLIENT, STRANGER, WATCH))
+    inside(HOST, "nft", "-f", "-", stdin=packet_rules([service(" 203.0.113.7/24", "}", CLIENT[1])], WATCH))
+    assert set(reached([*client, *edge, (OUTSIDE, STRANGER, OWN, 80)], 20).values()) == {True}
+    assert set(reached(stranger, 1).values()) == {False}
+    inside(HOST, "nft", "-f", "-", stdin=packet_rules([service()], WATCH))
+    assert set(reached(stranger, 20).values()) == {True}

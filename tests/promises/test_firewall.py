@@ -33,7 +33,7 @@ def answering(lab: Lab, host: str) -> list[int]:
 
 def test_a_stranger_reaches_only_the_promised_ports(lab: Lab) -> None:
     found = {host: answering(lab, host) for host in CLUSTER}
-    assert found == {"store": [22], "alpha": [22, 6443, 10256, 30000], "beta": [22, 80, 10256, 30000]}
+    assert found == {"store": [22], "alpha": [22, 6443, 30000], "beta": [22, 80, 30000]}
     told = " ".join(lab.converge("-e", "host=store", playbook="playbooks/explain_host.yml").output.split())
     assert "The host firewall allows" in told
     assert "tcp 22 from anywhere: SSH" in told

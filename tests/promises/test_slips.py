@@ -61,7 +61,7 @@ def test_missing_edge_and_monitoring_hosts_change_nothing_on_the_others(edited, 
 
 
 def test_forgotten_variables_are_refused(edited, run):
-    names = ["plainkube_firewall", "plainkube_api_address", "plainkube_backup_repository", "plainkube_log_server"]
+    names = ["plainkube_storage", "plainkube_api_address", "plainkube_backup_repository", "plainkube_log_server"]
     for name in names:
         del edited["vars"][name]
     words = refusal(run())

@@ -176,7 +176,6 @@ def cluster(name, network, edge=False):
     groups |= {"monitoring": ["watch"], **({"edge": ["edge-1", "edge-2"]} if edge else {})}
     variables = {
         "plainkube_cluster_name": name,
-        "plainkube_firewall": True,
         "plainkube_monitoring": True,
         "plainkube_api_address": f"{network}.100",
         "plainkube_ingress_address": f"{network}.101",

@@ -7,9 +7,8 @@ ansible_become: true
 plainkube_cluster_name: ha
 plainkube_kubernetes_version: "1.37.3"
 
-# Recommended: docs/hardening.md and docs/host-firewall.md. The first needs a user other than root, with sudo.
+# Recommended: docs/hardening.md. It needs a user other than root, with sudo.
 plainkube_hardening: true
-plainkube_firewall: true
 # Recommended: docs/monitoring.md. Without receivers, nobody is notified.
 plainkube_monitoring: true
 kube_monitoring_receivers: []

@@ -7,9 +7,8 @@ ansible_become: true
 plainkube_cluster_name: shared-addresses
 plainkube_kubernetes_version: "1.37.3"
 
-# Recommended: docs/hardening.md and docs/host-firewall.md. The first needs a user other than root, with sudo.
+# Recommended: docs/hardening.md. It needs a user other than root, with sudo.
 plainkube_hardening: true
-plainkube_firewall: true
 
 # Free addresses in the hosts' network, outside the range of its DHCP server: docs/shared-addresses.md.
 plainkube_api_address: 192.0.2.100

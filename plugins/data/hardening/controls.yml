@@ -9,6 +9,7 @@
 #   creates    empty files, if they are missing        drops      words to take out of a file
 #   expects    words that a file must have afterwards  reports    packages that only their owner may remove
 #   unless     leaves the control out, by a key of `conditions` in exceptions.yml
+#   base       every cluster has it, through the role host: it ends no login and no route, and needs no package
 #   only       debian: it needs the packages or files of Debian and Ubuntu
 #
 # A sysctl under conf.default also applies to each interface.
@@ -17,6 +18,7 @@
 kernel:
   file-system-modules:
     does: Rare file systems cannot be mounted.
+    base: true
     rules: [kernel_module_cramfs_*, kernel_module_freevxfs_*, kernel_module_hfs*, kernel_module_jffs2_*]
     modules: [cramfs, freevxfs, hfs, hfsplus, jffs2]
   device-modules:
@@ -25,10 +27,12 @@ kernel:
     modules: [usb-storage, firewire-core]
   protocol-modules:
     does: Rare network protocols cannot be used.
+    base: true
     rules: [kernel_module_atm_*, kernel_module_can_*, kernel_module_dccp_*, kernel_module_rds_*, kernel_module_tipc_*]
     modules: [atm, can, dccp, rds, tipc]
   process-protection:
     does: Processes can only trace their own children, and only root sees the kernel's log and addresses.
+    base: true
     rules: [sysctl_kernel_*, sysctl_fs_protected_hardlinks]
     sysctls:
       fs.protected_hardlinks: 1
@@ -38,6 +42,7 @@ kernel:
       kernel.yama.ptrace_scope: 1
   core-dumps:
     does: Crashes leave no core dumps, which can contain keys.
+    base: true
     rules: [sysctl_fs_suid_dumpable, disable_users_coredumps, coredump_disable_*]
     unless: apport
     sysctls: {fs.suid_dumpable: 0}
@@ -70,6 +75,7 @@ network:
       net.ipv6.conf.default.accept_source_route: 0
   floods:
     does: Broadcast pings and bogus ICMP errors are ignored, and SYN cookies are on.
+    base: true
     rules: [sysctl_net_ipv4_icmp_*, sysctl_net_ipv4_tcp_syncookies]
     sysctls:
       net.ipv4.icmp_echo_ignore_broadcasts: 1
@@ -305,6 +311,7 @@ files:
 logs:
   journal:
     does: The journal is compressed, and survives a reboot.
+    base: true
     rules: [journald_compress, journald_storage]
     settings:
       /etc/systemd/journald.conf: {Compress: "yes", Storage: persistent}

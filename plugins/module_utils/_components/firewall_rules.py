@@ -11,10 +11,21 @@ from typing import Any, NamedTuple
 
 from .host_kinds import GROUPS, PROTOCOL_NUMBERS, WITH_PORTS
 from .host_ports import Cluster, complete, needed
+from .records import ports
 
 FAMILIES = {4: "ip", 6: "ip6"}
 # nftables allows 128 bytes.
 COMMENT_BYTES = 120
+# Where clouds hand out the credentials of a machine.
+LINK_LOCAL = ("169.254.0.0/16", "fd00:ec2::254", "fd20:ce::254")
+# Between the nodes, for Calico, Cilium and flannel: BGP, health checks, Typha, and their tunnels.
+OF_OWN_NETWORKS = {
+    "tcp": ("179", "4240", "4244", "5473"),
+    "udp": ("4789", "6081", "8472", "51820-51821", "51871"),
+    "ipip": ("",),
+}
+# The base chains refer to these sets, even if they are empty.
+BASE_SETS = ("pods", "pod_clients", "routed", "every_address", "link_local", "link_local_open")
 
 
 class Rule(NamedTuple):
@@ -30,24 +41,55 @@ class Rule(NamedTuple):
     forwarded: bool
     to: str = ""
 
+    def covers(self, protocol: str, port: int) -> bool:
+        """Return whether the rule is about this traffic to the host, whoever sends it."""
+        first, _dash, last = self.port.partition("-")
+        has_port = not self.port or int(first) <= port <= int(last or first)
+        return not self.to and self.protocol in (protocol, "any") and has_port
 
-def ruleset(cluster: Cluster, host: str, site: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a host's sets (name, family, elements), and the lines of its chains allowed and forwarded.
 
-    site: the networks of admins, clients and pod_clients, the addresses of peers, and ports: the site's own rules.
+class Firewall(NamedTuple):
+    """What a host admits. places: addresses and networks by name. private: TCP ports that no pod reaches on a host."""
+
+    places: Mapping[str, Sequence[str]]
+    rules: Sequence[Rule]
+    private: Sequence[int]
+
+    def is_in(self, address: str, *sources: str) -> bool:
+        """Return whether an address is in one of these places or networks."""
+        networks = (network for source in sources for network in self.places.get(source, [source]))
+        return any(ipaddress.ip_address(address) in ipaddress.ip_network(one, strict=False) for one in networks)
+
+
+def firewall_of(cluster: Cluster, host: str, site: Mapping[str, Any]) -> Firewall:
+    """Return a host's firewall.
+
+    site: the networks of admins, clients, pod_clients, routed, link_local and services, the addresses of peers,
+    shared: those that move between hosts, and ports: the site's own rules.
     """
     cluster = complete(cluster)
-    places = _places(cluster, site)
-    rules = list(dict.fromkeys([*_of_records(cluster, host), *map(_of_site, site["ports"])]))
-    used = {"pods", "pod_clients", *(source for rule in rules for source in rule.sources)}
+    own = [*map(_of_site, site["ports"])]
+    ssh = map(int, cluster["_ssh_ports"] or [cluster["ssh_port"]])
+    private = [
+        port
+        for port in sorted({*ssh, ports()["etcd"]["client"], ports()["etcd"]["peer"]})
+        if not any("pods" in rule.sources and rule.covers("tcp", port) for rule in own)
+    ]
+    return Firewall(_places(cluster, site), list(dict.fromkeys([*_of_records(cluster, host), *own])), private)
+
+
+def ruleset(cluster: Cluster, host: str, site: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a host's sets (name, family, elements), its private ports, and the lines of allowed and forwarded."""
+    places, rules, private = firewall_of(cluster, host, site)
+    used = {source for rule in rules for source in rule.sources}
     return {
         "sets": [
             {"name": f"{name}_ipv{family}", "family": family, "elements": _of_family(networks, family)}
             for name, networks in places.items()
             for family in FAMILIES
-            # The base chains refer to the first two, even if they are empty.
-            if name in ("pods", "pod_clients") or (name in used and _of_family(networks, family))
+            if name in BASE_SETS or (name in used and _of_family(networks, family))
         ],
+        "private": private,
         "allowed": [line for rule in rules if not rule.to for line in _lines(rule, places, _traffic(rule))],
         "forwarded": [line for rule in rules if rule.forwarded for line in _lines(rule, places, _before_nat(rule))],
     }
@@ -64,14 +106,20 @@ def _places(cluster: Cluster, site: Mapping[str, Any]) -> dict[str, list[str]]:
         ]
         for group in GROUPS
     }
+    hosts = [address for addresses in of_group.values() for address in addresses]
     return {
         "controller": list(site["admins"]),
         "clients": list(site["clients"]),
-        "hosts": [address for addresses in of_group.values() for address in addresses],
+        "hosts": hosts,
         **of_group,
         "peers": list(site["peers"]),
         "pods": list(cluster["pod_cidrs"]),
         "pod_clients": [*of_group["nodes"], *of_group["edge"], *site["pod_clients"]],
+        "services": list(site["services"]),
+        "routed": list(site["routed"]),
+        "every_address": [*hosts, *filter(None, site["shared"])],
+        "link_local": list(LINK_LOCAL),
+        "link_local_open": list(site["link_local"]),
     }
 
 
@@ -85,6 +133,9 @@ def _of_records(cluster: Cluster, host: str) -> Iterator[Rule]:
             # Pods and nodes reach the edge from the addresses of nodes, as any other client would. So do probes.
             sources = (*defined.sources, *(["nodes", "monitoring"] if defined.port == "{edge}" else []))
             yield Rule(sources, defined.protocol, port, purpose, not defined.program and "clients" in sources)
+    if cluster["network"] == "none" and any(node["name"] == host for node in cluster["topology"]["nodes"]):
+        for protocol, numbers in OF_OWN_NETWORKS.items():
+            yield from (Rule(("nodes",), protocol, port, "your own pod network", False) for port in numbers)
 
 
 def _of_site(entry: Mapping[str, Any]) -> Rule:

@@ -7,7 +7,10 @@ from __future__ import annotations
 import difflib
 import hashlib
 import re
+import socket
+import struct
 import time
+from contextlib import suppress
 
 from .._base import commands
 from .._base.errors import PlainkubeError
@@ -19,6 +22,8 @@ LIST = "nft --stateless list table inet plainkube_firewall"
 DROPPED = re.compile(r"(?ms)^\tset dropped_.*?^\t\}")
 CHECKSUM = "# SHA-256 of the lines above: "
 PAUSE_SECONDS, COMMAND_SECONDS = 5, 60
+# From linux/netlink.h and linux/netfilter/nf_tables.h.
+NETLINK_NETFILTER, REQUEST, NEW_GENERATION, GET_GENERATION = 12, 1, 0x0A0F, 0x0A10
 
 
 def with_checksum(text: str) -> str:
@@ -65,9 +70,22 @@ def restore(known: list[str] | None, path: str = FILE) -> list[str] | None:
     return _loaded() or None
 
 
+def rules_generation() -> bytes:
+    """Return the kernel's counter of changes in nftables, or nothing if it is unknown."""
+    with suppress(OSError), socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:
+        kernel.settimeout(1)
+        kernel.send(struct.pack("=IHH12x", 20, GET_GENERATION, REQUEST))
+        kind, counter = struct.unpack_from("=4xH18x4s", kernel.recv(4096))
+        return bytes(counter) if kind == NEW_GENERATION else b""
+    return b""
+
+
 def main() -> None:
     """Undo each change of the table, such as that of `nft flush ruleset`."""
-    known = None
+    known, compared = None, b""
     while True:
-        known = restore(known)
+        # Starting nft each time would be most of this program's work.
+        generation = rules_generation()
+        if not (known and generation and generation == compared):
+            known, compared = restore(known), generation
         time.sleep(PAUSE_SECONDS)

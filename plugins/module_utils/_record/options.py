@@ -14,7 +14,6 @@ SHARED = "/etc/plainkube/shared-addresses.conf"
 
 # Files, each with a text in it, that show an input on a cluster whose record is missing or damaged.
 TRACES = {
-    "plainkube_firewall": (("/etc/plainkube/firewall.nft", ""),),
     "plainkube_api_address": ((SHARED, "vrrp_instance api-"),),
     "plainkube_ingress_address": ((SHARED, "vrrp_instance ingress-"),),
     POOL: ((SHARED, "vrrp_instance pool-"), ("/etc/plainkube/load-balancer/listeners.cfg", "")),

@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import functools
+from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
 import yaml
+
+from ...module_utils._hardening.controls import turned_on
 
 DIRECTORY = Path(__file__).resolve().parents[2] / "data" / "hardening"
 # For whose sake a rule of the benchmark is not met.
@@ -21,3 +24,13 @@ def shipped(name: str) -> dict[str, Any]:
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     found: dict[str, Any] = yaml.load((DIRECTORY / f"{name}.yml").read_bytes(), Loader=loader)
     return found
+
+
+def base(skip: Collection[str]) -> dict[str, Any]:
+    """Return the names of the controls that every cluster has, with their sysctls and modules."""
+    controls = {name: one for name, one in turned_on(shipped("controls"), skip).items() if one.get("base")}
+    return {
+        "controls": list(controls),
+        "sysctls": {key: value for one in controls.values() for key, value in one.get("sysctls", {}).items()},
+        "modules": {module: name for name, one in controls.items() for module in one.get("modules", ())},
+    }

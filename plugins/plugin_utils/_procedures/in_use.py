@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -35,6 +36,11 @@ class Cluster:
     task: Task
     api: Api | None
     _lists: dict[str, list[Any]] = field(default_factory=dict)
+
+    @cached_property
+    def hosts(self) -> dict[str, Any]:
+        """What preflight has found on each host that has answered."""
+        return {host: result["facts"] for host, result in self.task.registered("__preflight_facts").items()}
 
     def objects(self, path: str) -> list[Any]:
         """Return the objects of a collection, none if the API lacks their kind. Raises ApiError."""

@@ -75,7 +75,7 @@ plainkube_kubelet_certificate_minutes: 129600
 
 # Hardening of the hosts, and the time after which a host rolls back a change that has locked the controller out
 plainkube_hardening: false
-plainkube_firewall: false
+plainkube_firewall: true
 plainkube_confirm_seconds: 60
 
 # The server that gets the journal and the logs of containers

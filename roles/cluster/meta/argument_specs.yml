@@ -305,13 +305,13 @@ argument_specs:
         type: int
         default: 129600
       plainkube_hardening:
-        description: Whether C(site.yml) hardens the operating system of the hosts, as C(plainkube.cluster.harden_hosts) does. See C(docs/hardening.md).
+        description: Whether C(site.yml) also applies the controls that could end a login or a route, or need packages. See C(docs/hardening.md).
         type: bool
         default: false
       plainkube_firewall:
         description: Whether each host drops incoming connections that the cluster does not need. See C(docs/host-firewall.md).
         type: bool
-        default: false
+        default: true
       plainkube_confirm_seconds:
         description: Seconds after which a host rolls back a change of its firewall or hardening, unless the controller has logged in again.
         type: int

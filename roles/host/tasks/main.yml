@@ -10,5 +10,5 @@
 # Hosts outside the cluster need no kernel settings for Kubernetes.
 - name: Configure kernel modules, sysctls and limits
   plainkube.cluster.component:
-    name: "{{ ([] if __cluster_is_outside else ['host']) + ['rollback', 'certificate-metrics'] }}"
+    name: "{{ ([] if __cluster_is_outside else ['host']) + ['rollback', 'base-hardening', 'certificate-metrics'] }}"
   register: __cluster_prepared # noqa: var-naming[no-role-prefix]

@@ -21,3 +21,6 @@ __host_lacks_something: "{{ __host_lacks_packages or __host_users_missing | leng
 __host_key_generation: "{{ lookup('plainkube.cluster._keys', 'number') }}"
 
 __host_habits: "{{ __cluster_inspected['_habits'] | default([]) }}"
+
+__host_base: "{{ host_hardening_skip | default([]) | plainkube.cluster._compute('base_hardening') }}"
+__host_base_sysctls: "{{ __host_base.sysctls | dict2items | rejectattr('key', 'in', host_sysctls) | items2dict }}"

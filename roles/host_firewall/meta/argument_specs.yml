@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: A host firewall that only accepts what the cluster and the site need
     description:
-      - With C(plainkube_firewall), loads an nftables table that drops all other incoming connections. Without, removes that table.
+      - Loads an nftables table that drops all other incoming connections. If C(plainkube_firewall) is V(false), removes that table.
       - The rules follow from the components on each host and from the inventory. See C(docs/host-firewall.md).
     options:
       host_firewall_admin_networks:
@@ -23,6 +23,18 @@ argument_specs:
         elements: str
         description:
           - Addresses and networks outside the cluster that may connect to the addresses of pods, through your routers.
+        default: []
+      host_firewall_routed_networks:
+        type: list
+        elements: str
+        description:
+          - Networks whose packets the host may route, such as those of Docker or of virtual machines. They reach no pods.
+        default: []
+      host_firewall_link_local:
+        type: list
+        elements: str
+        description:
+          - Link-local addresses and networks that all pods may reach, such as the metadata service of a cloud.
         default: []
       host_firewall_ports:
         type: list

@@ -15,7 +15,6 @@ ON = {"plainkube_firewall": True}
     ("given", "contract", "words"),
     [
         ({"host_firewall_admin_networks": []}, ON, "nobody could use SSH"),
-        ({}, {**ON, "plainkube_network": "none"}, "your own pod network"),
         ({"host_firewall_ports": [{"protocol": "gre", "port": 1}]}, ON, "has no ports"),
         ({"host_firewall_ports": [{"purpose": "backup"}]}, ON, "would open all ports"),
         ({"host_firewall_ports": [{"port": 1, "from": []}]}, ON, "from is empty"),

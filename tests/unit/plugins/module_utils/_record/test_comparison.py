@@ -15,7 +15,7 @@ from recorded_cluster import cluster, installed, protected_defaults
 PROD = cluster("prod", "198.51.100")
 WITH_EDGE = cluster("prod", "198.51.100", edge=True)
 UNPROTECTED = PROD.setting(plainkube_deletion_protection=False)
-FILE = ("plainkube_firewall", "plainkube_api_address", "plainkube_backup_repository", "plainkube_backup_password")
+FILE = ("plainkube_monitoring", "plainkube_api_address", "plainkube_backup_repository", "plainkube_backup_password")
 
 
 def delete_node(site, name):
@@ -174,14 +174,14 @@ def test_a_forgotten_file_is_refused_unless_this_run_turns_the_protection_off(be
     site = installed(before)
     refusals = site.refusals(PROD.omitting(*FILE))
     assert [text.split()[0] for text in refusals] == sorted(FILE)
-    assert refusals[-1].endswith("set `plainkube_firewall: false`.")
+    assert refusals[-1].endswith("set `plainkube_monitoring: false`.")
     assert site.refusals(UNPROTECTED.omitting(*FILE)) == []
     assert sorted(site.compare(UNPROTECTED.omitting(*FILE)).omitted) == sorted(FILE)
 
 
 def test_a_damaged_or_missing_record_does_not_end_the_protection():
     site = installed(PROD)
-    site.change(record=None, options=["plainkube_firewall", "plainkube_api_address"])
+    site.change(record=None, options=["plainkube_monitoring", "plainkube_api_address"])
     assert len(site.refusals(PROD.omitting(*FILE))) == 2
     site.change(damaged=True)
     assert "damaged" in site.compare(PROD).warnings[0]
@@ -334,7 +334,7 @@ def test_a_limited_run_only_gives_up_an_input_for_its_own_hosts():
 def test_a_limited_run_records_its_hosts_and_forgets_nothing():
     site = installed(PROD)
     plan = PROD.adding("worker-4", "198.51.100.24", "workers").adding("worker-5", "198.51.100.25", "workers")
-    verdict = site.run(plan.setting(plainkube_firewall=False), limit=["worker-4"])
+    verdict = site.run(plan.setting(plainkube_monitoring=False), limit=["worker-4"])
     assert (verdict.warnings, sorted(verdict.record.hosts)) == ([], sorted([*PROD.addresses, "worker-4"]))
-    assert "plainkube_firewall" in verdict.record.options
-    assert "plainkube_firewall" not in site.run(plan.setting(plainkube_firewall=False)).record.options
+    assert "plainkube_monitoring" in verdict.record.options
+    assert "plainkube_monitoring" not in site.run(plan.setting(plainkube_firewall=False)).record.options

@@ -62,7 +62,7 @@ def possessions(site, plan):
         found |= {(share["kind"], address): (address, variable) for address in share["addresses"]}
     for name in (*ADDRESSES, "plainkube_load_balancer_addresses", "plainkube_backup_repository"):
         found |= {(name, str(plan.variables[name])): (name,)} if name in plan.variables else {}
-    return found | {name: (name,) for name in (*BACKUPS, "plainkube_firewall") if name in plan.variables}
+    return found | {name: (name,) for name in BACKUPS if name in plan.variables}
 
 
 @cache
