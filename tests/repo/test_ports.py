@@ -19,6 +19,7 @@ DOCUMENTATION = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 DNS = "53"
 # Files that name a port for another reason.
 EXCEPTIONS = {
+    "plugins/module_utils/_components/firewall_rules.py": "the ports of pod networks that users install themselves",
     "playbooks/migrate_etcd.yml": "etcd's standard port, for a cluster that this collection did not install",
     "plugins/module_utils/_etcd/client.py": "etcd's standard port, as the modules document it",
     "plugins/module_utils/_etcd_restore/restore.py": "an example in a message",

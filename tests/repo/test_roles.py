@@ -119,6 +119,9 @@ def test_a_role_reads_no_input_of_another_role(role: str) -> None:
         foreign -= {"preflight_allow_cgroup_v1", "preflight_allow_swap"}
         # Its check of outside names compares with the servers that the cache or cluster DNS is told to ask.
         foreign -= {"node_dns_upstreams", "dns_upstreams"}
+    if role == "host":
+        # One list turns controls off, whichever role applies them.
+        foreign -= {"host_hardening_skip"}
     if role == "preflight":
         # It checks that the host can take these before anything changes.
         foreign -= {"host_sysctls", "node_eviction_hard", "node_kube_reserved", "node_system_reserved"}

@@ -29,7 +29,8 @@ def test_each_switch_means_one_thing():
 @pytest.mark.parametrize("name", EVERY)
 def test_a_control_has_an_effect_and_only_known_keys(name):
     control = EVERY[name]
-    assert set(control) - EFFECTS - {"expects", "only", "unless"} == {"does", "rules"}
+    assert set(control) - EFFECTS - {"base", "expects", "only", "unless"} == {"does", "rules"}
+    assert not (control.get("base") and {"packages", "removes", "only"} & set(control))
     assert set(control) & EFFECTS
     assert control.get("unless", "dual_stack") in shipped("exceptions")["conditions"]
 
