@@ -351,8 +351,8 @@ argument_specs:
             V(in_use) turns safeguards on, although they cut something that is in use.
         type: list
         elements: str
-        choices: [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade, lost_passphrase, damaged_log, no_manifest, production_runs,
-          in_use]
+        choices:
+          [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade, lost_passphrase, damaged_log, no_manifest, production_runs, in_use]
         default: []
       plainkube_network:
         description:
