@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from .._base.errors import PlainkubeError
+from .._base.own_yaml import load_yaml
 from .download import CHECKSUM
 
 CATALOGUE = str(Path(__file__).resolve().parents[2] / "data" / "catalogue.yml")
@@ -66,8 +67,7 @@ def load(path: str = CATALOGUE) -> dict[str, Any]:
     import yaml  # the controller has PyYAML; hosts may not
 
     try:
-        with open(path, encoding="utf-8") as stream:
-            catalogue = yaml.load(stream, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+        catalogue = load_yaml(Path(path).read_bytes())
     except OSError as error:
         raise CatalogueError(f"catalogue {path}: cannot be read: {error.strerror}") from error
     except yaml.YAMLError as error:

@@ -4,16 +4,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-# The controller has PyYAML; hosts may not.
-with contextlib.suppress(ImportError):
-    import yaml
+from .._base.own_yaml import load_yaml
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 # The content of a file with the certificates of a CA.
@@ -29,8 +26,7 @@ def role_names() -> list[str]:
 def records() -> dict[str, dict[str, Any]]:
     """Return the records of all components by name."""
     paths = sorted(ROLES.glob("*/component.yml"))
-    loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-    found = [yaml.load(path.read_text("utf-8"), Loader=loader) for path in paths]
+    found = [load_yaml(path.read_bytes()) for path in paths]
     return {name: record for entries in found for name, record in entries.items()}
 
 

@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 import yaml
 
 from ...module_utils._base.errors import PlainkubeError
+from ...module_utils._base.own_yaml import LOADER
 from ...module_utils._components.records import object_sets
 from ...module_utils._kubernetes.api import Object, Resource, content, title
 from ...module_utils._kubernetes.metadata import CLASS_ANNOTATION
@@ -77,7 +78,7 @@ def identity(thing: Mapping[str, Any]) -> Object:
     return {"apiVersion": thing["apiVersion"], "kind": thing["kind"], "metadata": metadata}
 
 
-class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
+class _Loader(LOADER):  # type: ignore[misc]
     """Loads dates and a lone = as text, as Kubernetes does."""
 
     yaml_implicit_resolvers: ClassVar = {

@@ -6,14 +6,11 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Collection
-from pathlib import Path
 from typing import Any
 
-import yaml
-
 from ...module_utils._hardening.controls import turned_on
+from .._run.data_files import document
 
-DIRECTORY = Path(__file__).resolve().parents[2] / "data" / "hardening"
 # For whose sake a rule of the benchmark is not met.
 SAKES = {"kubernetes": "Kubernetes needs it", "site": "Yours to decide", "scanner": "Met in another way"}
 
@@ -21,9 +18,7 @@ SAKES = {"kubernetes": "Kubernetes needs it", "site": "Yours to decide", "scanne
 @functools.cache
 def shipped(name: str) -> dict[str, Any]:
     """Return controls, files or exceptions. All callers share the result, and must not change it."""
-    loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-    found: dict[str, Any] = yaml.load((DIRECTORY / f"{name}.yml").read_bytes(), Loader=loader)
-    return found
+    return document(f"hardening/{name}.yml")
 
 
 def base(skip: Collection[str]) -> dict[str, Any]:

@@ -12,8 +12,7 @@ from fnmatch import fnmatchcase, translate
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import yaml
-
+from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._components.records import ROLES
 from ...module_utils._contract.faults import PREFIX, Fault, Variables, each, shown
 from ...module_utils._contract.specification import secret_variables, type_faults, without_secret
@@ -44,7 +43,7 @@ class Rule(NamedTuple):
 def _entries() -> list[tuple[str, str]]:
     """Return the entries of all files, each after its heading."""
     paths = [*sorted(ROLES.glob(f"*/{DECLARATIONS.name}")), DECLARATIONS]
-    files = [yaml.load(path.read_bytes(), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) for path in paths]
+    files = [load_yaml(path.read_bytes()) for path in paths]
     return [(name, place) for declared in files for name, places in declared.items() for place in places]
 
 

@@ -6,8 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-import yaml
-
+from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._components.records import ROLES, role_names
 from ...module_utils._old_names.variables import new_name
 from .answers import role_of
@@ -28,5 +27,5 @@ class RoleInputs:
             return None
         if role not in self.specifications:
             text = (ROLES / role / "meta" / "argument_specs.yml").read_text(encoding="utf-8")
-            self.specifications[role] = yaml.safe_load(text)["argument_specs"]["main"]["options"]
+            self.specifications[role] = load_yaml(text)["argument_specs"]["main"]["options"]
         return self.specifications[role].get(name)

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-import yaml
+from ...module_utils._base.own_yaml import load_yaml
 
 DIRECTORY = Path(__file__).resolve().parents[2] / "data" / "alerts"
 # The label of our alerts. An Alertmanager may get others with the same names.
@@ -49,7 +49,7 @@ pre { white-space: pre-wrap }
 
 def groups() -> list[dict[str, Any]]:
     """Return the groups of all rule files."""
-    return [group for path in sorted(DIRECTORY.glob("*.yml")) for group in yaml.safe_load(path.read_bytes())["groups"]]
+    return [group for path in sorted(DIRECTORY.glob("*.yml")) for group in load_yaml(path.read_bytes())["groups"]]
 
 
 def of_cluster(matcher: str, jobs: Collection[str], of_roles: Iterable[Any] = ()) -> list[dict[str, Any]]:
@@ -80,7 +80,7 @@ def _marked(rules: Iterable[Mapping[str, Any]], jobs: Collection[str]) -> list[d
 
 def inhibitions() -> list[dict[str, Any]]:
     """Return inhibit_rules for Alertmanager, which hold back the consequences of one of our alerts."""
-    rules: list[dict[str, Any]] = yaml.safe_load((DIRECTORY / "inhibitions.yaml").read_bytes())["inhibit_rules"]
+    rules: list[dict[str, Any]] = load_yaml((DIRECTORY / "inhibitions.yaml").read_bytes())["inhibit_rules"]
     ours = [f"{label}={json.dumps(value)}" for label, value in OURS.items()]
     for rule in rules:
         # A label that both alerts lack would count as equal.

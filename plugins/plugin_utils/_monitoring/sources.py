@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-import yaml
 from ansible.template import trust_as_template
 
+from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._contract.registries import REGISTRIES
 from .._components.records import Role, of_all_roles
 from .._expiry.sources import registries
@@ -49,7 +49,7 @@ class Sources:
             for role, record, known in self._records("alerts")
             for template in record["alerts"]
         ]
-        of_roles = [group for text in texts for group in yaml.safe_load(str(text))["groups"]]
+        of_roles = [group for text in texts for group in load_yaml(str(text))["groups"]]
         jobs = {"probe", "registry", *(str(endpoint["job"]) for endpoint in self.endpoints())}
         return alerts.of_cluster(f'cluster="{self.task.variable("plainkube_cluster_name")}"', jobs, of_roles)
 

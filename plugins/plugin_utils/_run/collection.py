@@ -6,14 +6,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import yaml
-
+from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._components.records import ROLES
 
 
 def release() -> str:
     """Return the version. An installed collection has a manifest in place of galaxy.yml."""
-    about = yaml.safe_load(
-        next(filter(Path.exists, map(ROLES.with_name, ("galaxy.yml", "MANIFEST.json")))).read_bytes()
-    )
+    about = load_yaml(next(filter(Path.exists, map(ROLES.with_name, ("galaxy.yml", "MANIFEST.json")))).read_bytes())
     return str(about.get("collection_info", about)["version"])

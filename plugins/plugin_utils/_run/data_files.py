@@ -7,12 +7,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-import yaml
+from ...module_utils._base.own_yaml import load_yaml
 
 DATA = Path(__file__).resolve().parents[2] / "data"
 
 
 def document(name: str) -> dict[str, Any]:
     """Return the content of a data file."""
-    content: dict[str, Any] = yaml.safe_load((DATA / name).read_text(encoding="utf-8"))
+    content: dict[str, Any] = load_yaml((DATA / name).read_bytes())
     return content
