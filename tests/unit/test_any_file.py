@@ -100,7 +100,7 @@ def file(tmp_path_factory):
     return tmp_path_factory.mktemp("any") / "kubelet.sha256"
 
 
-@given(damaged(YAML, json.dumps(MANIFEST, indent=1) * 2, ""), st.booleans())
+@given(damaged(YAML, f"{json.dumps(MANIFEST, indent=1)}\n---\n" * 2, ""), st.booleans())
 def test_yaml_and_json(content, names):
     with contextlib.suppress(FileError):
         for read in documents(content, "f", names=names):
@@ -165,11 +165,14 @@ def test_pem(file, content):
 @given(damaged(SUM, f"{SUM}  kubelet\n", f"SHA256 (kubelet) = {SUM}\n", '{"assets": [{"name": "kubelet"}]}'))
 def test_checksums(file, content):
     file.write_bytes(content)
-    found = recorded_checksum(file.with_suffix(""))
-    assert found is None or len(bytes.fromhex(found)) == 32
+    with contextlib.suppress(FileError):
+        found = recorded_checksum(file.with_suffix(""))
+        assert found is None or len(bytes.fromhex(found)) == 32
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_checksum_that_windows_saved(file, encoding):
-    file.write_text(f"{SUM.upper()}  kubelet\r\n", encoding=encoding)
+def test_a_checksum_that_windows_saved(file):
+    file.write_text(f"{SUM.upper()}  kubelet\r\n", encoding="utf-8-sig")
     assert recorded_checksum(file.with_suffix("")) == SUM
+    file.write_text(SUM, encoding="utf-16")
+    with pytest.raises(FileError, match=r"kubelet\.sha256: .*save it as UTF-8"):
+        recorded_checksum(file.with_suffix(""))

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from .._base.user_files import FileError, decoded, read_bytes
+from .._base.user_files import decoded, read_bytes
 from .artifacts import ArtifactsError
 from .catalogue import Artifact
 from .download import DownloadError, checksum_in, fetch_text
@@ -113,11 +113,9 @@ def _from_directory(artifact: Artifact, directory: str) -> dict[str, Any]:
 
 
 def recorded_checksum(path: Path) -> str | None:
-    """Return the SHA-256 in the file NAME.sha256 next to an artifact's file, None if there is none."""
-    try:
-        return checksum_in(decoded(read_bytes(f"{path}.sha256"), path.name), path.name)
-    except FileError:
-        return None
+    """Return the SHA-256 in the file NAME.sha256 next to an artifact, None if there is none. Raises FileError."""
+    note = path.with_name(f"{path.name}.sha256")
+    return checksum_in(decoded(read_bytes(note), str(note)), path.name) if note.is_file() else None
 
 
 def _known_sums(artifact: Artifact, directory: str) -> dict[str, Any]:

@@ -2,33 +2,29 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The reader of the files that users hand us: any text, and YAML or JSON with the line of each value.
 
-docs/files.md describes what it accepts. JSON needs only the standard library, YAML needs PyYAML.
+docs/files.md describes what it accepts.
 """
 
 from __future__ import annotations
 
-import codecs
+import contextlib
+import io
 import os
-import re
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .file_nodes import MAX_BYTES, BadSyntaxError, FileError, FileFault, Key, Node, path_of
-from .json_nodes import JsonReader
+from .file_nodes import MAX_BYTES, FileError, FileFault, Key, Node, path_of
+from .own_yaml import LOADER
 from .yaml_nodes import YamlReader
+
+# Hosts may not have PyYAML, and need it only for documents.
+with contextlib.suppress(ImportError):
+    import yaml
 
 __all__ = ["Document", "FileError", "FileFault", "decoded", "documents", "one_document", "path_of", "read_bytes"]
 
-# UTF-32 comes first: its byte order mark begins with that of UTF-16. Without a mark, the zeros tell.
-WIDE_ENCODINGS = (
-    (rb"\xff\xfe\0\0|[^\0]\0\0\0", "utf-32-le"),
-    (rb"\0\0\xfe\xff|\0\0\0[^\0]", "utf-32-be"),
-    (rb"\xff\xfe|[^\0]\0[^\0]\0", "utf-16-le"),
-    (rb"\xfe\xff|\0[^\0]\0[^\0]", "utf-16-be"),
-)
-# For each byte that is not part of a UTF-8 character, as the error handler surrogateescape leaves it.
-WINDOWS_1252 = {0xDC00 + byte: codecs.decode(bytes([byte]), "cp1252", "replace") for byte in range(0x80, 0x100)}
+NOT_UTF_8 = FileFault("", "the file is not text in UTF-8", "Check that it is the right file, and save it as UTF-8.")
 
 
 @dataclass(frozen=True)
@@ -76,34 +72,41 @@ def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
         raise FileError(source, FileFault("", "the file does not exist")) from None
     except (OSError, ValueError, RuntimeError) as error:
         raise FileError(source, FileFault("", f"cannot read the file: {getattr(error, 'strerror', error)}")) from None
-    _require_size(content, source)
-    return content
+    return _limited(content, source)
 
 
-def _require_size(content: bytes | str, source: str) -> None:
+def _limited(content: bytes | str, source: str) -> bytes:
     if len(content) > MAX_BYTES:
         problem = f"the file is larger than {MAX_BYTES >> 20} MiB"
         raise FileError(source, FileFault("", problem, "Check that it is the right file, or split it."))
+    # Text from Ansible has the bytes that were not UTF-8 as surrogates.
+    return content.encode("utf-8", "surrogateescape") if isinstance(content, str) else content
 
 
 def decoded(content: bytes | str, source: str) -> str:
-    """Return a file's content as text, with line feeds and without byte order marks. Raises FileError."""
-    _require_size(content, source)
-    encoding = "utf-8"
+    """Return the text of a file in UTF-8, with line feeds and without a byte order mark. Raises FileError."""
     try:
-        # Text from Ansible's lookups has the bytes that were not UTF-8 as surrogates.
-        raw = content.encode("utf-8", "surrogateescape") if isinstance(content, str) else content
-        encoding = next((name for start, name in WIDE_ENCODINGS if re.match(start, raw)), encoding)
-        text = raw.decode(encoding, "surrogateescape" if encoding == "utf-8" else "strict")
+        text = io.TextIOWrapper(io.BytesIO(_limited(content, source)), encoding="utf-8-sig").read()
     except UnicodeError:
-        problem = f"the file is not valid {encoding[:6].upper()}"
-        raise FileError(source, FileFault("", problem, "Save it as UTF-8.")) from None
-    if not text.isascii():
-        text = text.translate(WINDOWS_1252)
+        raise FileError(source, NOT_UTF_8) from None
     if "\0" in text:
-        raise FileError(source, FileFault("", "the file is not text", "Check that it is the right file, and unpacked."))
-    # Files that were joined have a byte order mark each.
-    return text.replace("\r\n", "\n").replace("\r", "\n").replace("\n\ufeff", "\n").lstrip("\ufeff")
+        raise FileError(source, NOT_UTF_8)
+    return text
+
+
+def yaml_text(content: bytes | str, source: str) -> str:
+    """Return the text of a YAML or JSON file. PyYAML also reads UTF-16 with a byte order mark. Raises FileError."""
+    if not LOADER:
+        raise FileError(source, FileFault("", "reading it needs the Python package PyYAML", "Install it."))
+    raw = _limited(content, source)
+    try:
+        return str(yaml.reader.Reader(raw).prefix(len(raw))).strip("\0").removeprefix("\ufeff")
+    except yaml.reader.ReaderError as error:
+        if error.encoding != "unicode" or not error.character:
+            raise FileError(source, NOT_UTF_8) from None
+        problem = f"not valid YAML: control character U+{error.character:04X}"
+        line = raw.decode("utf-8", "replace").count("\n", 0, error.position) + 1
+        raise FileError(source, FileFault("", problem, "Remove it.", line)) from None
 
 
 def documents(content: bytes | str, source: str, *, names: bool = False) -> list[Document]:
@@ -112,24 +115,11 @@ def documents(content: bytes | str, source: str, *, names: bool = False) -> list
     Values are those that kubectl reads. names is for formats of our own, in which users choose names: keys stay as
     they are written, and so do y, n, 010 and 1e3, which kubectl reads as true, false, 8 and 1000.
     """
-    text = decoded(content, source)
+    text = yaml_text(content, source)
     if text.startswith("$ANSIBLE_VAULT;"):
         raise FileError(source, FileFault("", "the file is encrypted with Ansible Vault", "Decrypt it."))
-    return [Document(source, node.plain(), node) for node in _nodes(text, source, names) if node.value is not None]
-
-
-def _nodes(text: str, source: str, names: bool) -> list[Node]:
-    if not re.match(r"\s*[{\[]", text):
-        return YamlReader(text, source, names).documents()
-    try:
-        return JsonReader(text, source, names).documents()
-    except BadSyntaxError as error:
-        as_json = error.with_traceback(None)
-    try:
-        return YamlReader(text, source, names).documents()
-    except BadSyntaxError as as_yaml:
-        # The reader that came further knows what the file was meant to be.
-        raise (as_json if as_json.faults[0].line > as_yaml.faults[0].line else as_yaml) from None
+    nodes = YamlReader(text, source, names).documents()
+    return [Document(source, node.plain(), node) for node in nodes if node.value is not None]
 
 
 def one_document(content: bytes | str, source: str, *, names: bool = False) -> Document:

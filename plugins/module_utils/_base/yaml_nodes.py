@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Reads YAML documents from the events of PyYAML's parser, with their lines. See user_files.
+"""Reads YAML and JSON from the events of PyYAML's parser, with their lines. See user_files.
 
 PyYAML's own loaders have no limits, ignore duplicate keys, and read 12:30 and dates differently from kubectl.
 """
@@ -12,17 +12,14 @@ import contextlib
 import json
 import math
 import re
-from typing import Any, NamedTuple
+from typing import Any
 
 from .errors import shortened
-from .file_nodes import MAX_BYTES, BadSyntaxError, FileError, FileFault, Node, Reader
+from .file_nodes import FAULTS_SHOWN, MAX_BYTES, MAX_DEPTH, MAX_VALUES, FileError, FileFault, Key, Node, path_of
+from .own_yaml import LOADER
 
-try:
+with contextlib.suppress(ImportError):
     import yaml
-
-    HAS_YAML = True
-except ImportError:
-    HAS_YAML = False
 
 STANDARD = "tag:yaml.org,2002:"
 WORDS: dict[str, bool | None] = {
@@ -37,7 +34,8 @@ NOT_FINITE = re.compile(r"[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)")
 LIKE_A_NAME = re.compile(r"[yYnN]|[-+]?0+([89]|[1-9][0-9_]+)|0[oOXB]\w+|[0-9.]+[eE][0-9]+|[0-9]+[eE][-+][0-9]+")
 LONGEST_NUMBER = 400
 TAGGED_TYPES = {"int": (int,), "float": (int, float), "bool": (bool,), "null": (type(None),)}
-UNPRINTABLE = re.compile("[\0-\x08\x0b-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]")
+# JSON may write an emoji as two escapes, which YAML lacks.
+PAIR = re.compile(r"\\\\|(\\u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2})")
 TEMPLATE = "If this is a template, render it first. If it is text, put it in quotes."
 HINTS = (
     (r"\{[{%]", TEMPLATE),
@@ -45,6 +43,7 @@ HINTS = (
     ("\xa0", "Replace the no-break spaces (U+00A0) with spaces."),
     (r"^ *```", "Remove the lines with ```."),
     (r"^ *//", "Remove the comment: JSON has none, and those of YAML begin with #."),
+    ("<document start>", "If another object begins here, put a line with --- before it."),
 )
 
 
@@ -66,42 +65,53 @@ def unquoted(text: str, names: bool) -> Any:
     return text
 
 
-class Anchor(NamedTuple):
-    """A value that aliases repeat, and what each repetition counts against the limits."""
-
-    value: Any
-    values: int
-    characters: int
-    depth: int
-
-
-class YamlReader(Reader):
+class YamlReader:
     """Reads one text."""
 
     def __init__(self, text: str, source: str, names: bool) -> None:
-        super().__init__(text, source, names)
-        if not HAS_YAML:
-            raise BadSyntaxError(source, FileFault("", "reading YAML needs the Python package PyYAML", "Install it."))
-        if odd := UNPRINTABLE.search(text):
-            line = text.count("\n", 0, odd.start()) + 1
-            raise self.error(line, f"not valid YAML: control character U+{ord(odd[0]):04X}", "Remove it.")
-        self.parser: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(text)
-        self.anchors: dict[str, Anchor] = {}
-        self.characters = 0
-        self.deepest = 0
+        if re.match(r"\s*[{\[]", text):
+            text = PAIR.sub(lambda found: json.loads(f'"{found[1]}"') if found[1] else found[0], text)
+        self.text, self.source, self.names = text, source, names
+        self.events = yaml.parse(text, LOADER)
+        self.path: list[Key] = []
+        self.anchors: dict[str, Node] = {}
+        self.duplicates: list[FileFault] = []
+        self.values = self.characters = 0
 
     def documents(self) -> list[Node]:
         """Return the documents of the text. Raises FileError."""
+        if mark := re.search("[\r\n]\ufeff", self.text):
+            # The parser would take it for indentation.
+            line = len(self.text[: mark.end()].splitlines())
+            raise self.error(line, "a byte order mark (U+FEFF) is inside the file, as if two were joined", "Remove it.")
         found = []
         try:
-            while (event := self.parser.get_event()) is not None:
+            for event in self.events:
                 if isinstance(event, yaml.DocumentStartEvent):
                     self.anchors.clear()
-                    found.append(self._node(self.parser.get_event()))
+                    found.append(self._node(next(self.events)))
         except (yaml.YAMLError, ValueError, OverflowError) as error:
             raise self._syntax_error(error) from None
-        self.require_unique_keys()
+        if self.duplicates:
+            raise FileError(self.source, *sorted(self.duplicates, key=lambda fault: fault.line))
         return found
+
+    def put(self, mapping: dict[str, Node], key: str, node: Node) -> None:
+        """Add the key at the present path to a mapping, and note it if it is a duplicate."""
+        first = mapping.setdefault(key, node)
+        if first is node or len(self.duplicates) >= FAULTS_SHOWN:
+            return
+        # Helm charts often repeat a label with the same value, which loses nothing.
+        if not self.names and isinstance(node.value, str) and node.value == first.value:
+            return
+        remedy = "Merge the two, or rename one: one of them would be ignored."
+        if len(self.path) == 1 and key in ("apiVersion", "kind", "metadata"):
+            remedy = "If another object begins here, put a line with --- before it."
+        self.duplicates += self.error(node.line, f"duplicate key (first in line {first.line})", remedy).faults
+
+    def error(self, line: int, problem: str, remedy: str = "") -> FileError:
+        """Return the error for a fault at the present path."""
+        return FileError(self.source, FileFault(shortened(path_of(self.path), 200), problem, remedy, line))
 
     def _syntax_error(self, error: Exception) -> FileError:
         """Return the parser's error without the text around it, which may be a secret."""
@@ -110,47 +120,52 @@ class YamlReader(Reader):
         problem = f"not valid YAML: {getattr(error, 'problem', None) or 'invalid escape sequence'}"
         if numbers[-1] != numbers[0]:
             problem += f" {getattr(error, 'context', '')} that begins in line {numbers[-1]}"
-        # The parser often notices a mistake one line late.
-        near = self.text.split("\n", numbers[0])[max(numbers[0] - 2, 0) : numbers[0]]
+        # The parser often notices a mistake a line or two late.
+        near = [problem, *self.text.splitlines()[max(numbers[0] - 3, 0) : numbers[0]]]
         remedy = next((hint for line in reversed(near) for sign, hint in HINTS if re.search(sign, line)), "")
-        return BadSyntaxError(self.source, self.fault(numbers[0], problem, remedy))
+        return self.error(numbers[0], problem, remedy)
+
+    def _count(self, line: int, value: Any) -> None:
+        """Count a value at the present path, with all that it contains. Raises FileError beyond the limits."""
+        self.values += 1
+        self.characters += len(value) if isinstance(value, str) else 0
+        if self.values > MAX_VALUES or self.characters > MAX_BYTES:
+            size = f"has more than {MAX_VALUES:,} values"
+            size = size if self.values > MAX_VALUES else f"is larger than {MAX_BYTES >> 20} MiB"
+            raise self.error(line, f"the file {size}, with its aliases expanded", "Split it, or use fewer aliases.")
+        if len(self.path) > MAX_DEPTH:
+            del self.path[5:]
+            raise self.error(line, f"nested more than {MAX_DEPTH} levels deep", "Check that it is the right file.")
+        if isinstance(value, (dict, list)):
+            for key, node in value.items() if isinstance(value, dict) else enumerate(value):
+                self.path.append(key)
+                self.characters += len(key) if isinstance(key, str) else 0
+                self._count(line, node.value)
+                self.path.pop()
 
     def _node(self, event: Any) -> Node:
-        line, depth = event.start_mark.line + 1, len(self.path)
+        line = event.start_mark.line + 1
         if isinstance(event, yaml.AliasEvent):
-            return Node(self._repeated(str(event.anchor), line), line)
-        values, characters, deepest = self.values, self.characters, self.deepest
-        self.count(line)
-        self.deepest = depth
+            if event.anchor not in self.anchors:
+                remedy = "Define the anchor above, in the same document. If this is text, put it in quotes."
+                raise self.error(line, "an alias (*) without an anchor (&)", remedy)
+            value = self.anchors[event.anchor].value
+            self._count(line, value)
+            return Node(value, line)
+        self._count(line, getattr(event, "value", None))
         if isinstance(event, yaml.ScalarEvent):
-            self.characters += len(event.value)
-            value = self._scalar(event, line)
+            node = Node(self._scalar(event, line), line)
         elif event.tag not in (None, "!", STANDARD + "map", STANDARD + "seq"):
             raise self._tag_error(event.tag, line)
         else:
-            value = self._mapping() if isinstance(event, yaml.MappingStartEvent) else self._list()
+            node = Node(self._mapping() if isinstance(event, yaml.MappingStartEvent) else self._list(), line)
         if event.anchor:
-            size = (self.values - values, self.characters - characters, self.deepest - depth)
-            self.anchors[event.anchor] = Anchor(value, *size)
-        self.deepest = max(self.deepest, deepest)
-        return Node(value, line)
-
-    def _repeated(self, name: str, line: int) -> Any:
-        anchor = self.anchors.get(name)
-        if anchor is None:
-            remedy = "Define the anchor above, in the same document. If this is text, put it in quotes."
-            raise self.error(line, "an alias (*) without an anchor (&)", remedy)
-        self.count(line, anchor.values, anchor.depth)
-        self.deepest = max(self.deepest, len(self.path) + anchor.depth)
-        self.characters += anchor.characters
-        if self.characters > MAX_BYTES:
-            problem = f"the file is larger than {MAX_BYTES >> 20} MiB, with its aliases expanded"
-            raise self.error(line, problem, "Split it, or use fewer aliases.")
-        return anchor.value
+            self.anchors[event.anchor] = node
+        return node
 
     def _list(self) -> list[Node]:
         items: list[Node] = []
-        while not isinstance(event := self.parser.get_event(), yaml.SequenceEndEvent):
+        while not isinstance(event := next(self.events), yaml.SequenceEndEvent):
             self.path.append(len(items))
             items.append(self._node(event))
             self.path.pop()
@@ -159,11 +174,11 @@ class YamlReader(Reader):
     def _mapping(self) -> dict[str, Node]:
         mapping: dict[str, Node] = {}
         merged: dict[str, Node] = {}
-        while not isinstance(event := self.parser.get_event(), yaml.MappingEndEvent):
+        while not isinstance(event := next(self.events), yaml.MappingEndEvent):
             line = event.start_mark.line + 1
             key = self._key(event, line)
             self.path.append(key)
-            node = self._node(self.parser.get_event())
+            node = self._node(next(self.events))
             node.line = line
             if key == "<<" and isinstance(event, yaml.ScalarEvent) and not event.style:
                 for other in reversed(node.value) if isinstance(node.value, list) else [node]:
@@ -179,7 +194,6 @@ class YamlReader(Reader):
         if isinstance(event, yaml.MappingStartEvent) and event.flow_style:
             raise self.error(line, "{{ ... }} is not a value in YAML", TEMPLATE)
         if isinstance(event, yaml.ScalarEvent) and not event.anchor:
-            self.characters += len(event.value)
             key = self._scalar(event, line)
         else:
             key = [] if isinstance(event, yaml.CollectionStartEvent) else self._node(event).value

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from ...module_utils._base import commands
 from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._base.file_nodes import Node
-from ...module_utils._base.user_files import decoded
+from ...module_utils._base.user_files import yaml_text
 from ...module_utils._base.yaml_nodes import YamlReader
 from ...module_utils._kubernetes.api import Api, Object
 from .._api import objects
@@ -100,7 +100,7 @@ class _Reader(YamlReader):
 
 
 def _read(text: str) -> Iterator[Object]:
-    for data in (node.plain() for node in _Reader(decoded(text, SOURCE), SOURCE, names=False).documents()):
+    for data in (node.plain() for node in _Reader(yaml_text(text, SOURCE), SOURCE, names=False).documents()):
         for thing in data["items"] or () if objects.is_list(data) else [data]:
             # A hook can have only a generateName. Helm reports whatever else is no object.
             if objects.is_object(thing):

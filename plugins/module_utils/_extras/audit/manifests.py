@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 
 from ..._base.file_nodes import FAULTS_SHOWN
-from ..._base.user_files import Document, FileError, decoded, documents
+from ..._base.user_files import Document, FileError, documents, yaml_text
 from ..._kubernetes.api import RESOURCES, Resource
 from ..._kubernetes.metadata import controller_of
 from .audits import Finding
@@ -61,7 +61,7 @@ class Manifests:
         may_be_other: it was found in a directory, so it need not be a manifest.
         """
         try:
-            text = decoded(content, file)
+            text = yaml_text(content, file)
             found = documents(text, file)
         except FileError as error:
             self.faults.append(str(error))
@@ -69,7 +69,7 @@ class Manifests:
         if may_be_other and found and not any(map(_looks_like_object, found)):
             self.warnings.append(f"{file} was not audited: it has neither apiVersion nor kind.")
             return 0
-        lines, count = text.split("\n"), 0
+        lines, count = text.splitlines(), 0
         for document in found:
             source = _helm_source(lines, document.line)
             for item in _items(document):

@@ -8,9 +8,10 @@ import json
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._base import file_nodes, yaml_nodes
+from ansible_collections.plainkube.cluster.plugins.module_utils._base import file_nodes, user_files, yaml_nodes
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import (
     FileError,
+    decoded,
     documents,
     one_document,
     read_bytes,
@@ -35,20 +36,29 @@ def refusal(content, **options):
     return str(error.value)
 
 
-@pytest.mark.parametrize("mark", ["", "\ufeff"])
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be"])
+@pytest.mark.parametrize(
+    ("mark", "encoding"), [("", "utf-8"), ("\ufeff", "utf-8"), ("\ufeff", "utf-16-le"), ("\ufeff", "utf-16-be")]
+)
 @pytest.mark.parametrize("ending", ["\n", "\r\n", "\r"])
-def test_encodings_and_line_endings(mark, encoding, ending):
-    content = f"{mark}a: |{ending}  Größe €{ending}".encode(encoding)
-    assert read(content) == read(content.decode("utf-8", "surrogateescape")) == [{"a": "Größe €\n"}]
+@pytest.mark.parametrize("text", ["#\na: |\n  Łódź €\n", '{\n\t"a": "Łódź €\\n"}'])
+def test_encodings_and_line_endings(mark, encoding, ending, text):
+    content = (mark + text.replace("\n", ending)).encode(encoding)
+    assert read(content) == read(content.decode("utf-8", "surrogateescape")) == [{"a": "Łódź €\n"}]
+    assert one_document(content, "f.yml").line_of("a") == 2
+    if encoding == "utf-8":
+        assert decoded(content, "f") == text
 
 
-def test_bytes_that_are_not_utf8_are_windows_1252():
-    assert read("a: Größe €\n".encode("cp1252") + "b: Größe".encode()) == [{"a": "Größe €", "b": "Größe"}]
+@pytest.mark.parametrize("reader", [documents, decoded])
+@pytest.mark.parametrize("encoding", ["cp1250", "cp1252", "gb18030", "utf-16-le", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("text", ["a: Köln", "a: 1 # Köln"])
+def test_no_encoding_is_guessed(reader, encoding, text):
+    with pytest.raises(FileError, match=r"^f: the file is not text in UTF-8.*save it as UTF-8"):
+        reader(text.encode(encoding), "f")
 
 
-def test_empty_documents_are_left_out_and_joined_files_are_read():
-    assert read("---\n# Source: x\n---\n\ufeffa: 1\n...\n---\n") == [{"a": 1}]
+def test_empty_documents_are_left_out():
+    assert read("---\n# Source: x\n---\na: 1\n...\n---\n") == [{"a": 1}]
     assert one_document("# nothing", "f.yml").data is None
 
 
@@ -95,7 +105,7 @@ def test_a_label_may_be_repeated_with_the_same_value():
 
 
 @pytest.mark.parametrize(
-    "text", ["a: 1\n---\nb:\n  c:\n    - 1\n    - d: 2\n", '{"a": 1}\n\n{"b":\n\t{"c": [\n1,\n{"d": 2}]}}']
+    "text", ["a: 1\n---\nb:\n  c:\n    - 1\n    - d: 2\n", '{"a": 1}\n---\n{"b":\n\t{"c": [\n1,\n{"d": 2}]}}']
 )
 def test_lines(text):
     first, second = documents(text, "f.yml")
@@ -122,15 +132,18 @@ def test_lines(text):
         ("a:\xa01\nb: 2", "no-break spaces"),
         ("```yaml\na: 1\n```", "Remove the lines with ```"),
         ('// Ours\n{"a": 1}', "Remove the comment"),
+        ('// Ours\n{\n "a": 1}', "Remove the comment"),
         ("a:\n\tb: 1", "Indent with spaces"),
         ("a: 1\nb: \x1b[0m", "line 2: not valid YAML: control character U+001B"),
         ("a: &a [*a]", "line 1: a[0]: an alias (*) without an anchor"),
         ("a: {<<: 1}", "must be a mapping"),
         ("a: 1\n---\nb: 2", "line 3: a second document"),
-        ('{"a": 1}\n{"a": 2}\n{"a" 3}', "line 3: a: not valid JSON: expected a colon"),
+        ('{"a": 1}\n{"a": 2}', "put a line with --- before it"),
+        ('{"a": 1,\n"b": 2\n"c": 3}', "line 3: not valid YAML"),
+        ("a:\n\ufeffb: 2", "line 2: a byte order mark (U+FEFF) is inside the file"),
         ("$ANSIBLE_VAULT;1.1;AES256\n6162", "encrypted with Ansible Vault"),
         (b"\x1f\x8b\x08\0\0\0", "not text"),
-        (b"\xff\xfea\0b", "not valid UTF-16. Save it as UTF-8"),
+        (b"\xff\xfea\0b", "save it as UTF-8"),
         ("[" * 1000 + "]" * 1000, "nested more than 100 levels"),
         ("- " * 200, "nested more than 100 levels"),
         ("a: &a " + "[" * 60 + "]" * 60 + "\nb: " + "[" * 60 + "*a" + "]" * 60, "line 2: b[0][0][0][0]: nested"),
@@ -141,18 +154,22 @@ def test_lines(text):
 )
 def test_faults(content, message, parser, monkeypatch):
     if parser == "python":
-        monkeypatch.delattr(yaml, "CSafeLoader")
-    assert refusal(content).startswith("f.yml: ")
-    assert message in refusal(content)
+        monkeypatch.setattr(yaml_nodes, "LOADER", yaml.SafeLoader)
+    said = refusal(content)
+    assert (said.startswith("f.yml: "), message in said) == (True, True), said
 
 
 def test_a_syntax_error_does_not_show_the_text():
     assert "s3cret" not in refusal("token: s3cret: s3cret")
 
 
-def test_json_needs_no_pyyaml(monkeypatch):
-    monkeypatch.setattr(yaml_nodes, "HAS_YAML", False)
-    assert read('{"a": "\\ud83d\\ude00"}') == [{"a": "\U0001f600"}]
+def test_json_may_escape_an_emoji():
+    data = {"a": "\U0001f600", "b": "\\ud83d\\ude00"}
+    assert read(json.dumps(data)) == [data]
+
+
+def test_a_python_without_pyyaml_is_named(monkeypatch):
+    monkeypatch.setattr(user_files, "LOADER", None)
     assert "PyYAML" in refusal("a: 1")
 
 
@@ -164,7 +181,7 @@ def test_files_that_cannot_be_read(tmp_path):
             read_bytes(tmp_path / name)
 
 
-@given(st.lists(st.lists(DATA, max_size=3), max_size=3), st.sampled_from(["utf-8-sig", "utf-16", "utf-32"]))
+@given(st.lists(st.lists(DATA, max_size=3), max_size=3), st.sampled_from(["utf-8-sig", "utf-16"]))
 def test_what_was_written_is_read(values, encoding):
-    assert read("\n".join(json.dumps(value, indent=1) for value in values).encode(encoding)) == values
+    assert read("\n---\n".join(json.dumps(value, indent=1) for value in values).encode(encoding)) == values
     assert read(yaml.safe_dump_all(values, default_style='"').encode(encoding)) == values

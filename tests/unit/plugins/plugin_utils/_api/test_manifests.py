@@ -22,7 +22,7 @@ def test_values_are_those_of_kubectl():
 def test_lists_and_streams_are_expanded():
     a, b = ({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}} for name in "ab")
     empty = {"kind": "List", "items": None}
-    stream = "".join(map(json.dumps, [a, {}, empty, {"kind": "SecretList", "items": [b]}]))
+    stream = "\n---\n".join(map(json.dumps, [a, {}, empty, {"kind": "SecretList", "items": [b]}]))
     assert objects_in([("a.json", stream)]) == [a, b]
     assert objects.wanted([empty], "") == []
 
