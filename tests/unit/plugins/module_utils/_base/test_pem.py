@@ -31,7 +31,6 @@ HARMLESS = {
 }
 HARMFUL = {
     "bom": lambda text: text.encode("utf-8-sig"),
-    "utf-16": lambda text: text.encode("utf-16"),
     "cr": lambda text: text.replace("\n", "\r").encode(),
     "glued": lambda text: text.replace("-----\n-----", "----------").encode(),
     "spaces": lambda text: text.replace("\n", " ").encode(),

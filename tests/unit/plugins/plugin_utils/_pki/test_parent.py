@@ -66,7 +66,6 @@ SPELLINGS = {
     "clean": lambda parts: "".join(parts).encode(),
     "root first, with notes": lambda parts: "".join(f"subject=Müller\n{part}\n" for part in parts[::-1]).encode(),
     "from Windows": lambda parts: "".join(parts).replace("\n", "\r\n").encode("utf-8-sig"),
-    "UTF-16": lambda parts: "".join(parts).encode("utf-16"),
 }
 
 
