@@ -82,25 +82,6 @@ def percentile_99(values: Sequence[float]) -> float:
     return ordered[min(len(ordered) - 1, int(len(ordered) * 0.99))]
 
 
-def local_ipv4_addresses(fib_trie: str) -> list[str]:
-    """Return the host's own addresses from the text of /proc/net/fib_trie."""
-    own, address = set(), ""
-    for line in fib_trie.splitlines():
-        words = line.split()
-        if "|--" in words:
-            address = words[-1]
-        elif words[:3] == ["/32", "host", "LOCAL"]:
-            own.add(address)
-    return sorted(own)
-
-
-def local_ipv6_addresses(if_inet6: str) -> list[str]:
-    """Return the host's own addresses from the text of /proc/net/if_inet6."""
-    return sorted(
-        str(ipaddress.IPv6Address(int(line.split()[0], 16))) for line in if_inet6.splitlines() if line.strip()
-    )
-
-
 # The states in /proc/net of sockets that accept traffic from anywhere: LISTEN, and unconnected for UDP.
 WAITING_STATES = {"tcp": "0A", "udp": "07"}
 ESTABLISHED = "01"

@@ -68,6 +68,14 @@ def interfaces() -> Iterator[dict[str, str]]:
             yield {"name": _name(index), "address": f"{address}/{prefix}"}
 
 
+def link_of(address: str) -> tuple[str, int] | None:
+    """Return (interface, MTU) of the interface that has an address, or None if there is none."""
+    for found in interfaces():
+        if found["address"].partition("/")[0] == address:
+            return found["name"], int(text_of(f"/sys/class/net/{found['name']}/mtu"))
+    return None
+
+
 def routes() -> Iterator[dict[str, str]]:
     """Yield the routes of all tables, except default and cached ones, and those that only follow from an address."""
     for body in _ask(RTM_GETROUTE, NLM_F_DUMP, ROUTE.pack(*[0] * 9)):

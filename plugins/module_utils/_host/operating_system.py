@@ -15,6 +15,7 @@ from typing import Any
 from .._base import commands
 from .._base.text_files import text_of
 from . import facts as host_facts
+from . import netlink
 
 # The result of adjtimex(2) if no time service synchronizes the clock, and a size that holds its structure on any
 # architecture.
@@ -38,8 +39,7 @@ def system_facts() -> dict[str, Any]:
         "product_uuid": text_of("/sys/class/dmi/id/product_uuid").strip(),
         "memory_mib": memory_mib(),
         "swap": [line.split()[0] for line in text_of("/proc/swaps").splitlines()[1:]],
-        "addresses": host_facts.local_ipv4_addresses(text_of("/proc/net/fib_trie"))
-        + host_facts.local_ipv6_addresses(text_of("/proc/net/if_inet6")),
+        "addresses": sorted({found["address"].partition("/")[0] for found in netlink.interfaces()}),
         "selinux_enforcing": text_of("/sys/fs/selinux/enforce").strip() == "1",
         "time_synchronized": time_synchronized(),
     }

@@ -27,7 +27,6 @@ from .._etcd_members import member_condition
 from .._etcd_restore.member_data import etcd_data, stopped_by_restore
 from .._host import distribution_habits, firewall, identity, netlink, sshd_config, sysctls
 from .._host import facts as host_facts
-from .._host import links as host_links
 from .._host.installed_versions import api_server_argument, version_behind, versions
 from .._host.listening import listeners
 from .._host.operating_system import control_groups, kernel_module_states, system_facts
@@ -232,7 +231,7 @@ def inspect(order: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     resolver = host_facts.resolver_file(asked, text_of(asked), text_of(host_facts.RESOLVED_FILE))
     foreign = foreign_networks()
     network = present_network(foreign)
-    link = host_links.link_of(host["address"])
+    link = netlink.link_of(host["address"])
     own_member = f"https://127.0.0.1:{order['etcd_ports']['client']}"
     cluster = record_io.shown(own_member if host["etcd"] else "", host["control_plane"])
     measure = host["etcd"] and not check_mode and not (data["database"] or data["version_2"] or data["proxy"])

@@ -10,25 +10,6 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts as host_facts
 
 
-def test_addresses_of_the_host() -> None:
-    fib_trie = """Main:
-  +-- 0.0.0.0/0 3 0 5
-     |-- 0.0.0.0
-        /0 universe UNICAST
-     +-- 192.0.2.0/24 2 0 2
-        |-- 192.0.2.11
-           /32 host LOCAL
-        |-- 192.0.2.255
-           /32 link BROADCAST
-Local:
-        |-- 192.0.2.11
-           /32 host LOCAL
-"""
-    assert host_facts.local_ipv4_addresses(fib_trie) == ["192.0.2.11"]
-    line = "20010db8000000000000000000000001 02 40 00 80 eth0\n"
-    assert host_facts.local_ipv6_addresses(line) == ["2001:db8::1"]
-
-
 def test_the_peers_of_etcd_are_those_with_a_connection() -> None:
     table = """  sl  local_address rem_address st ...
    0: 0B0200C0:E1F2 0C0200C0:094C 01 00000000:00000000
