@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils._base.errors import PlainkubeError, printable
+from ..module_utils._contract.booleans import TRUE
 from ..module_utils._etcd_restore.options import SOURCES, RestoreOptions
 from ..module_utils._etcd_restore.restore_journal import OPEN, UNDO, RestoreError
 from ..module_utils._etcd_restore.source_choice import best_backup
@@ -188,7 +189,7 @@ class Decision:
             undo=options.undo,
             sha256=sha256,
             find=options.source == "repository" and bool(self.arguments["backups"]),
-            again=ANY if again.lower() in ("true", "yes") else again,
+            again=ANY if again.lower() in TRUE else again,
             members=len(options.members),
             who=f"of {self.who}",
             giver=options.member if options.source == "member" and not options.undo else "",

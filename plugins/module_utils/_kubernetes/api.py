@@ -22,6 +22,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
 from .._base.errors import PlainkubeError
+from .._contract.booleans import FALSE
 from .answers import UNTYPED, decoded, plain, schema_faults
 from .client_settings import credentials, load_kubeconfig
 from .listing import group_path
@@ -573,7 +574,7 @@ def configuration_of(options: Mapping[str, Any], route: str = "") -> Any:
     if given["proxy"]:
         configuration.proxy = given["proxy"]
     if given["validate_certs"] is not None:
-        configuration.verify_ssl = str(given["validate_certs"]).lower() not in ("false", "no", "0", "off")
+        configuration.verify_ssl = str(given["validate_certs"]).lower() not in {*FALSE, "0"}
     credentials(configuration)
     return configuration
 
