@@ -417,6 +417,7 @@ one_run:
   - plainkube_deletion_protection
   - plainkube_drain_discard
   - plainkube_fail_on_drift
+  - plainkube_foreign_variables
   - plainkube_kubernetes_version
   - plainkube_remove_kept
   - plainkube_state_former_passphrase

@@ -130,6 +130,9 @@ plainkube_monitoring: false
 # Whether a dry run of site.yml fails if it would change something
 plainkube_fail_on_drift: false
 
+# Extra variables of other software
+plainkube_foreign_variables: []
+
 # Components that are removed, although they would be kept after their option was turned off
 plainkube_deletion_protection: true
 plainkube_remove_kept: []

@@ -335,6 +335,13 @@ argument_specs:
           - A certificate then only counts once less than a sixth of its lifetime is left, because the next run renews it in time.
         type: bool
         default: false
+      plainkube_foreign_variables:
+        description:
+          - The extra variables that belong to other software, as names or as patterns such as V(pipeline_*).
+          - A playbook that destroys or interrupts refuses any other extra variable that neither it nor the inventory reads.
+        type: list
+        elements: str
+        default: []
       plainkube_accept_risks:
         description:
           - The refusals that you overrule. Each refusal names its value.
