@@ -1,108 +1,85 @@
 ---
-# How a user narrows what each playbook destroys or interrupts. The check of -e derives its refusals from this.
+# What the check of -e knows about the playbooks. A harmful one destroys or interrupts, so it refuses a variable that nothing reads.
 #
-#   hosts    The inputs that choose its hosts, or --limit. Messages name the first. Empty if it cannot spare a host,
+#   reads    Its own inputs. Playbooks that do not list them do not read them. All other inputs are settings of the cluster.
+#   hosts    The variables that choose its hosts, or --limit. Messages name the first. Empty if it cannot spare a host,
 #            and missing if it does not work on hosts.
 #   instead  What to do instead, if it cannot spare a host.
-#   roles    The groups of the cluster on which it works, if not all.
-#   shares   Inputs of other playbooks that a script may also pass to this one, because it runs before or after them.
-#   inputs   Its inputs that can make it do less, each with the values that do:
-#              a list            all values, from the one that does least
-#              lower, higher     a number
-#              choice            one of the choices in its specification
-#              any               every value but the one in effect, such as another snapshot
-#              any_with_prefix   the same, if the last word of the name is too common to prove anything alone
+
+# These pass in every playbook.
+everywhere:
+  - confirm
+  - __*
+  # How Ansible reaches a host. Not all of ansible_*: ansible_limit and ansible_check_mode have no effect.
+  - ansible_*_interpreter
+  - ansible_*_pass
+  - ansible_*_password
+  - ansible_*_user
+  - ansible_admin_users
+  - ansible_async_dir
+  - ansible_become*
+  - ansible_common_remote_group
+  - ansible_connection
+  - ansible_control_path*
+  - ansible_host_key_checking
+  - ansible_pass*
+  - ansible_pipelining
+  - ansible_port
+  - ansible_private_key*
+  - ansible_remote_tmp
+  - ansible_s[cf]*p_*
+  - ansible_shell_*
+  - ansible_ssh*
+  - ansible_su_*
+  - ansible_sudo_*
+  - ansible_system_tmpdirs
+  - ansible_timeout
+  - ansible_user
+  # What AWX gives to all jobs: its own variables, the plan of a workflow, and the credentials of the role awx_setup
+  - awx_*
+  - tower_*
+  - _awx_*
+  - compare_clusters_other_kubeconfig
+  - guard_rails_kubeconfig
+  - ingress_audit_kubeconfig
+  - quota_kubeconfig
+  - workload_audit_kubeconfig
 
 harmful:
-  activate_twin:
-    hosts: []
-    inputs: {twin_accept_incomplete: [false, true]}
-  apply_guard_rails:
-    inputs:
-      guard_rails_force: [false, true]
-      guard_rails_kubeconfig: any_with_prefix
-      guard_rails_rules: any_with_prefix
-  apply_quotas:
-    inputs:
-      quota_delete_namespaces: [false, true]
-      quota_document: any_with_prefix
-      quota_file: any_with_prefix
-      quota_force: [false, true]
-      quota_kubeconfig: any_with_prefix
-      quota_on_shrink: [fail, report, force]
-  defragment_etcd:
-    hosts: []
-    roles: [etcd]
-    inputs: {defragment_min_fragmentation: higher, defragment_min_megabytes: higher}
-  grant_access:
-    inputs: {grant_access_kubeconfig: any_with_prefix}
-  harden_hosts:
-    hosts: [--limit]
-    inputs: {host_hardening_skip: any}
-  maintain_hosts:
-    hosts: [--limit]
-    inputs: {maintain_reboot: [never, due, always]}
-  migrate_etcd:
-    hosts: []
-    roles: [etcd]
-    inputs: {etcd_migrate_start_over: [false, true]}
-  refresh_twin:
-    hosts: []
-    inputs: {twin_exclude: any, twin_running_namespaces: any, twin_snapshot: any}
-  remove_node:
-    hosts: [host, remove_node_host]
-    inputs: {remove_node_lost: [false, true]}
-  replace_etcd_member:
-    hosts: [member, etcd_replace_member]
-  reset:
-    hosts: [--limit]
-    inputs: {reset_remove_snapshots: [false, true], reset_remove_state: [false, true]}
+  activate_twin: {reads: [twin_*], hosts: []}
+  apply_guard_rails: {reads: [guard_rails_*]}
+  apply_quotas: {reads: [quota_*]}
+  defragment_etcd: {reads: [defragment_*], hosts: []}
+  grant_access: {reads: [grant_access_*]}
+  harden_hosts: {hosts: [--limit]}
+  maintain_hosts: {reads: [maintain_*], hosts: [--limit]}
+  migrate_etcd: {reads: [etcd_migrate_*], hosts: []}
+  refresh_twin: {reads: [twin_*], hosts: []}
+  remove_node: {reads: [remove_node_*, reset_remove_snapshots], hosts: [host, remove_node_host]}
+  replace_etcd_member: {reads: [etcd_replace_*], hosts: [member, etcd_replace_member]}
+  reset: {reads: [reset_*], hosts: [--limit]}
   restore_etcd:
+    reads: [etcd_restore_*]
     hosts: []
     instead: To rebuild one member, run plainkube.cluster.replace_etcd_member. To restore the data of one on all, set etcd_restore_from_member.
-    roles: [etcd]
-    inputs:
-      etcd_restore_checked_id: any
-      etcd_restore_from: choice
-      etcd_restore_from_member: any
-      etcd_restore_snapshot: any
-      etcd_restore_undo: [true, false]
-  rotate_keys:
-    hosts: []
-    inputs:
-      rotate_keys_accept_dependents: [false, true]
-      rotate_keys_minimum_age_hours: higher
-      rotate_keys_only: choice
-      rotate_keys_roll_back: [true, false]
-      rotate_keys_stop_after: [trust, issue, drop, end]
-  run_drill:
-    hosts: [drill_target]
-    inputs: {drill_registries: any_with_prefix, drill_seconds: any, drill_target: any_with_prefix}
-  site:
-    hosts: [--limit]
-    shares: [drill_target, etcd_replace_member, explain_only_host, member, remove_node_host]
-    inputs: {host_hardening_skip: any_with_prefix}
-  upgrade_cluster:
-    hosts: [--limit]
-    inputs:
-      upgrade_batch_size: lower
-      upgrade_ignore_removed_apis: [false, true]
-      upgrade_roll_back: [true, false]
-      upgrade_stop_after: [snapshot, control_plane, soak, finalize, canary, nodes]
+  rotate_keys: {reads: [rotate_keys_*], hosts: []}
+  run_drill: {reads: [drill_*], hosts: [drill_target]}
+  site: {hosts: [--limit]}
+  upgrade_cluster: {reads: [upgrade_*], hosts: [--limit]}
 
 harmless:
-  audit_ingress: {}
-  audit_workloads: {}
+  audit_ingress: {reads: [ingress_audit_*]}
+  audit_workloads: {reads: [workload_audit_*]}
   backup_etcd: {}
-  collect_evidence: {}
-  compare_clusters: {}
+  collect_evidence: {reads: [evidence_*]}
+  compare_clusters: {reads: [compare_clusters_*]}
   configure_awx: {}
   describe_cluster: {}
-  explain_host: &explain {hosts: [host, explain_only_host]}
+  explain_host: &explain {reads: [explain_*], hosts: [host, explain_only_host]}
   explain_node: *explain
-  explain_service: *explain
-  export_drills: {}
-  export_monitoring: {}
-  list_certificates: {}
-  restore_keys: {}
+  explain_service: {<<: *explain, reads: [explain_*, service]}
+  export_drills: {reads: [drill_*]}
+  export_monitoring: {reads: [export_monitoring_*]}
+  list_certificates: {reads: [certificate_list_*]}
+  restore_keys: {reads: [etcd_restore_snapshot]}
   verify_cluster: {}

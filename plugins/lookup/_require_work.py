@@ -13,7 +13,7 @@ description:
   - Internal. For C(hosts) of a play without tasks. Ansible evaluates that keyword with any inventory, limit and
     tags, each of which can skip a task.
   - Fails if the tags select no task of the whole run. A playbook that imports ours can still select only its own tasks.
-  - Warns about words of C(-e) that have no effect. Fails if the playbook would destroy or interrupt more without them.
+  - Fails if a playbook that destroys or interrupts gets an extra variable that nothing reads. Other playbooks warn.
   - Fails in a workflow of AWX if the project has another revision than the plan.
 options:
   _terms:

@@ -156,7 +156,8 @@ def pages(cluster: Cluster) -> list[str]:
 
 def runs(hosts: Path) -> dict[str, float]:
     """Time playbooks that change nothing. Verification skips hollow nodes, whose pods support neither logs nor exec."""
-    options = ["-e", json.dumps({"__verify_left_out": hollow_nodes.names(NODES), "workload_audit_fail_on": "never"})]
+    audit = {"workload_audit_fail_on": "never", "plainkube_foreign_variables": ["workload_audit_fail_on"]}
+    options = ["-e", json.dumps({"__verify_left_out": hollow_nodes.names(NODES), **audit})]
     return {
         name: round(play(hosts, playbook, *options)[0], 1)
         for name, playbook in (

@@ -195,7 +195,8 @@ def test_a_controller_from_before_catches_up_or_refuses(lab, before, tmp_path):
 
 def test_a_backup_from_before_restores_with_its_secrets(lab, before, tmp_path):
     any_api(lab).delete_namespaced_secret("till", NAMESPACE)
-    restore = variables(lab, etcd_restore_snapshot=str(before / "etcd.db"), plainkube_accept_risks=["no_manifest"])
+    restore = {**SEALED, "confirm": lab.description.name, "etcd_restore_snapshot": str(before / "etcd.db")}
+    restore["plainkube_accept_risks"] = ["no_manifest"]
     assert "may have read only the old CA" in said(lab.converge(extra=restore, playbook="playbooks/restore_etcd.yml"))
     assert (the_secret(lab), keys_in(save_snapshot(lab, "beta", tmp_path))) == (b"4711", {"key2"})
     assert answer_to(lab, before / "admin.pem") == {401}
@@ -249,4 +250,4 @@ def test_keys_are_replaced_once_and_never_printed(lab):
     configuration = lab.ssh("alpha", "cat /etc/kubernetes/encryption.yml")
     assert (old[-1] in configuration, new[-1] in configuration) == (False, True)
     assert lab.converge(extra={**keys, "confirm": lab.description.name}, playbook=PLAYBOOK).changed == set()
-    assert lab.converge(extra=keys).changed == set()
+    assert lab.converge(extra={**SEALED, "verify_workload": False}).changed == set()

@@ -66,6 +66,7 @@ def labs(tmp_path_factory, with_helm):
             "plainkube_twin_repository": repository,
             "plainkube_twin_environment": STORE_ACCESS,
             "twin_state_dir": str(state(production)),
+            "plainkube_foreign_variables": ["twin_state_dir"],
         }
         production.converge(extra=own)
         add_till(api_at(production, "alpha"))

@@ -24,10 +24,12 @@ db-1
 plainkube_cluster_name="{{ cluster_name }}"
 plainkube_control_plane_group=masters
 upgrade_batch_size=2
+plainkube_foreign_variables=['pipeline_*', 'http_proxy']
+backends="{{ hostvars | select('match', '*') }}"
 """
 OWN_PLAY = """
 - import_playbook: plainkube.cluster.reset
-- {hosts: localhost, gather_facts: false, tasks: [{debug: {msg: done}, when: node == 'a'}], %s}
+- {hosts: localhost, gather_facts: false, tasks: [{debug: {msg: done}, when: node == 'a'}]}
 """
 
 
@@ -54,27 +56,34 @@ def run(tmp_path):
 def test_a_reset_of_one_host_by_the_words_of_a_removal_is_refused(run):
     contacted, output = run("playbooks/reset.yml", "-e", "host=worker-2", "-e", "confirm=prod")
     assert (contacted, "TASK [" in output) == (False, False)
-    assert "use --limit worker-2. Nothing was done." in output
+    assert "reset.yml does not read host." in output
+    assert "To choose hosts, use --limit." in output
 
 
-def test_answers_from_awx_are_compared_with_the_inventory(run):
+def test_answers_from_awx_are_checked(run):
     answers = "{awx_job_id: 1, batch_size: !unsafe '1', node: !unsafe 198.51.100.11}"
     contacted, output = run("plainkube.cluster.upgrade_cluster", file=answers)
-    assert (contacted, "mean upgrade_batch_size?" in output, "--limit control-1." in output) == (False, True, True)
+    assert (contacted, "mean upgrade_batch_size?" in output, "read batch_size, node." in output) == (False, True, True)
 
 
-def test_a_correct_script_runs_and_each_warning_is_shown_once_and_in_the_summary(run):
-    site_wide = "{http_proxy: 'http://proxy.example.org', dns_servers: [198.51.100.53], host: db-1, node: worker-2}"
-    contacted, output = run("playbooks/reset.yml", "--limit", "worker-2", file=site_wide)
+def test_a_script_runs_with_variables_that_the_inventory_reads_or_lists_and_those_of_awx(run):
+    site_wide = "{http_proxy: 'http://proxy.example.org', pipeline_id: 7, awx_job_id: 1, ansible_user: admin}"
+    contacted, output = run("playbooks/reset.yml", "--limit", "worker-2", "-e", "confirm='my prod'", file=site_wide)
+    assert (contacted, "does not read" in output, "An -e" in output) == (True, False, False), output
+
+
+def test_a_word_without_a_value_is_refused(run):
+    contacted, output = run("playbooks/reset.yml", "-e", "confirm=prod s3cret")
+    assert (contacted, "not NAME=VALUE" in output, "s3cret" in output) == (False, True, False), output
+
+
+def test_a_harmless_playbook_runs_and_its_warning_is_shown_once_and_in_the_summary(run):
+    contacted, output = run("playbooks/explain_host.yml", "-e", "kubernetes_version=1")
     assert contacted, output
-    for part in output.split("NEEDS ATTENTION"):
-        counts = [part.count(words) for words in ("ignores http_proxy", "ignores host.", "dns_servers (", "ignores")]
-        assert counts == [1, 1, 1, 2], output
-    assert "NEEDS ATTENTION" in output
+    assert [part.count("mean plainkube_kubernetes_version?") for part in output.split("NEEDS ATTENTION")] == [1, 1]
 
 
-@pytest.mark.parametrize(("more", "goes_on"), [("vars: {}", False), ("vars_files: [extra.yml]", True)])
-def test_the_own_plays_of_a_user_may_read_a_word(run, tmp_path, more, goes_on):
-    (tmp_path / "own.yml").write_text(OWN_PLAY % more)
+def test_the_own_plays_of_a_user_may_read_a_word(run, tmp_path):
+    (tmp_path / "own.yml").write_text(OWN_PLAY)
     contacted, output = run(tmp_path / "own.yml", "-e", "node=worker-1 hosts=worker-2")
-    assert (contacted, "not read hosts" in output, "not read node" in output) == (goes_on, True, False), output
+    assert (contacted, "reset.yml does not read hosts." in output) == (False, True), output

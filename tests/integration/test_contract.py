@@ -218,7 +218,7 @@ def test_variables_from_the_command_line_count(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     faults = faults_in(site.run(groups, {}, "-e", '{"plainkube_api_port": 80}'))
     assert [fault.split(":")[1].strip() for fault in faults] == ["plainkube_api_port"]
-    assert "Rename it to plainkube_api_port." in site.run(groups, {}, "-e", "plainkube_apiport=6443")
+    assert "Did you mean plainkube_api_port?" in " ".join(site.run(groups, {}, "-e", "plainkube_apiport=6443").split())
 
 
 @pytest.mark.long
@@ -423,6 +423,7 @@ dns_image: "{{ lookup('file', '/no/such/file') }}"
 etcd_snapshot_dir: "{{ etcd_backup_folder }}/{{ cluster_facts.dns_service_ip }}"
 log_shipping_ca: "{{ option_is_off }}"
 quota_file: "{{ other_playbook }}"
+plainkube_foreign_variables: [quota_file]
 """
 
 

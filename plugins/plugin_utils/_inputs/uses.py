@@ -13,8 +13,6 @@ from jinja2 import Environment, TemplateSyntaxError, nodes
 
 # Their values are expressions without braces.
 CONDITIONS = ("when", "changed_when", "failed_when", "until", "that", "var")
-# What these read is in other files.
-INDIRECT = re.compile(r"(\w+\.\w+\.)?(roles|vars_files|template|import_role|import_tasks|include_\w+)")
 
 
 def names_read(data: Any) -> set[str]:
@@ -23,17 +21,11 @@ def names_read(data: Any) -> set[str]:
     return {name for text in texts if "{" in text for name in _in_template(text)}
 
 
-def reads_other_files(play: Any) -> bool:
-    """Return whether a play, as plain data, may read more variables than it shows."""
-    return any(INDIRECT.fullmatch(key) or re.search(r"""\(\s*["'][\w.]*template""", text) for key, text in _texts(play))
-
-
 def _texts(data: Any, key: str = "") -> Iterator[tuple[str, str]]:
-    """Yield each key with its texts, or with an empty one. Encrypted values stay closed."""
+    """Yield each key with its texts. Encrypted values stay closed."""
     if isinstance(data, str):
         yield key, str(data)
     elif isinstance(data, Mapping):
-        yield key, ""
         for inner, value in data.items():
             yield from _texts(value, str(inner))
     elif isinstance(data, (list, tuple)):
