@@ -72,7 +72,7 @@ class YamlReader:
         if re.match(r"\s*[{\[]", text):
             text = PAIR.sub(lambda found: json.loads(f'"{found[1]}"') if found[1] else found[0], text)
         self.text, self.source, self.names = text, source, names
-        self.events = yaml.parse(text, LOADER)
+        self.events: Any = yaml.parse(text, LOADER)
         self.path: list[Key] = []
         self.anchors: dict[str, Node] = {}
         self.duplicates: list[FileFault] = []

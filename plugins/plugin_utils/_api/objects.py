@@ -78,7 +78,7 @@ def identity(thing: Mapping[str, Any]) -> Object:
     return {"apiVersion": thing["apiVersion"], "kind": thing["kind"], "metadata": metadata}
 
 
-class _Loader(LOADER):  # type: ignore[misc]
+class _Loader(LOADER):
     """Loads dates and a lone = as text, as Kubernetes does."""
 
     yaml_implicit_resolvers: ClassVar = {

@@ -62,7 +62,7 @@ def playbooks() -> dict[str, Playbook]:
 @functools.cache
 def inputs() -> dict[str, str]:
     """Return the name of each input with its prefix. To parse the specifications would delay every run."""
-    found = {}
+    found: dict[str, str] = {}
     for role in role_names():
         prefix = PREFIX if role == "cluster" else f"{role}_"
         text = (ROLES / role / "meta/argument_specs.yml").read_text(encoding="utf-8")
