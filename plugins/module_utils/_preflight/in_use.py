@@ -31,7 +31,6 @@ def of_network(_facts: Mapping[str, Any]) -> dict[str, Any]:
     found = {
         "servers": [] if rules else list(_servers()),
         "connections": connections(text_of("/proc/net/nf_conntrack")),
-        "addresses": addresses(text_of("/proc/net/fib_trie"), text_of("/proc/net/if_inet6")),
     }
     return {"_in_use": found}
 
@@ -67,9 +66,3 @@ def connections(table: str) -> list[tuple[str, str, str, int, str, int]]:
             client, asked, server = (str(ipaddress.ip_address(one)) for one in (client, asked, server))
             found.add((line.split()[2], client, asked, int(asked_port or 0), server, int(port or 0)))
     return sorted(found)[:MOST_CONNECTIONS]
-
-
-def addresses(fib_trie: str, if_inet6: str) -> list[str]:
-    """Return all addresses of the host."""
-    ipv6 = (str(ipaddress.IPv6Address(int(line.split()[0], 16))) for line in if_inet6.splitlines())
-    return sorted({*re.findall(r"-- (\S+)\n(?: +/.*\n)*? +/32 host LOCAL", fib_trie), *ipv6})

@@ -46,7 +46,7 @@ def cuts(cluster: Cluster) -> Iterator[Cut]:
         firewall = firewall_of({**traffic, "_ssh_ports": ssh_ports}, host, site)
         is_node = "nodes" in traffic["topology"]["kinds"][host]
         served = [*in_use["servers"], *(_published(cluster, host) if is_node else ())]
-        for cut in cuts_of(firewall, served, in_use["connections"], in_use["addresses"]):
+        for cut in cuts_of(firewall, served, in_use["connections"], cluster.hosts[host]["addresses"]):
             [(name, entries)] = cut.keep.items()
             is_common = all(other[name] == given[host][name] for other in given.values())
             keep = {name: [*given[host][name], *entries]}

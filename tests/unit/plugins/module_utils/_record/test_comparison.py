@@ -332,9 +332,9 @@ def test_a_limited_run_only_gives_up_an_input_for_its_own_hosts():
 
 
 def test_a_limited_run_records_its_hosts_and_forgets_nothing():
-    site = installed(PROD)
+    site = installed(PROD.setting(plainkube_storage=True))
     plan = PROD.adding("worker-4", "198.51.100.24", "workers").adding("worker-5", "198.51.100.25", "workers")
-    verdict = site.run(plan.setting(plainkube_api_address=""), limit=["worker-4"])
+    verdict = site.run(plan.setting(plainkube_storage=False), limit=["worker-4"])
     assert (verdict.warnings, sorted(verdict.record.hosts)) == ([], sorted([*PROD.addresses, "worker-4"]))
-    assert "plainkube_api_address" in verdict.record.options
-    assert "plainkube_api_address" not in site.run(plan.setting(plainkube_firewall=False)).record.options
+    assert "plainkube_storage" in verdict.record.options
+    assert "plainkube_storage" not in site.run(plan.setting(plainkube_firewall=False)).record.options

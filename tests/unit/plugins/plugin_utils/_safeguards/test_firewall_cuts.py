@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.firewall_rules import firewall_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import topology
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.in_use import addresses, connections
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.in_use import connections
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.in_use import Cut, lines
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._safeguards.firewall import SITE, cuts_of
 
@@ -85,8 +85,6 @@ ipv6 10 icmpv6 58 9 src=2001:0db8::0001 dst=2001:0db8::0002 type=128 src=2001:0d
         ("icmpv6", "2001:db8::1", "2001:db8::2", 0, "2001:db8::2", 0),
         ("tcp", OUTSIDE, OWN, 80, POD, 8080),
     ]
-    trie = f"  |-- 198.51.100.0\n     /24 link UNICAST\n  |-- {OWN}\n     /32 host LOCAL\n"
-    assert addresses(trie, f"{1:032x} 01 80 10 80 lo\n") == [OWN, "::1"]
 
 
 def test_the_lines_keep_everything_at_once():
