@@ -272,7 +272,7 @@ class ActionModule(ActionBase):
         answered = load_extra_vars(self._loader) if jobs.is_job(task_vars) else ()
         unasked = {name: default for name, default in defaults.items() if name not in answered}
         present = {str(name) for some in given.values() for name in some}
-        of_files = hooks.findings("certificates", **arguments) if certificates else ()
+        of_files = hooks.findings("certificates", loader=self._loader, **arguments) if certificates else ()
         return [*of_files, *failing, *faults], [
             *warnings,
             *hooks.findings("warnings", **arguments),

@@ -10,12 +10,16 @@ short_description: "[INTERNAL] The certificates or the key in a file"
 version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 description:
-  - Internal. Finds and decrypts a file as P(ansible.builtin.file#lookup) does, and returns its PEM blocks as OpenSSL
-    writes them, without the last line break.
+  - Internal. Finds and decrypts a file as P(ansible.builtin.file#lookup) does, and returns only its certificates, as
+    OpenSSL writes them, without the last line break.
 options:
   _terms:
     description: The paths of the files on the controller.
     required: true
+  key:
+    description: Return only the private key instead.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -39,7 +43,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._base import pem
 from ..module_utils._base.errors import PlainkubeError
-from ..plugin_utils._run.controller_files import content_of
+from ..plugin_utils._pki.pem_files import read
 
 
 class LookupModule(LookupBase):
@@ -48,7 +52,8 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
         """Return the text for each file."""
         paths = [self.find_file_in_search_path(variables, "files", term, ignore_missing=True) or term for term in terms]
+        part = pem.key if kwargs.get("key") else pem.certificates
         try:
-            return [pem.rewritten(content_of(self._loader, path, path), path).rstrip() for path in paths]
+            return [read(part, path, self._loader).rstrip() for path in paths]
         except PlainkubeError as error:
             raise AnsibleLookupError(str(error)) from None

@@ -26,7 +26,7 @@ log-shipping:
       mode: "0644"
     - path: /etc/plainkube/log-shipping/client.key
       state: "{{ 'file' if log_shipping_certificate_key else 'absent' }}"
-      content: "{{ log_shipping_certificate_key and lookup('plainkube.cluster._pem', log_shipping_certificate_key) }}\n"
+      content: "{{ log_shipping_certificate_key and lookup('plainkube.cluster._pem', log_shipping_certificate_key, key=true) }}\n"
       mode: "0600"
       secret: true
     - {template: etc/plainkube/log-shipping/apparmor.j2, mode: "0644"}

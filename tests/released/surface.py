@@ -25,6 +25,7 @@ RELEASED = Path(__file__).resolve().parent
 ROOT = RELEASED.parents[1]
 # The only exceptions, each with its reason.
 WITHDRAWN = {
+    "filter edge_certificates": "documented as internal",
     "module artifacts option payload": "documented as not for playbooks",
     "module certificates option payload": "documented as not for playbooks",
     "module files option payload": "documented as not for playbooks",

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import recorded_checksum
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
@@ -150,15 +151,16 @@ def with_damaged_content(text):
 @given(damaged(CERTIFICATE * 2 + KEY) | st.builds(bytes.__add__, *map(with_damaged_content, (CERTIFICATE, KEY))))
 def test_pem(file, content):
     file.write_bytes(content)
-    faults = list(pair_faults(str(file), str(file), datetime.now(UTC)))
+    faults = list(pair_faults(str(file), str(file), datetime.now(UTC), DataLoader()))
     certificate_in(dict.fromkeys(("tls.crt", "tls.key"), base64.b64encode(content).decode()))
     try:
-        written = pem.rewritten(content, "f")
+        written = pem.certificates(content, "f")
     except FileError:
         assert faults
     else:
-        assert pem.rewritten(written, "f") == written
+        assert pem.certificates(written, "f") == written
         assert len(pem.strict_labels(written.encode())) == written.count("-----BEGIN ")
+        assert "KEY-----" not in written
 
 
 @few

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """PEM as people paste it, and as servers need it.
 
-Python's cryptography reads certificates that are indented or glued together. Go and OpenSSL do not.
+Python's cryptography reads certificates that are indented or glued together. Go and OpenSSL do not. One file often has
+both the certificates and their key, so whatever checks or writes a user's input asks for one of the two.
 """
 
 from __future__ import annotations
@@ -10,10 +11,15 @@ from __future__ import annotations
 import base64
 import contextlib
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from .file_nodes import FileError, FileFault
 from .user_files import decoded
+
+# The controller has cryptography; hosts may not.
+with contextlib.suppress(ImportError):
+    from cryptography import x509
 
 # The rest of the marker is missing if the file is cut off there.
 MARKER = re.compile(r"-----(BEGIN|END)\s(?:([A-Z0-9 ]{1,40})-----)?")
@@ -21,6 +27,7 @@ MARKER = re.compile(r"-----(BEGIN|END)\s(?:([A-Z0-9 ]{1,40})-----)?")
 STRICT = re.compile(rb"^-----BEGIN ([A-Z0-9 ]{1,40})-----[ \t]*\r?\n[^-\\]*\n-----END \1-----[ \t]*\r?$", re.MULTILINE)
 WIDTH = 64
 AGAIN = "Get the complete file again."
+USE_PEM = "Use the text that begins with -----BEGIN. `openssl {}` converts DER, and `openssl pkcs12` a .pfx file."
 
 
 @dataclass(frozen=True, repr=False)
@@ -66,12 +73,43 @@ def blocks(content: bytes | str, source: str) -> list[Block]:
     return found
 
 
-def rewritten(content: bytes | str, source: str) -> str:
-    """Return the blocks of a PEM file as OpenSSL writes them. Raises FileError if there is none, or a damaged one."""
-    found = blocks(content, source)
+def certificates(content: bytes | str, source: str) -> str:
+    """Return only the certificates, as OpenSSL writes them. Raises FileError if there is none, or a damaged one."""
+    found = [block for block in _unless_binary(content, source) if block.label in ("CERTIFICATE", "X509 CERTIFICATE")]
     if not found:
-        raise FileError(source, FileFault("", "the file is not in PEM format", "Use a file with a -----BEGIN line."))
-    return "".join(block.text for block in found)
+        raise FileError(source, FileFault("", "it has no certificate in PEM format", USE_PEM.format("x509")))
+    for block in found:
+        try:
+            # Whatever its label says, it must not be a key.
+            x509.load_der_x509_certificate(block.der)
+        except (ValueError, x509.InvalidVersion):
+            raise FileError(source, FileFault("", "a certificate is damaged", AGAIN, block.line)) from None
+    return "".join(Block("CERTIFICATE", block.der, block.line).text for block in found)
+
+
+def key(content: bytes | str, source: str) -> str:
+    """Return only the first private key, as OpenSSL writes it. Raises FileError if there is none."""
+    for block in _unless_binary(content, source):
+        if block.label.endswith("PRIVATE KEY"):
+            return block.text
+    raise FileError(source, FileFault("", "it has no private key in PEM format", USE_PEM.format("pkey")))
+
+
+def text_fault(part: Callable[[str, str], str], text: str) -> tuple[str, str] | None:
+    """Return why certificates() or key() refuses the value of a variable, and the remedy. Neither quotes the value."""
+    try:
+        part(text, "")
+    except FileError as error:
+        if MARKER.search(text):
+            return f"cannot be used: {error.faults[0].problem}", error.faults[0].remedy
+        return "is not PEM text", "Give the content of the file, not its path, for example with lookup('file', PATH)."
+    return None
+
+
+def _unless_binary(content: bytes | str, source: str) -> list[Block]:
+    """Return the blocks of a file, none if it is in the binary format DER."""
+    is_der = isinstance(content, bytes) and content[:1] == b"\x30" and b"-----BEGIN" not in content
+    return [] if is_der else blocks(content, source)
 
 
 def strict_labels(content: bytes) -> list[str]:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import itertools
 import json
 import re
@@ -12,13 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from .._base import pem
-from .._base.file_nodes import FileError
 from . import names
 from .faults import INVENTORY, Fault, shown
-
-# The controller has cryptography; hosts may not.
-with contextlib.suppress(ImportError):
-    from cryptography import x509
 
 VARIABLE = "plainkube_oidc_providers"
 DEFAULTS: dict[str, Any] = {
@@ -63,7 +57,7 @@ def _authenticator(provider: Provider) -> dict[str, Any]:
         "audienceMatchPolicy": "MatchAny",
     }
     if provider["ca"]:
-        issuer["certificateAuthority"] = pem.rewritten(str(provider["ca"]), VARIABLE)
+        issuer["certificateAuthority"] = pem.certificates(str(provider["ca"]), VARIABLE)
     mappings = {
         part: {"claim": str(provider[f"{part}_claim"]), "prefix": str(provider[f"{part}_prefix"])}
         for part in ("username", "groups")
@@ -140,18 +134,8 @@ def _issuer_faults(url: str, cluster_domain: str) -> Iterator[Words]:
 
 
 def _ca_faults(text: str) -> Iterator[Words]:
-    if not text:
-        return
-    try:
-        blocks = pem.blocks(text, "ca")
-        certificates = [x509.load_der_x509_certificate(block.der) for block in blocks if block.label == "CERTIFICATE"]
-    except (FileError, ValueError, x509.InvalidVersion):
-        yield "ca", "", "a certificate is damaged or cut off", "Copy it again."
-        return
-    if len(certificates) < len(blocks):
-        yield "ca", "", "contains a key or something else that is no certificate", "Leave only the CA's certificates."
-    elif not certificates:
-        yield "ca", "", "is not PEM text", "Give the content of the file, for example with lookup('file', 'ca.crt')."
+    if text and (fault := pem.text_fault(pem.certificates, text)):
+        yield "ca", "", *fault
 
 
 def _is_name(value: Any) -> bool:

@@ -17,7 +17,6 @@ from urllib.parse import SplitResult, unquote, urlsplit
 
 from .._base import pem
 from .._base.errors import PlainkubeError
-from .._base.user_files import FileError
 from .faults import Fault, Variables, each, rename_advice
 
 # The controller has cryptography; hosts may not.
@@ -59,19 +58,16 @@ def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) 
         items.append(_file(f"{name}/hosts.toml", text, secret="\nAuthorization = " in text))
         own = private.get(name, {})
         if own.get("ca"):
-            items.append(_file(f"{name}/ca.pem", _pem(own["ca"]), secret="PRIVATE KEY" in own["ca"]))
+            items.append(_file(f"{name}/ca.pem", f"{HEADER}\n{pem.certificates(own['ca'], name)}", secret=False))
         if own.get("client_key"):
-            items.append(_file(f"{name}/client.pem", _pem(own["client_certificate"], own["client_key"]), secret=True))
+            pair = pem.certificates(own["client_certificate"], name) + pem.key(own["client_key"], name)
+            items.append(_file(f"{name}/client.pem", f"{HEADER}\n{pair}", secret=True))
     return items
 
 
 def _file(path: str, content: str, secret: bool) -> dict[str, Any]:
     access = {"mode": "0600", "secret": True} if secret else {"mode": "0644"}
     return {"path": f"{DIRECTORY}/{path}", "content": content, **access}
-
-
-def _pem(*parts: str) -> str:
-    return "\n".join([HEADER, *(pem.rewritten(part, REGISTRIES).strip() for part in parts)]) + "\n"
 
 
 def _hosts(name: str, urls: Sequence[str], private: Mapping[str, Registry]) -> str:
@@ -191,21 +187,13 @@ def _form_faults(registry: Registry) -> Iterator[Words]:
 
 
 def _pem_faults(registry: Registry) -> Iterator[Words]:
-    remedy = "Give the content of the file, not its path, for example with the lookup ansible.builtin.file."
-    certificates = {}
-    for key in ("ca", "client_certificate"):
-        if registry.get(key):
-            try:
-                certificates[key] = x509.load_pem_x509_certificate(pem.rewritten(registry[key], key).encode())
-            except (ValueError, FileError):
-                yield key, "is not a certificate in PEM format", remedy
-    if "client_certificate" in certificates:
-        try:
-            public = load_pem_private_key(
-                pem.rewritten(registry["client_key"], "client_key").encode(), None
-            ).public_key()
-        except (ValueError, TypeError, UnsupportedAlgorithm, FileError):
-            yield "client_key", "is not a private key in PEM format without a passphrase", remedy
-            return
-        if public != certificates["client_certificate"].public_key():
-            yield "client_key", "is not the key of client_certificate", "Give the matching pair."
+    parts = {"ca": pem.certificates, "client_certificate": pem.certificates, "client_key": pem.key}
+    faults = {name: pem.text_fault(part, registry[name]) for name, part in parts.items() if registry.get(name)}
+    yield from ((name, *fault) for name, fault in faults.items() if fault)
+    if "client_key" in faults and not (faults["client_key"] or faults["client_certificate"]):
+        certificate = x509.load_pem_x509_certificate(pem.certificates(registry["client_certificate"], "").encode())
+        with contextlib.suppress(ValueError, TypeError, UnsupportedAlgorithm):
+            key = load_pem_private_key(pem.key(registry["client_key"], "").encode(), None)
+            if key.public_key() == certificate.public_key():
+                return
+        yield "client_key", "is not the key of client_certificate", "Give the matching pair."

@@ -379,6 +379,9 @@ def _hidden(wanted: Wanted) -> str:
 
 
 def _content_text(content: bytes) -> str:
+    # Also in a file that is not meant to have one, such as the certificate that a change replaces.
+    if b"PRIVATE KEY-----" in content:
+        return f"(secret, {len(content)} bytes)\n"
     try:
         text = content.decode("utf-8")
     except UnicodeDecodeError:

@@ -42,8 +42,7 @@ def signed_by_parent(
             f"certificate, and those of your CAs up to the root, as {directory.file(ANSWER)}. Then run this again."
         )
     source = str(directory.file(ANSWER))
-    blocks = [block.text for block in pem.blocks(directory.read(ANSWER), source) if block.label == "CERTIFICATE"]
-    chain = chain_of(x509.load_certificates("".join(blocks).encode()), key)
+    chain = chain_of(x509.load_certificates(pem.certificates(directory.read(ANSWER), source).encode()), key)
     if fault := _fault(chain, common_name, now):
         raise CertificateError(f"{source} {fault}. No host was changed.")
     return x509.below(name, chain, key)

@@ -12,29 +12,30 @@ from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
 from ...module_utils._base import pem
-from ...module_utils._base.user_files import FileError, read_bytes
+from ...module_utils._base.user_files import FileError
 from ...module_utils._contract.faults import INVENTORY, Fault, Variables, Words, each
 from ...module_utils._contract.log_server import CA, CERTIFICATE, KEY
 from ...module_utils._host.certificates import moment
-from .x509 import UNREADABLE, common_name, load_certificates, public_digest
+from .pem_files import read
+from .x509 import UNREADABLE, common_name, public_digest
 
 
-def of_ingress(shared: Variables, now: datetime) -> Iterable[Fault]:
+def of_ingress(shared: Variables, now: datetime, loader: Any) -> Iterable[Fault]:
     """Validate the certificates of the ingress controller."""
-    return instance_faults(shared.get("plainkube_ingress_instances"), now)
+    return instance_faults(shared.get("plainkube_ingress_instances"), now, loader)
 
 
-def of_edge(hosts: Mapping[str, Variables], edge_hosts: Iterable[str], now: datetime) -> Iterable[Fault]:
+def of_edge(hosts: Mapping[str, Variables], edge_hosts: Iterable[str], now: datetime, loader: Any) -> Iterable[Fault]:
     """Validate the certificates of the edge."""
-    return edge_faults({name: hosts[name] for name in edge_hosts}, now)
+    return edge_faults({name: hosts[name] for name in edge_hosts}, now, loader)
 
 
-def of_log_server(inputs: Mapping[str, Variables], shared: Variables, now: datetime) -> Iterable[Fault]:
+def of_log_server(inputs: Mapping[str, Variables], shared: Variables, now: datetime, loader: Any) -> Iterable[Fault]:
     """Validate the certificates for the log server, if there is one."""
-    return log_shipping_faults(inputs, now) if shared.get("plainkube_log_server") else ()
+    return log_shipping_faults(inputs, now, loader) if shared.get("plainkube_log_server") else ()
 
 
-def instance_faults(instances: Any, now: datetime) -> list[Fault]:
+def instance_faults(instances: Any, now: datetime, loader: Any) -> list[Fault]:
     """Return what is wrong with the default certificates of the ingress controller's instances.
 
     instances: the unchecked value of the inventory. The contract reports everything but the files' contents.
@@ -44,11 +45,11 @@ def instance_faults(instances: Any, now: datetime) -> list[Fault]:
         for number, instance in enumerate(instances if isinstance(instances, list) else [])
         if isinstance(instance, Mapping)
         and all(str(instance.get(name) or "").startswith("/") for name in ("certificate", "certificate_key"))
-        for key, words in pair_faults(str(instance["certificate"]), str(instance["certificate_key"]), now)
+        for key, words in pair_faults(str(instance["certificate"]), str(instance["certificate_key"]), now, loader)
     ]
 
 
-def edge_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime) -> list[Fault]:
+def edge_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime, loader: Any) -> list[Fault]:
     """Return what is wrong with the certificates of the edge's services.
 
     hosts: the unchecked variables of the edge hosts. A certificate that several hosts share is reported once.
@@ -64,19 +65,19 @@ def edge_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime) -> list[F
             *words,
         )
         for (path, certificate_path, key_path), names in sharing.items()
-        for key, words in pair_faults(certificate_path, key_path, now)
+        for key, words in pair_faults(certificate_path, key_path, now, loader)
     ]
 
 
-def log_shipping_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime) -> Iterator[Fault]:
+def log_shipping_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime, loader: Any) -> Iterator[Fault]:
     """Yield what is wrong with the files for the log server. hosts: the unchecked inputs that each host sets."""
     for names, path in each(hosts, CA):
-        if str(path).startswith("/") and (words := _chain(str(path))[1]):
+        if str(path).startswith("/") and (words := _chain(str(path), loader)[1]):
             yield Fault(names, CA, *words)
     pairs = {host: {"pair": [str(given.get(CERTIFICATE)), str(given.get(KEY))]} for host, given in hosts.items()}
     for names, (certificate, key) in each(pairs, "pair"):
         if certificate.startswith("/") and key.startswith("/"):
-            for option, found in pair_faults(certificate, key, now):
+            for option, found in pair_faults(certificate, key, now, loader):
                 yield Fault(names, f"log_shipping_{option}", *found)
 
 
@@ -89,54 +90,40 @@ def _edge_pairs(services: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
                 yield f"plainkube_edge_services[{number}].certificates[{place}]", pair
 
 
-def _blocks(path: str) -> list[pem.Block]:
-    """Return the blocks of a file, none if it is in the binary format DER. Raises FileError."""
-    content = read_bytes(path)
-    return [] if content[:1] == b"\x30" and b"-----BEGIN" not in content else pem.blocks(content, path)
-
-
 def _unusable(path: str, error: FileError) -> Words:
     fault = error.faults[0]
     where = f"line {fault.line}: " if fault.line else ""
     return path, f"cannot be used: {where}{fault.problem}", fault.remedy or "Correct the path."
 
 
-def _chain(path: str) -> tuple[list[x509.Certificate], Words | None]:
+def _chain(path: str, loader: Any) -> tuple[list[x509.Certificate], Words | None]:
     """Return the certificates of a file, or what is wrong with it."""
     try:
-        blocks = [block for block in _blocks(path) if block.label in ("CERTIFICATE", "X509 CERTIFICATE")]
-    except FileError as error:
-        return [], _unusable(path, error)
-    if not blocks:
-        remedy = "Use a PEM file that begins with the server's certificate; `openssl x509 -inform der` converts DER."
-        return [], (path, "does not begin with a PEM certificate", remedy)
-    chain = []
-    for block in blocks:
-        try:
-            (certificate,) = load_certificates(block.text.encode())
+        chain = x509.load_pem_x509_certificates(read(pem.certificates, path, loader).encode())
+        for certificate in chain:
             # cryptography parses these parts only when they are used.
             common_name(certificate.subject)
             certificate.public_key()
-        except (*UNREADABLE, KeyError):
-            return [], (path, f"has a damaged certificate in line {block.line}", pem.AGAIN)
-        chain.append(certificate)
+    except FileError as error:
+        return [], _unusable(path, error)
+    except (*UNREADABLE, KeyError):
+        return [], (path, "has a damaged certificate", pem.AGAIN)
     return chain, None
 
 
-def _key(path: str) -> tuple[Any, Words | None]:
+def _key(path: str, loader: Any) -> tuple[Any, Words | None]:
     """Return the private key of a file, or what is wrong with it."""
     try:
-        text = "".join(block.text for block in _blocks(path))
-        return serialization.load_pem_private_key(text.encode(), password=None), None
+        return serialization.load_pem_private_key(read(pem.key, path, loader).encode(), password=None), None
     except FileError as error:
         return None, _unusable(path, error)
     except UNREADABLE:
-        return None, (path, "does not contain a private key in PEM format", "Use the file of the private key.")
+        return None, (path, "has a private key that is damaged, or not one for TLS", "Use the certificate's key.")
 
 
-def pair_faults(certificate_path: str, key_path: str, now: datetime) -> Iterator[tuple[str, Words]]:
+def pair_faults(certificate_path: str, key_path: str, now: datetime, loader: Any) -> Iterator[tuple[str, Words]]:
     """Yield what is wrong with a certificate file (the certificate and its chain) and its key, each with its option."""
-    (chain, of_chain), (key, of_key) = _chain(certificate_path), _key(key_path)
+    (chain, of_chain), (key, of_key) = _chain(certificate_path, loader), _key(key_path, loader)
     if of_chain:
         yield "certificate", of_chain
     if of_key:

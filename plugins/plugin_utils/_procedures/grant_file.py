@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils._access.grants import Grant
+from ...module_utils._base import pem
 from ...module_utils._base.atomic_files import write_atomically
 from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._base.user_files import read_bytes
@@ -35,6 +36,10 @@ class GrantFile:
         self._name = cluster_name
         self._cluster = _cluster_of(admin_kubeconfig)
         self._digest = hashlib.sha256(self._cluster.get(CA, self._cluster["server"]).encode()).hexdigest()[:16]
+        if CA in self._cluster:
+            # The administrator's file may have a key next to the CA's certificate.
+            trusted = pem.certificates(base64.b64decode(self._cluster[CA]), f"The CA of {admin_kubeconfig}")
+            self._cluster[CA] = base64.b64encode(trusted.encode()).decode()
         if server:
             self._cluster = {"server": server, **({CA: self._cluster[CA]} if CA in self._cluster else {})}
         header = WRITTEN.match(self._first_line())

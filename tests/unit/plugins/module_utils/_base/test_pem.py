@@ -10,12 +10,14 @@ import textwrap
 from datetime import datetime, timedelta, timezone
 
 import pytest
+from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.plainkube.cluster.plugins.filter.edge_certificates import edge_certificates
+from ansible_collections.plainkube.cluster.plugins.lookup import _edge_certificates
 from ansible_collections.plainkube.cluster.plugins.lookup._pem import LookupModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract import oidc, registries
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses_io import certificate_in
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import pair_faults
@@ -40,6 +42,10 @@ HARMFUL = {
 FORMS = {**HARMLESS, **HARMFUL}
 
 
+def of_edge(pair, loader, there=()):
+    return _edge_certificates.LookupModule(loader).run([{"certificates": [pair]}], there=there)
+
+
 def audited(certificate, key):
     return certificate_in({"tls.crt": base64.b64encode(certificate), "tls.key": base64.b64encode(key)}).fault
 
@@ -49,8 +55,8 @@ def test_every_form_is_accepted_and_written_clean(form, tmp_path):
     pair = {"certificate": str(tmp_path / "crt"), "key": str(tmp_path / "key"), "path": "/site.pem"}
     (tmp_path / "crt").write_bytes(FORMS[form](CHAIN))
     (tmp_path / "key").write_bytes(FORMS[form](KEY))
-    assert list(pair_faults(pair["certificate"], pair["key"], NOW)) == []
-    (file,) = edge_certificates([{"certificates": [pair]}])
+    assert list(pair_faults(pair["certificate"], pair["key"], NOW, DataLoader())) == []
+    (file,) = of_edge(pair, DataLoader())
     assert file["content"] == CHAIN + KEY
     (tmp_path / "site.pem").write_text(file["content"])
     ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(tmp_path / "site.pem")
@@ -58,11 +64,39 @@ def test_every_form_is_accepted_and_written_clean(form, tmp_path):
     assert LookupModule(DataLoader()).run([pair["certificate"]], {}) == [CHAIN.rstrip()]
 
 
-def test_the_lookup_decrypts(tmp_path):
-    secrets, loader = [("default", VaultSecret(b"word"))], DataLoader()
+@pytest.mark.parametrize("is_encrypted", [False, True])
+@pytest.mark.parametrize("text", [CHAIN + KEY, KEY + CHAIN], ids=["key last", "key first"])
+def test_one_file_with_both_gives_each_input_only_its_part(text, is_encrypted, tmp_path):
+    secrets, loader, path = [("default", VaultSecret(b"word"))], DataLoader(), str(tmp_path / "both")
     loader.set_vault_secrets(secrets)
-    (tmp_path / "key").write_bytes(VaultLib(secrets).encrypt(KEY))
-    assert LookupModule(loader).run([str(tmp_path / "key")], {}) == [KEY.rstrip()]
+    (tmp_path / "both").write_bytes(VaultLib(secrets).encrypt(text) if is_encrypted else text.encode())
+    assert list(pair_faults(path, path, NOW, loader)) == []
+    assert LookupModule(loader).run([path], {}) == [CHAIN.rstrip()]
+    assert LookupModule(loader).run([path], {}, key=True) == [KEY.rstrip()]
+    assert of_edge({"certificate": path, "key": path, "path": "/new"}, loader, ["/old", "/new"]) == [
+        {"path": "/new", "content": CHAIN + KEY, "mode": "0600", "secret": True},
+        {"path": "/old", "state": "absent"},
+    ]
+
+
+def test_one_text_with_both_gives_each_input_only_its_part():
+    registry = {"name": "a.example.org", **dict.fromkeys(("ca", "client_certificate", "client_key"), KEY + CHAIN)}
+    *_others, ca, client = registries.registry_hosts_files({}, [registry])
+    assert (ca["content"], ca["mode"]) == (f"{registries.HEADER}\n{CHAIN}", "0644")
+    assert (client["content"], client["mode"]) == (f"{registries.HEADER}\n{CHAIN}{KEY}", "0600")
+    providers = [{"issuer_url": "https://login.example.org", "audiences": ["a"], "ca": KEY + CHAIN}]
+    assert list(oidc.provider_faults(providers, "cluster.local")) == []
+    assert oidc.authenticators(providers)[0]["issuer"]["certificateAuthority"] == CHAIN
+
+
+def test_a_file_without_its_vault_password_is_named(tmp_path):
+    loader, path = DataLoader(), str(tmp_path / "both")
+    loader.set_vault_secrets([("default", VaultSecret(b"wrong"))])
+    (tmp_path / "both").write_bytes(VaultLib().encrypt(CHAIN + KEY, VaultSecret(b"word")))
+    problems = {words[1] for _option, words in pair_faults(path, path, NOW, loader)}
+    assert problems == {"cannot be used: Ansible Vault cannot decrypt it"}
+    with pytest.raises(AnsibleLookupError, match="/both: Ansible Vault cannot decrypt it"):
+        of_edge({"certificate": path, "key": path, "path": "/new"}, loader)
 
 
 @pytest.mark.parametrize("form", FORMS)
@@ -81,11 +115,12 @@ def test_the_audit_reports_secrets_that_servers_cannot_load(form):
         (CHAIN[100:], "block 1 .* its BEGIN line is missing"),
         (CHAIN[:100] + "..." + CHAIN[100:], "line 1: block 1 .* is not base64"),
         (KEY.replace("-----\n", "-----\nProc-Type: 4,ENCRYPTED\n", 1), "protected by a password"),
-        ("chain", "not in PEM format"),
+        ("chain", "no certificate in PEM format"),
+        (KEY.replace("PRIVATE KEY", "CERTIFICATE"), "line 1: a certificate is damaged"),
     ],
-    ids=range(7),
+    ids=range(8),
 )
 def test_damaged_files_are_refused(text, message):
     with pytest.raises(FileError, match=message):
-        pem.rewritten(text, "site.crt")
+        pem.certificates(text, "site.crt")
     assert audited(text.encode(), KEY.encode())

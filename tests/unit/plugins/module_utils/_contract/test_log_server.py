@@ -7,6 +7,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.log_server import log_server_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import log_shipping_faults
 from tls_servers import made, with_key
@@ -49,7 +50,7 @@ def test_files_are_read_before_any_change(tmp_path):
 
     def wrong(ca, key):
         given = {"log_shipping_ca": ca, "log_shipping_certificate": one, "log_shipping_certificate_key": key}
-        return [fault.variable for fault in log_shipping_faults({"a": given, "b": {}}, datetime.now(UTC))]
+        return [fault.variable for fault in log_shipping_faults({"a": given, "b": {}}, datetime.now(UTC), DataLoader())]
 
     assert wrong(other, one) == []
     assert wrong(f"{tmp_path}/missing", other) == ["log_shipping_ca", "log_shipping_certificate_key"]

@@ -44,7 +44,7 @@ def faults(*providers):
         ("ca", "files/ca.crt", "is not PEM text"),
         ("ca", block("CERTIFICATE"), "damaged"),
         ("ca", block("CERTIFICATE")[:35], "cut off"),
-        ("ca", block("PRIVATE KEY"), "contains a key"),
+        ("ca", block("PRIVATE KEY"), "has no certificate"),
         ("username_claim", "", "is not the name of a claim"),
         ("username_prefix", "system:", "is reserved"),
         ("groups_prefix", "plainkube:oidc:", "is reserved"),

@@ -147,6 +147,7 @@ SECRET = replace(WANTED, secret=True)
         (replace(FOUND, content=b"older\n"), SECRET, "(secret, 6 bytes)\n", "(secret, 4 bytes)\n"),
         (replace(FOUND, content=b"old\n"), SECRET, "(secret, 4 bytes)\n", "(secret, 4 bytes, different content)\n"),
         (replace(FOUND, content=b"\xff\xfe"), WANTED, "(binary, 2 bytes)\n", "new\n"),
+        (replace(FOUND, content=b"-----BEGIN EC PRIVATE KEY-----\n"), WANTED, "(secret, 31 bytes)\n", "new\n"),
         (replace(FOUND, content=b"a\0b"), WANTED, "(binary, 3 bytes)\n", "new\n"),
         (replace(FOUND, mode=0o600), WANTED, "file, root:root 0600\n", "file, root:root 0644\n"),
         (Found("absent"), replace(WANTED, content=b""), "", "file, root:root 0644\n"),

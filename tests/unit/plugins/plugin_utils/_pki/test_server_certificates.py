@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_certificates import (
     edge_faults,
@@ -15,7 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.server_cert
 )
 from cryptography.hazmat.primitives import serialization
 
-NOW = datetime.now(UTC)
+NOW, LOADER = datetime.now(UTC), DataLoader()
 
 
 @pytest.fixture
@@ -43,7 +44,7 @@ def files(tmp_path: Path) -> dict[str, str]:
 
 def said(files: dict[str, str], certificate: str, key: str, now: datetime = NOW) -> list[str]:
     instances = [{"name": "none"}, {"certificate": files[certificate], "certificate_key": files[key]}]
-    return [str(fault) for fault in instance_faults(instances, now)]
+    return [str(fault) for fault in instance_faults(instances, now, LOADER)]
 
 
 def test_a_certificate_with_its_chain_and_key_is_sound(files: dict[str, str]) -> None:
@@ -54,14 +55,14 @@ def test_a_certificate_with_its_chain_and_key_is_sound(files: dict[str, str]) ->
     ("certificate", "key", "part"),
     [
         ("certificate", "other", "is not the key of certificate shop.example.org"),
-        ("certificate", "certificate", "does not contain a private key"),
+        ("certificate", "certificate", "has no private key in PEM format"),
         ("certificate", "locked", "is protected by a password"),
         ("certificate", "missing", "missing cannot be used: the file does not exist"),
         ("missing", "key", "missing cannot be used: the file does not exist"),
         ("cut", "key", "block 2 (CERTIFICATE) is cut off"),
         ("damaged", "key", "damaged"),
-        ("der", "key", "does not begin with a PEM certificate"),
-        ("key", "key", "does not begin with a PEM certificate"),
+        ("der", "key", "has no certificate in PEM format"),
+        ("key", "key", "has no certificate in PEM format"),
     ],
 )
 def test_what_is_wrong_with_the_files_is_said_once(
@@ -85,15 +86,15 @@ def test_the_edge_s_certificates_are_judged_alike_and_once_for_hosts_that_share_
 
     shared, own = services("certificate", "other"), services("certificate", "missing")
     hosts = {"edge-2": shared, "edge-1": shared, "edge-3": own, "edge-4": services("certificate", "key"), "edge-5": {}}
-    faults = [str(fault) for fault in edge_faults(hosts, NOW)]
+    faults = [str(fault) for fault in edge_faults(hosts, NOW, LOADER)]
     place = "plainkube_edge_services[1].certificates[0]"
     assert faults[0].startswith(f"edge-1, edge-2: {place}.key: {files['other']} is not the key of certificate shop")
     assert faults[1].startswith(f"edge-3: {place}.key: {files['missing']} cannot be used: the file does not exist")
     assert len(faults) == 2
-    [late] = edge_faults({"edge-4": hosts["edge-4"]}, NOW + timedelta(days=31))
+    [late] = edge_faults({"edge-4": hosts["edge-4"]}, NOW + timedelta(days=31), LOADER)
     assert "expired on" in str(late)
 
 
 @pytest.mark.parametrize("services", [None, "web", [None], [{"certificates": "x"}], [{"certificates": ["x", {}]}]])
 def test_services_of_a_wrong_form_are_left_to_the_contract(services: object) -> None:
-    assert edge_faults({"edge-1": {"plainkube_edge_services": services}}, NOW) == []
+    assert edge_faults({"edge-1": {"plainkube_edge_services": services}}, NOW, LOADER) == []
