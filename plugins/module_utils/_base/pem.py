@@ -11,15 +11,12 @@ from __future__ import annotations
 import base64
 import contextlib
 import re
+import ssl
 from collections.abc import Callable
 from dataclasses import dataclass
 
 from .file_nodes import FileError, FileFault
 from .user_files import decoded
-
-# The controller has cryptography; hosts may not.
-with contextlib.suppress(ImportError):
-    from cryptography import x509
 
 # The rest of the marker is missing if the file is cut off there.
 MARKER = re.compile(r"-----(BEGIN|END)\s(?:([A-Z0-9 ]{1,40})-----)?")
@@ -78,11 +75,13 @@ def certificates(content: bytes | str, source: str) -> str:
     found = [block for block in _unless_binary(content, source) if block.label in ("CERTIFICATE", "X509 CERTIFICATE")]
     if not found:
         raise FileError(source, FileFault("", "it has no certificate in PEM format", USE_PEM.format("x509")))
+    # cryptography objects to some roots that every distribution trusts.
+    parser = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     for block in found:
         try:
             # Whatever its label says, it must not be a key.
-            x509.load_der_x509_certificate(block.der)
-        except (ValueError, x509.InvalidVersion):
+            parser.load_verify_locations(cadata=block.der)
+        except ssl.SSLError:
             raise FileError(source, FileFault("", "a certificate is damaged", AGAIN, block.line)) from None
     return "".join(Block("CERTIFICATE", block.der, block.line).text for block in found)
 

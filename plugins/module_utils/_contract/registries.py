@@ -191,8 +191,8 @@ def _pem_faults(registry: Registry) -> Iterator[Words]:
     faults = {name: pem.text_fault(part, registry[name]) for name, part in parts.items() if registry.get(name)}
     yield from ((name, *fault) for name, fault in faults.items() if fault)
     if "client_key" in faults and not (faults["client_key"] or faults["client_certificate"]):
-        certificate = x509.load_pem_x509_certificate(pem.certificates(registry["client_certificate"], "").encode())
-        with contextlib.suppress(ValueError, TypeError, UnsupportedAlgorithm):
+        with contextlib.suppress(ValueError, TypeError, UnsupportedAlgorithm, x509.InvalidVersion):
+            certificate = x509.load_pem_x509_certificate(pem.certificates(registry["client_certificate"], "").encode())
             key = load_pem_private_key(pem.key(registry["client_key"], "").encode(), None)
             if key.public_key() == certificate.public_key():
                 return

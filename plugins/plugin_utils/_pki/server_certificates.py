@@ -72,8 +72,11 @@ def edge_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime, loader: A
 def log_shipping_faults(hosts: Mapping[str, Mapping[str, Any]], now: datetime, loader: Any) -> Iterator[Fault]:
     """Yield what is wrong with the files for the log server. hosts: the unchecked inputs that each host sets."""
     for names, path in each(hosts, CA):
-        if str(path).startswith("/") and (words := _chain(str(path), loader)[1]):
-            yield Fault(names, CA, *words)
+        try:
+            if str(path).startswith("/"):
+                read(pem.certificates, str(path), loader)
+        except FileError as error:
+            yield Fault(names, CA, *_unusable(str(path), error))
     pairs = {host: {"pair": [str(given.get(CERTIFICATE)), str(given.get(KEY))]} for host, given in hosts.items()}
     for names, (certificate, key) in each(pairs, "pair"):
         if certificate.startswith("/") and key.startswith("/"):
