@@ -95,7 +95,7 @@ argument_specs:
       edge_log_requests:
         type: bool
         description:
-          - Log each request and connection, in addition to the log of the ingress controller. Otherwise, only errors are logged.
+          - Log each request and connection, in addition to the log of the ingress controller. Otherwise, only errors are logged. Queries are never logged.
         default: false
       edge_router_id:
         type: int

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import ssl
 import subprocess
@@ -104,6 +105,27 @@ def test_tls_ends_at_the_edge(made: Any, tmp_path: Path, identities: Identities)
         assert "x-forwarded-proto: https\n" in said
     finally:
         backend.end()
+
+
+@pytest.mark.parametrize("inputs", [{}, {"edge_log_requests": True}], ids=["errors", "all requests"])
+def test_the_log_has_the_path_of_a_request_and_not_its_query(made: Any, tmp_path: Path, inputs: Any) -> None:
+    port = free_port()
+    edge = made(service("http", backends="addresses", addresses=["127.0.1.1"], backend_port=port))
+    edge.write_configuration(edge_retries=0, **inputs)
+    # Without a backend, the request fails, and is logged by default.
+    backends = [Backend(tmp_path, "plain", "127.0.1.1", port)] if inputs else []
+    try:
+        edge.start()
+        with socket.create_connection(("127.0.0.1", edge.port), 5) as client:
+            client.sendall(b"GET /login?token=planted HTTP/1.1\r\nHost: shop\r\nReferer: /?token=planted\r\n\r\n")
+            status = client.recv(100).split()[1].decode()
+        wait_until(lambda: "/login" in edge.haproxy.log.read_text(), "the request is logged")
+    finally:
+        for backend in backends:
+            backend.end()
+    assert status == ("200" if inputs else "503")
+    assert re.search(rf' {status} \d+ .* "GET /login HTTP/1.1"$', edge.haproxy.log.read_text(), re.MULTILINE)
+    assert "planted" not in edge.haproxy.log.read_text()
 
 
 def test_a_share_gets_its_part_and_one_without_weight_nothing(made: Any, tmp_path: Path) -> None:
