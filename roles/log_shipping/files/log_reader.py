@@ -13,6 +13,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import re
 import signal
 import socket
 import sys
@@ -28,12 +29,22 @@ from log_files import Logs
 SCAN_SECONDS, SAVE_SECONDS, STOP_SECONDS = 1, 10, 5
 # rsyslog discards what does not fit into its queue. Lines of files can wait, and leave the rest to the journal.
 QUEUE_SHARE = 0.9
+# What no audit policy can leave out: the command of an exec, the query of a proxied request, and the message of a
+# refusal, which may quote the whole object. These are patterns, because a long event arrives without its end.
+QUERY = re.compile(rb'("requestURI":"[^"?]*/(?:pods|services|nodes)/[^/"?]+/(?:exec|proxy)[^"?]*\?)(?:[^"\\]|\\.)*')
+MESSAGE = re.compile(rb'("message":")(?:[^"\\]|\\.)*')
+
+
+def without_secrets(event: bytes) -> bytes:
+    """Return a line of the audit log without the parts that can have secrets."""
+    event = QUERY.sub(rb"\1<removed>", event, count=1)
+    return MESSAGE.sub(rb"\1<removed>", event) if b'"status":"Failure"' in event else event
 
 
 def messages(path: str, lines: Sequence[bytes]) -> bytes:
     """Return lines in the format of RFC 5424. Those of a container begin with the path of their file."""
     if Path(path).name.startswith("audit"):
-        head = b"<86>1 - - audit - - - "
+        head, lines = b"<86>1 - - audit - - - ", [without_secrets(line) for line in lines]
     else:
         head = b"<14>1 - - container - - - %s " % b"".join(os.fsencode(path).split())
     return b"".join(head + line + b"\n" for line in lines).replace(b"\0", b"")
