@@ -50,6 +50,7 @@ def failing_pods(image, planted):
     script = (
         'echo started $0 $1 $PLAIN $FROM_SECRET $FROM_MAP; cat /secret/file; echo; echo "$PLAIN" | base64; '
         "cat /var/run/secrets/kubernetes.io/serviceaccount/token; echo; "
+        f"echo {planted['unnamed']}; "
         f"echo login password={planted['log']}; echo $FROM_SECRET > /dev/termination-log; exit 3"
     )
     container = {
@@ -166,7 +167,14 @@ def test_planted_secrets_are_not_in_the_evidence(lab, tmp_path):
     }
     (tmp_path / "secrets.yml").write_text(yaml.safe_dump(variables))
     with planted_in_api(lab, planted), planted_on_host(lab, planted):
-        run, files = collect(lab, tmp_path, "-vvv", "-e", f"@{tmp_path}/secrets.yml")
+        run, files = collect(lab, tmp_path, "-vvv", "-e", f"@{tmp_path}/secrets.yml", evidence_application_logs=True)
+        _run, by_default = collect(lab, tmp_path / "default", "-e", f"@{tmp_path}/secrets.yml")
+
+    # No filter recognises this one.
+    unnamed = planted.pop("unnamed")
+    assert any(unnamed in text for text in files.values())
+    assert [name for name, text in by_default.items() if unnamed in text or "/pods/evidence/" in name] == []
+    assert "set evidence_application_logs" in by_default["collector.log"]
 
     texts = {**files, "the output": run.output}
     encoded = {"base64": base64.b64encode(planted["environment"].encode()).decode()[:20]}

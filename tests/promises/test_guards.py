@@ -146,7 +146,7 @@ def leaking(image, planted):
 
 
 def evidence(lab, folder, with_applications):
-    words = f"evidence_folder={folder} evidence_application_logs={with_applications}"
+    words = f"evidence_folder={folder}" + " evidence_application_logs=true" * with_applications
     said(lab.converge("-e", words, playbook="playbooks/collect_evidence.yml"))
     with tarfile.open(*folder.iterdir()) as archive:
         return {one.name.partition("/")[2]: archive.extractfile(one).read().decode() for one in archive}
@@ -161,7 +161,7 @@ def test_planted_secrets_are_in_no_archive_that_promises_to_be_without_them(lab,
     try:
         assert answer("shop.example.org", f"/reset/{link}?code={link}")
         lab.ssh("alpha", f"{KUBECTL} wait --for=condition=Failed --timeout=100s job/db")
-        whole, without = (evidence(lab, tmp_path / word, word) for word in ("true", "false"))
+        whole, without = (evidence(lab, tmp_path / str(asked), asked) for asked in (True, False))
     finally:
         lab.ssh("alpha", f"{KUBECTL} delete job,pod,secret db")
     assert [name for name, text in whole.items() if any(value in text for value in planted.values())] == []

@@ -24,7 +24,8 @@ CONTAINERS = 40
 LOG_BYTES = 256 << 10
 OWN_NAMESPACE = re.compile(r"kube-system$|plainkube-")
 # Its logs have the requests of all applications.
-INGRESS = "pods/plainkube-ingress/"
+INGRESS = "plainkube-ingress"
+NOT_ASKED = "it can have secrets of applications. To collect it, set evidence_application_logs"
 # The runtime splits long lines. P marks all pieces but the last.
 PIECE = re.compile(r"(?m)^(\S+ std(?:out|err) )P (.*)\n\S+ std(?:out|err) ([PF]) ")
 
@@ -37,7 +38,7 @@ def _label(container: Mapping[str, Any], name: str) -> str:
     return str(container["labels"].get(f"io.kubernetes.pod.{name}", ""))
 
 
-def chosen(containers: Sequence[Any], unready: Sequence[str], applications: bool) -> dict[str, Any]:
+def chosen(containers: Sequence[Any], unready: Sequence[str]) -> dict[str, Any]:
     """Return the containers whose logs may matter by file name: those with trouble first, newest first."""
 
     def has_trouble(one: Mapping[str, Any]) -> bool:
@@ -47,7 +48,7 @@ def chosen(containers: Sequence[Any], unready: Sequence[str], applications: bool
     for one in sorted(
         containers, key=lambda one: (_label(one, "uid") in unready, has_trouble(one), int(one["createdAt"]))
     )[::-1]:
-        if OWN_NAMESPACE.match(_label(one, "namespace")) or (applications and has_trouble(one)):
+        if OWN_NAMESPACE.match(_label(one, "namespace")) or has_trouble(one):
             name = f"{_label(one, 'namespace')}/{_label(one, 'name')}/{one['metadata']['name']}"
             found.setdefault(f"pods/{name}.{one['metadata']['attempt']}.log", one)
     return found
@@ -85,11 +86,12 @@ def container_logs(collector: Collector, unready: Sequence[str], applications: b
     listed = collector.gather({"pods": partial(_crictl, seconds, "ps", "--all", "--output=json")}, seconds)
     containers = listed["pods"]["containers"] if listed else []
     wanted = []
-    for name, one in chosen(containers, unready, applications).items():
-        if name.startswith(INGRESS) and not applications:
-            collector.log.append(("left out", name, "it has the requests of applications"))
-        else:
+    for name, one in chosen(containers, unready).items():
+        namespace = _label(one, "namespace")
+        if applications or (OWN_NAMESPACE.match(namespace) and namespace != INGRESS):
             wanted.append((name, one))
+        else:
+            collector.log.append(("left out", name, NOT_ASKED))
     if len(wanted) > CONTAINERS:
         collector.log.append(("cut", "pods", f"only {CONTAINERS} of {len(wanted)} containers"))
     inspect = cache(partial(_crictl, seconds, "inspect"))

@@ -16,8 +16,8 @@ argument_specs:
         default: 24
       evidence_application_logs:
         type: bool
-        description: Also collect the logs of applications' containers that have failed, have restarted or are not ready.
-        default: true
+        description: Also collect requests, and the logs of applications that have failed, have restarted or are not ready. They can have secrets.
+        default: false
       evidence_command_seconds:
         type: int
         description: Time limit of each command on a host.

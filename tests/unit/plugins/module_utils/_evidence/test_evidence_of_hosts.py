@@ -8,6 +8,7 @@ import json
 import shutil
 import threading
 import time
+from pathlib import Path
 from urllib.parse import quote
 
 import pytest
@@ -177,9 +178,16 @@ def test_a_log_that_cannot_be_cleaned_is_left_out(log_of, volume, tmp_path):
     assert log_of(tmp_path / "volumes/kubernetes.io~projected/kube-api-access-a1b2c").startswith("T stdout")
 
 
+def test_by_default_only_the_logs_of_the_cluster_itself_are_collected(log_of, volume):
+    defaults = (Path(container_logs.__file__).parents[3] / "roles/evidence/defaults/main.yml").read_text()
+    default = "\nevidence_application_logs: false\n" not in defaults
+    assert log_of(volume, "shop", default) == f"left out: {container_logs.NOT_ASKED}"
+    assert log_of(volume, "kube-system", default).startswith("T stdout")
+
+
 def test_requests_count_as_logs_of_applications(log_of, volume):
     assert log_of(volume, "plainkube-ingress").startswith("T stdout")
-    assert log_of(volume, "plainkube-ingress", False) == "left out: it has the requests of applications"
+    assert log_of(volume, "plainkube-ingress", False) == f"left out: {container_logs.NOT_ASKED}"
     for line in (
         '0/0 "GET /reset/@@ HTTP/1.1"',
         '"PUT https://a/@@',
@@ -207,10 +215,5 @@ def test_only_logs_of_the_cluster_and_of_pods_in_trouble_are_chosen():
         container("a", "again", 2),
         container("a", "slow"),
     ]
-    own = ["pods/kube-system/dns/c.0.log"]
-    assert list(container_logs.chosen(containers, ["slow"], True)) == [
-        "pods/a/slow/c.0.log",
-        "pods/a/again/c.2.log",
-        *own,
-    ]
-    assert list(container_logs.chosen(containers, ["slow"], False)) == own
+    chosen = ["pods/a/slow/c.0.log", "pods/a/again/c.2.log", "pods/kube-system/dns/c.0.log"]
+    assert list(container_logs.chosen(containers, ["slow"])) == chosen
