@@ -159,6 +159,7 @@ def vault(samples: Samples) -> VaultLib:
 def test_a_sealed_state_gives_the_whole_folder_and_is_not_sealed_again(samples: Samples) -> None:
     folder = SealedDirectory(StateDirectory(str(samples.path / "opened")), "sample", samples.password)
     folder.take(sealed_text(samples), "the copy")
+    (samples.path / "opened/.gitignore").unlink()
     assert samples.files("opened") == samples.files("state")
     assert folder.sealed(check_mode=False)[1] == sealed_text(samples)
 

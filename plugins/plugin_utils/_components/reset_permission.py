@@ -24,6 +24,7 @@ from .._pki import x509
 from .._pki.cluster_identity import HostIdentity, cluster_of, format_faults, listed, node_name, read_host, shown
 from .._pki.sealed_state import ARRIVING, DIRECTORIES, FILES, LAST
 from .._pki.state_directory import CLUSTER_NAME, CLUSTER_RECORD, StateDirectory, authority_certificate
+from .._run import git_ignore
 
 NO_OVERRIDE = "Correct the inventory or plainkube_state_dir, or power the host off and remove it as a lost one."
 
@@ -160,7 +161,7 @@ def _restore_directory() -> str:
 
 def removal_fault(directory: StateDirectory) -> str:
     """Return a message if a state directory that is to be removed has other content too, or an empty string."""
-    own = {*FILES, *DIRECTORIES, LAST, ARRIVING, CLUSTER_RECORD, _restore_directory()}
+    own = {*FILES, *DIRECTORIES, LAST, ARRIVING, CLUSTER_RECORD, git_ignore.NAME, _restore_directory()}
     names = [path.name for path in directory.path.iterdir()] if directory.path.exists() else []
     others = [name for name in names if name.removesuffix(TEMPORARY_SUFFIX) not in own]
     if not others:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import base64
 import binascii
+import os
 import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -19,7 +20,6 @@ from typing import Any
 
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from ...module_utils._base import commands
 from ...module_utils._base.atomic_files import sync_directory, write_atomically
 from ...module_utils._base.formats import STATE_DIRECTORY
 from ...module_utils._base.user_files import FileError, one_document
@@ -33,11 +33,13 @@ from ...module_utils._host.certificates import (
     validity,
 )
 from ...module_utils._kubernetes import kubeconfig
+from .._run import git_ignore
 from .._text import yaml_text
 from . import x509
 from .cluster_identity import Comparison
 from .parent import forget_request, signed_by_parent
 from .state_directory import (
+    ADMIN_KUBECONFIG,
     CLUSTER_NAME,
     ENCRYPTION_KEY,
     FORMAT,
@@ -52,6 +54,7 @@ from .state_directory import (
 
 MISSING = "missing"
 OPEN_TO_OTHERS = "accessible to other users"
+OPEN_TO_GIT = "not ignored by Git"
 TAKEN_BACK = "recovered from the hosts"
 SIGNS_AUTHORITIES = "can sign other CAs"
 # Suffix of a signed certificate until its key is in place.
@@ -121,19 +124,21 @@ class StateMaker:
         reasons: list[str] = []
         if not path.exists():
             reasons.append(MISSING)
-            if not self.check_mode:
-                path.mkdir(mode=0o700, parents=True)
         elif not path.is_dir():
             raise CertificateError(f"state_dir {path} is not a folder: choose another path or move it away")
+        elif not git_ignore.is_ignored(path) and os.access(path, os.W_OK):
+            reasons.append(OPEN_TO_GIT)
+        if not self.check_mode:
+            self.directory.create()
         if path.exists() and self.directory.mode() & 0o077:
             reasons.append(OPEN_TO_OTHERS)
             if not self.check_mode:
                 path.chmod(0o700)
         self.outcomes.append(Outcome(str(path), tuple(reasons)))
-        if path.exists() and in_git_work_tree(path):
+        if path.exists() and git_ignore.tracked(path, "*.key", "secrets", ADMIN_KUBECONFIG):
             self.warnings.append(
-                f"the state directory {path} is inside a Git work tree that does not ignore it, so its private keys "
-                "could be committed. Set plainkube_state_dir to a folder outside, or add it to .gitignore."
+                f"Git already tracks keys of the state directory. Run `git rm -r --cached .` in {path}. If others "
+                "can read the repository, replace the keys: docs/certificates.md#after-a-leak"
             )
 
     def make_parts(self) -> None:
@@ -390,6 +395,7 @@ class StateMaker:
                     )
                 )
                 path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                git_ignore.ignore_file(path)
                 write_atomically(str(path), yaml_text.document(content).encode(), 0o600)
         self.outcomes.append(Outcome(str(path), tuple(reasons), not_after))
 
@@ -449,15 +455,6 @@ def read_kubeconfig(path: Path) -> kubeconfig.Kubeconfig | None:
         return kubeconfig.parse(one_document(path.read_bytes(), str(path), names=True).data)
     except FileError:
         return None
-
-
-def in_git_work_tree(path: Path) -> bool:
-    """Return whether the directory's files could be committed to a Git repository."""
-    try:
-        # 0: ignored. 1: not ignored. 128: not a work tree.
-        return commands.run(["git", "-C", str(path), "check-ignore", "--quiet", str(path / "pki")], 60).rc == 1
-    except commands.CannotRun:
-        return False
 
 
 def specs_from(authorities: Sequence[Mapping[str, Any]]) -> list[AuthoritySpec]:

@@ -28,6 +28,8 @@ from ...module_utils._etcd_backup.local_repository import NOTE
 from ...module_utils._etcd_backup.stored import Stored, stored_from
 
 SUFFIX = ".zip"
+# The names of backups, finished or not, for a .gitignore.
+PATTERN = "/????????T??????Z-*"
 KEY, DATABASE = "database-key.vault", f"{SNAPSHOT_NAME}.gz.encrypted"
 CONTEXT = b"plainkube.cluster backup"
 READ_BYTES = 1 << 16

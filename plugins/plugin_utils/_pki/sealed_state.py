@@ -227,6 +227,7 @@ class SealedDirectory:
         return text, unseal(text, self.passphrases) if text else None
 
     def _write(self, name: str, text: str) -> None:
+        self.directory.create()
         path = self.directory.file(name)
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         write_atomically(str(path), text.encode(), 0o600)

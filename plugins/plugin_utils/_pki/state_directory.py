@@ -17,6 +17,7 @@ from ...module_utils._base.atomic_files import locked_within, write_atomically
 from ...module_utils._base.formats import STATE_DIRECTORY, version_in
 from ...module_utils._host.certificates import CertificateError
 from ...module_utils._lifecycle.rotation import Generations, Key, generations_of
+from .._run import git_ignore
 from .x509 import Authority, load_certificates, load_key, public_digest
 
 CLUSTER_NAME = "cluster-name"
@@ -93,6 +94,11 @@ class StateDirectory:
         if fault := STATE_DIRECTORY.fault(self.version(), str(self.file(FORMAT))):
             raise CertificateError(fault)
         self.generations = self._generations()
+
+    def create(self) -> None:
+        """Create the directory if it is missing, and keep it out of Git. Raises PlainkubeError."""
+        self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        git_ignore.ignore(self.path)
 
     def _generations(self) -> Generations:
         if not self.file(GENERATIONS).exists():

@@ -18,6 +18,7 @@ from ...module_utils._base.atomic_files import write_atomically
 from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._base.user_files import read_bytes
 from ...module_utils._kubernetes import user_kubeconfig
+from .._run import git_ignore
 from .._text.yaml_text import document
 
 # kubectl drops comments when it changes a file, which then is the user's.
@@ -79,6 +80,7 @@ class GrantFile:
             "current-context": f"{grant.name}@{self._name}",
         }
         header = HEADER.format(cluster=self._digest, grant=grant.name, server=self._cluster["server"])
+        git_ignore.ignore_file(self.path)
         try:
             write_atomically(str(self.path), f"{header}# {grant.words}\n{document(content)}".encode(), 0o600)
         except OSError as error:

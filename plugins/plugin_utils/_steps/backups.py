@@ -24,7 +24,7 @@ from .._pki import backup_file
 from .._pki.passphrases import Passphrases
 from .._pki.state_directory import StateDirectory
 from .._procedures.task import Task
-from .._run import jobs
+from .._run import git_ignore, jobs
 from .._run.no_log import without_logging
 from .._run.steps import PathName, Result
 
@@ -61,6 +61,7 @@ def _copy(task: Task, folder: Path, passphrase: str) -> Result:
     if path.exists():
         return {}
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    git_ignore.ignore(folder, backup_file.PATTERN)
     for left in folder.glob("*.part"):
         left.unlink()
     with without_logging(task.connection):

@@ -36,7 +36,7 @@ from .._evidence.archive import CLUSTER, Section
 from .._evidence.findings import Finding, Rank
 from .._expiry import entries, listing, reports
 from .._procedures.task import Task
-from .._run import jobs
+from .._run import git_ignore, jobs
 from .._run.collection import release
 from .._run.no_log import without_logging
 from .._run.rendering import Renderer
@@ -159,6 +159,7 @@ class Evidence:
         content = archive.packed(root, archive.files_of(title, _versions(self.task), sections), now.timestamp())
         try:
             self.directory.mkdir(0o700, parents=True, exist_ok=True)
+            git_ignore.ignore_file(path)
             write_atomically(str(path), content, 0o600)
         except OSError as error:
             problem = f"Cannot write {path} on the controller: {error.strerror}. Set evidence_folder to another folder."

@@ -93,7 +93,7 @@ def begin(
     else:
         old = key_store.present_keys(directory, kinds)
     specs = specs_from([{**item, "days": int(item["days"])} for item in authorities])
-    directory.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+    directory.create()
     with directory.lock():
         key_store.begin(directory, before, old, {spec.name: spec for spec in specs}, now())
     return _result(directory, True)

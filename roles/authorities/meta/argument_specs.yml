@@ -17,7 +17,7 @@ argument_specs:
       - Plainkube contributors
     options:
       authorities_state_dir:
-        description: The state directory, an absolute path on the controller outside of any Git work tree.
+        description: The state directory, an absolute path on the controller.
         type: str
       authorities_cluster_name:
         description:

@@ -29,6 +29,9 @@
       ansible.builtin.file: {path: "{{ __export_monitoring_directory }}", state: directory, mode: "0700"}
       register: __export_monitoring_made
 
+    - name: Keep the collector's key out of Git
+      plainkube.cluster._step: {do: out_of_git, folder: "{{ __export_monitoring_directory }}", pattern: /collector.key*}
+
     - name: Issue the collector's certificate
       plainkube.cluster.certificates:
         items:

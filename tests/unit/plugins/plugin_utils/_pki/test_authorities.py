@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -79,6 +80,7 @@ def test_secrets_are_private_and_nothing_else_is_there(tmp_path: Path) -> None:
         "state": 0o700,
         "state/pki": 0o700,
         "state/secrets": 0o700,
+        "state/.gitignore": 0o600,
         "state/cluster-name": 0o600,
         "state/admin.conf": 0o600,
         "state/secrets/service-account.key": 0o600,
@@ -293,11 +295,18 @@ def test_a_second_run_waits_and_then_says_who_is_in_the_way(state: Path, monkeyp
         pass
 
 
-def test_a_folder_that_git_would_commit_warns(state: Path) -> None:
-    subprocess.run(["git", "init", "--quiet", str(state.parent)], check=True)
-    assert "inside a Git work tree" in make(state).warnings[0]
-    (state.parent / ".gitignore").write_text("state/\n")
-    assert make(state).warnings == []
+def test_git_gets_no_key_of_an_older_folder_and_tracked_ones_are_reported(state: Path) -> None:
+    def git(*words: str) -> str:
+        return subprocess.run(["git", *words], cwd=state.parent, check=True, capture_output=True, text=True).stdout
+
+    (state / ".gitignore").unlink()
+    git("init", "--quiet")
+    assert changes(make(state, check_mode=True)) == {"state": (a.OPEN_TO_GIT,)}
+    assert "state/pki/cluster.key" in git("add", "--all", "--dry-run")
+    assert make(state, spec=replace(admin(state), path=str(state.parent / "admin.conf"))).warnings == []
+    assert git("add", "--all", "--dry-run") == "add '.gitignore'\n"
+    git("add", "--force", "state/pki/etcd.key")
+    assert "Git already tracks keys" in make(state).warnings[0]
 
 
 def test_a_relative_folder_is_refused() -> None:

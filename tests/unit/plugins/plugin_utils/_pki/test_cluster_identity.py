@@ -103,7 +103,7 @@ FILES = (
 def test_every_file_of_the_folder_is_thought_of(original: Path) -> None:
     # The public key is derived from the private key.
     found = {str(path.relative_to(original)) for path in original.rglob("*") if path.is_file()}
-    assert found == {*FILES, "secrets/service-account.pub"}
+    assert found == {*FILES, "secrets/service-account.pub", ".gitignore"}
 
 
 @pytest.mark.parametrize("name", FILES)
