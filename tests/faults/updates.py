@@ -192,7 +192,9 @@ def keeps_secrets_containers_and_backups(
     assert [pod[0] for pod in kept].count(NAMESPACE) == len(lab.nodes)
     assert {pod: running.get(pod) for pod in kept} == {pod: started[pod] for pod in kept}
     if release == PREVIOUS:
-        assert (again, started.keys() - running.keys()) == (set(), set())
+        # The audit policy has changed.
+        expected = {(host, "kube-apiserver.service") for host in lab.members("control_plane")}
+        assert (again, started.keys() - running.keys()) == (expected, set())
 
     api_at(lab, lab.worker).delete_namespaced_secret("kept", "default")
     put(lab, "after-the-backup")
