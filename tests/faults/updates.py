@@ -170,7 +170,7 @@ def update(lab: Lab, web_service: str, summary: Path) -> set[tuple[str, str]]:
 
 
 def keeps_secrets_containers_and_backups(
-    release: str, lab: Lab, web_service: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    release: str, lab: Lab, web_service: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clients=None
 ) -> None:
     monkeypatch.setenv("PLAINKUBE_SUMMARY", str(tmp_path / "summary.json"))
     body = {"metadata": {"name": "kept"}, "stringData": {"password": PASSWORD}}
@@ -182,7 +182,8 @@ def keeps_secrets_containers_and_backups(
         # The keys then have to come from the sealed state.
         shutil.rmtree(lab_folder(lab.description.name) / "state")
 
-    again = update(lab, web_service, tmp_path / "summary.json")
+    with clients or nullcontext():
+        again = update(lab, web_service, tmp_path / "summary.json")
 
     assert api_at(lab, lab.worker).read_namespaced_secret("kept", "default") == secret
     assert installed(lab) == {RELEASES[release]}
