@@ -234,8 +234,18 @@ def test_new_hosts_serve_the_old_secrets_with_the_backup_and_the_passphrase(lab,
     folder = lab_folder(lab.description.name)
     backup = shutil.copy(max(folder.glob("state-backups/*.zip")), tmp_path)
     secret = {"plainkube_state_passphrase": (folder / "state/passphrase").read_text().strip()}
+    cluster_id = f"{status_of(lab, 'node1')['header']['cluster_id']:x}"
     lab.renew()
     assert not (folder / "state").exists()
+
+    # In a hurry, the operator creates a cluster with new keys.
+    works(lab, "site.yml", **secret)
+    before = lab.processes()
+    given = {"etcd_restore_snapshot": backup, "etcd_restore_cluster_id": cluster_id}
+    refusal = fails(lab, "restore_etcd.yml", **given, **secret)
+    assert "so no API server would start" in refusal
+    assert lab.processes() == before
+    works(lab, *command_in(refusal, "reset"), reset_confirm=lab.description.name, **secret)
 
     message = works(lab, "restore_keys.yml", etcd_restore_snapshot=backup, **secret)
     works(lab, *command_in(message, "site"), **secret)
