@@ -1,7 +1,4 @@
 ---
-- name: Load the cluster's variables
-  ansible.builtin.import_tasks: contract.yml
-
 # If the API did not answer the first time, site.yml repeats this after it has run the control plane.
 - name: Check that no new safeguard cuts something in use
   plainkube.cluster._step:
