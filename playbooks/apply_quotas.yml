@@ -1,6 +1,6 @@
 ---
 # Applies the quotas of tenants, from plainkube_tenants or a file: ansible-playbook plainkube.cluster.apply_quotas -e quota_file=tenants.yml
-# It only connects to the API, not to the hosts. With --check --diff it shows what it would change.
+# Unlike site.yml, it only connects to the API. With --check --diff it shows what it would change.
 # See docs/tenants.md.
 # Changes: the tenants' namespaces, quotas and policies in the API.
 - name: Check that there are hosts and tasks

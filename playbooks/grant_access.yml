@@ -3,7 +3,7 @@
 #   ansible-playbook plainkube.cluster.grant_access -e grant_access_person=NAME -e grant_access_role=ROLE -e grant_access_namespaces=NAMESPACE
 #   ... -e grant_access_end=NAME
 # It only connects to the API, not to the hosts.
-# Changes: service accounts and role bindings in the API. Every run removes expired grants.
+# Changes: service accounts and role bindings in the API, and the confinement of the namespaces. Every run removes expired grants.
 - name: Check that there are hosts and tasks
   ansible.builtin.import_playbook: included/require_work.yml
 

@@ -11,6 +11,8 @@ short_description: Apply quotas, limits and defaults of tenants
 description:
   - Applies a tenants document, with its namespaces, ResourceQuotas, LimitRanges, default PodDisruptionBudgets and
     NetworkPolicies, Pod Security levels, settings for tokens of default service accounts, and the rights of deployers.
+  - Unless its entry says otherwise, each tenant is isolated from the others, has limits on the number and size of its
+    objects, and gets neither system priorities nor control-plane hosts.
   - Reads the cluster with one list for each kind, and writes only what differs, with server-side apply and its own
     field manager. Removes objects with its label and field manager that are no longer in the document.
   - Writes smaller quotas before larger ones, so that a tenant never exceeds its budget. The next run completes an
@@ -47,7 +49,9 @@ options:
     choices: [fail, report, force]
     default: fail
   force:
-    description: Take over fields of other field managers. Without it, they are reported, and nothing is written.
+    description:
+      - Take over objects in which other field managers have set other values. Without it, they are reported, and
+        nothing is written. Changes of the module's own objects are always reverted.
     type: bool
     default: false
   delete_namespaces:
@@ -61,11 +65,17 @@ options:
   confinement:
     description:
       - What the API does with a tenant's pod that has a system priority, or could run on a control-plane host.
-      - V(auto) keeps what the cluster has. The first time, it means V(deny), or V(warn) if tenants already have pods.
-      - Without this option, the admission policy for that is not written, and namespaces that are confined stay so.
     type: str
-    choices: [auto, deny, warn]
+    choices: [deny, warn]
+    default: deny
     version_added: 1.1.0
+  cut_in_use:
+    description:
+      - Isolate, limit and confine namespaces for the first time, although that ends something which is visibly in use.
+        Without it, the module names all such things, and writes nothing.
+    type: bool
+    default: false
+    version_added: 2.0.0
   deadline:
     description:
       - Seconds to wait until Kubernetes has counted the current usage. It ignores new quotas until then, so pods could
@@ -199,20 +209,32 @@ writes:
   type: int
 """
 
+from contextlib import suppress
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
+from ..module_utils._access.confinement import enforce
 from ..module_utils._base.atomic_files import write_atomically
-from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._base.errors import PlainkubeError, accept
 from ..module_utils._contract.json_schema import HAS_JSONSCHEMA
-from ..module_utils._extras.quotas import quota_checks, quota_reports, quotas, quotas_io, tenants
-from ..module_utils._extras.quotas.confinement import confine, still_confined
+from ..module_utils._extras.quotas import in_use, quota_checks, quota_reports, quotas, quotas_io, tenants
 from ..module_utils._extras.quotas.documents import load_document
 from ..module_utils._extras.quotas.errors import message
-from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, NoKubeconfig, problem_lines, secrets_in
+from ..module_utils._extras.quotas.object_limits import SIZE_POLICY
+from ..module_utils._extras.quotas.tenant_objects import POD_POLICY
+from ..module_utils._kubernetes.api import (
+    ARGUMENTS,
+    HAS_KUBERNETES,
+    Api,
+    Forbidden,
+    NoKubeconfig,
+    path_of,
+    problem_lines,
+    secrets_in,
+)
 
 SHOWN = 20
 WORDS = ("created", "changed", "unchanged", "pruned", "refused")
@@ -239,8 +261,8 @@ def planned(
     labels = {live.name: live.labels for live in state.values() if live.kind == "Namespace"}
     found, double = tenants.members(document.tenants.values(), document.profiles, labels)
     look = quotas_io.Inspector(api)
-    selected = {member.namespace for member in found} if options["confinement"] else still_confined(api, labels)
-    plan = quotas.build(document, found, state, options["delete_namespaces"], look.applications(found), selected)
+    mode, deletes = options["confinement"], options["delete_namespaces"]
+    plan = quotas.build(document, found, state, deletes, look.applications(found), look.services(found), mode)
     against = [*double, *plan.faults, *tenants.budget_faults(document.tenants, found)]
     # If nothing is written, nodes only matter for the document's own settings, and PriorityClasses not at all.
     matters = bool(plan.items or against)
@@ -252,9 +274,12 @@ def planned(
     if quotas.names_classes(document) and (against or quotas.writes_classes(plan)):
         against += quotas_io.class_faults(document, look.priority_classes())
     shrunk = quota_checks.shrinks(plan, look.pods(quota_checks.namespaces_to_count(plan, state)))
-    in_use = look.in_use(quotas.deleted_namespaces(plan))
+    occupied = look.in_use(quotas.deleted_namespaces(plan))
     look.require_rights(document)
-    words = [str(fault) for fault in against] + in_use
+    words = [str(fault) for fault in against] + occupied
+    if not options["cut_in_use"]:
+        losses = in_use.Sight(api, document, found, in_use.pending(found, labels, mode)).losses()
+        words += [f"{loss}. To cut it, add {accept('in_use')} to one run" for loss in losses]
     if not options["force"]:
         words += [
             f"{line}; change it there, or set force to true to take it over" for line in quotas.conflict_faults(plan)
@@ -302,15 +327,20 @@ def rollout_warning(rollouts: list[dict[str, Any]]) -> list[str]:
     )
 
 
-def confined(module: AnsibleModule, api: Api, plan: quotas.Plan) -> bool:
-    """Apply the admission policy, before anybody may deploy. Return whether it has changed."""
-    if not module.params["confinement"]:
-        return False
-    namespaces = {item.namespace or item.name for item in plan.items}
-    namespaces |= {entry["namespace"] or entry["name"] for entry in plan.unchanged_entries()}
-    changed, warnings = confine(api, module.params["confinement"], namespaces, module.check_mode)
-    plan.warnings += warnings
-    return changed
+def apply_policies(module: AnsibleModule, api: Api, document: tenants.Document) -> list[str]:
+    """Apply the admission policies, before anybody may deploy. Return what has changed. Raises ApiError."""
+    everybody = document.tenants.values()
+    confines = any(tenant.confined for tenant in everybody)
+    # An existing policy must honor the exemptions. Quotas alone need no right to read it.
+    with suppress(Forbidden):
+        confines = confines or bool(everybody and api.get(path_of(POD_POLICY)))
+    wanted = [(POD_POLICY, module.params["confinement"])] if confines else []
+    wanted += [(SIZE_POLICY, "deny")] if any(tenant.objects is not None for tenant in everybody) else []
+    return [
+        f"{kind} {policy['metadata']['name']}"
+        for policy, mode in wanted
+        for kind in enforce(api, policy, mode, tenants.FIELD_MANAGER, module.check_mode)
+    ]
 
 
 def run(module: AnsibleModule) -> dict[str, Any]:
@@ -326,7 +356,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         return {"changed": False, **NOTHING}
     state = quotas_io.read_cluster(api, document)
     plan, said = planned(options, document, state, api)
-    has_new_policy = confined(module, api, plan)
+    policies = apply_policies(module, api, document)
     budgeted = [name for name, tenant in document.tenants.items() if tenant.budget]
     writer = quotas_io.Writer(api, state, budgeted, options["force"], module.check_mode, module._diff)
     writer.run(plan)
@@ -338,7 +368,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     as_before = [f"{entry['kind']} {entry['namespace']}/{entry['name']}" for entry in found["unchanged"]]
     unchanged = plan.unchanged + as_before
     result: dict[str, Any] = {
-        "changed": bool(found["created"] or found["changed"] or found["pruned"] or has_new_policy),
+        "changed": bool(found["created"] or found["changed"] or found["pruned"] or policies),
         "outcomes": {**found, "unchanged": unchanged},
         "counts": {**{word: len(entries) for word, entries in found.items()}, "unchanged": len(unchanged)},
         **said,
@@ -356,7 +386,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             quota_reports.diff(item, writer.outcomes[id(item)].after)
             for item in plan.items
             if writer.outcomes[id(item)].word in ("created", "changed", "pruned")
-        ]
+        ] + [{"prepared": f"{title} differs from what the tenants need"} for title in policies]
     table = quota_reports.rows({**found, "unchanged": plan.unchanged_entries() + found["unchanged"]})
     for option, report in (("report_csv", quota_reports.csv_report), ("report_junit", quota_reports.junit_report)):
         if options[option] and not module.check_mode:
@@ -386,7 +416,8 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
             "on_shrink": {"type": "str", "choices": ["fail", "report", "force"], "default": "fail"},
             "force": {"type": "bool", "default": False},
             "delete_namespaces": {"type": "bool", "default": False},
-            "confinement": {"type": "str", "choices": ["auto", "deny", "warn"]},
+            "confinement": {"type": "str", "choices": ["deny", "warn"], "default": "deny"},
+            "cut_in_use": {"type": "bool", "default": False},
             "deadline": {"type": "int", "default": 30},
             "report_csv": {"type": "path"},
             "report_junit": {"type": "path"},

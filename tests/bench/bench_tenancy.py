@@ -69,6 +69,8 @@ def document(namespaces: int, everything: bool) -> dict[str, Any]:
     tenants = {
         f"team-{number}": {
             "profile": "small",
+            "isolated": False,
+            "objects": False,
             "budget": {"requests.cpu": each * 2, "requests.memory": f"{each * 4}Gi"},
             "namespaces": [f"team-{number}-{index}" for index in range(each)],
         }

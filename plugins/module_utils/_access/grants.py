@@ -9,13 +9,14 @@ again, so no binding or token of an earlier grant can apply to a later one.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
 
 from .._contract.names import DNS_LABEL
 from .._contract.oidc import ROLE_NAME
+from . import confinement, deployer_rights
 
 Object = dict[str, Any]
 
@@ -28,6 +29,16 @@ PERSON = re.compile(r"[A-Za-z0-9][A-Za-z0-9._@+-]{0,127}")
 # With a dash and a suffix, it must fit into the value of a label.
 LONGEST_STEM = 50
 TIME = "%Y-%m-%dT%H:%M:%SZ"
+# Label of a namespace in which somebody could write with a grant. It stays, as do the workloads that they have created.
+GRANTED_LABEL = "plainkube.io/granted"
+# In the namespaces of a tenant, its entry decides.
+POD_POLICY = confinement.pod_policy(
+    "plainkube-grants",
+    [{"key": GRANTED_LABEL, "operator": "Exists"}, {"key": confinement.TENANT_LABEL, "operator": "DoesNotExist"}],
+    "A pod in a namespace with a grant",
+)
+# The role of deployers where the tenant's profile sets the disruption budgets.
+WITHOUT_BUDGETS = f"{deployer_rights.ROLE_NAME}:without-budgets"
 
 
 @dataclass(frozen=True)
@@ -77,6 +88,8 @@ def term_faults(terms: Terms, whole_cluster: bool) -> Iterator[str]:
         yield f"grant_access_role: {terms.role!r} is not the name of a ClusterRole. Use one such as view or edit."
     if bool(terms.namespaces) == whole_cluster:
         yield "Set either grant_access_namespaces, or grant_access_whole_cluster to true."
+    elif whole_cluster and terms.role == deployer_rights.ROLE_NAME:
+        yield f"grant_access_role: {terms.role} is a role for namespaces. Set grant_access_namespaces instead."
     for name in terms.namespaces:
         if not DNS_LABEL.fullmatch(name):
             yield f"grant_access_namespaces: {name!r} is not the name of a namespace. Correct it."
@@ -123,15 +136,33 @@ def binding_name(grant_name: str) -> str:
     return f"plainkube:grant:{grant_name}"
 
 
-def bindings(grant: Grant) -> list[Object]:
-    """Return one RoleBinding for each namespace of a grant, or its ClusterRoleBinding."""
+def deployer_roles() -> list[Object]:
+    """Return the ClusterRoles with the rights of a tenant's deployers."""
+    return [
+        {"apiVersion": f"{RBAC}/v1", "kind": "ClusterRole", "metadata": {"name": name}, **deployer_rights.role(sets)}
+        for name, sets in ((deployer_rights.ROLE_NAME, False), (WITHOUT_BUDGETS, True))
+    ]
+
+
+def can_write(role: Mapping[str, Any]) -> bool:
+    """Return whether a ClusterRole allows more than reading. One without rules may still get them by aggregation."""
+    verbs = {verb for rule in role.get("rules") or () for verb in rule["verbs"]}
+    return not verbs or not verbs <= set(deployer_rights.READ)
+
+
+def bindings(grant: Grant, with_budgets: Collection[str] = ()) -> list[Object]:
+    """Return one RoleBinding for each namespace of a grant, or its ClusterRoleBinding.
+
+    with_budgets: the namespaces whose disruption budgets are set by a tenant's profile.
+    """
+    roles = dict.fromkeys(with_budgets, WITHOUT_BUDGETS) if grant.terms.role == deployer_rights.ROLE_NAME else {}
     metadata = {"name": binding_name(grant.name), "labels": {LABEL: grant.name}}
     return [
         {
             "apiVersion": f"{RBAC}/v1",
             "kind": "RoleBinding" if place else "ClusterRoleBinding",
             "metadata": {**metadata, "namespace": place} if place else metadata,
-            "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": grant.terms.role},
+            "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": roles.get(place, grant.terms.role)},
             "subjects": [{"kind": "ServiceAccount", "namespace": NAMESPACE, "name": grant.name}],
         }
         for place in grant.terms.namespaces or ("",)

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from .._base.errors import PlainkubeError
 from .._kubernetes.api import RESOURCES, Api, ApiError, path_of, problem_lines
-from . import grants
+from . import confinement, deployer_rights, grants
 from .grants import FIELD_MANAGER, LABEL, NAMESPACE, Grant, Object, Terms
 
 
@@ -44,7 +44,7 @@ def _identity(metadata: Object) -> Object:
 
 def cluster_faults(api: Api, terms: Terms) -> Iterator[str]:
     """Yield what the terms name and the cluster does not have. Raises ApiError."""
-    if api.get(RESOURCES["ClusterRole"].path(name=terms.role)) is None:
+    if terms.role != deployer_rights.ROLE_NAME and api.get(RESOURCES["ClusterRole"].path(name=terms.role)) is None:
         yield f"grant_access_role: ClusterRole {terms.role} does not exist. kubectl get clusterroles lists them."
     for name in terms.namespaces:
         found = api.get(RESOURCES["Namespace"].path(name=name))
@@ -53,17 +53,63 @@ def cluster_faults(api: Api, terms: Terms) -> Iterator[str]:
             yield f"grant_access_namespaces: namespace {name} {problem}. kubectl get namespaces lists them."
 
 
+def _namespaces(api: Api, terms: Terms) -> dict[str, Object]:
+    """Return the metadata of those of a grant's namespaces that exist."""
+    found = (api.get(RESOURCES["Namespace"].path(name=name)) for name in terms.namespaces)
+    return {thing["metadata"]["name"]: thing["metadata"] for thing in found if thing}
+
+
+def to_confine(api: Api, terms: Terms) -> dict[str, bool]:
+    """Return the namespaces that a grant confines, each with whether that is new. Raises ApiError."""
+    if not grants.can_write(api.get(RESOURCES["ClusterRole"].path(name=terms.role)) or {}):
+        return {}
+    labels = {name: metadata.get("labels", {}) for name, metadata in _namespaces(api, terms).items()}
+    return {
+        name: grants.GRANTED_LABEL not in own
+        for name, own in labels.items()
+        if name != "kube-system" and confinement.TENANT_LABEL not in own and not confinement.is_exempt(own)
+    }
+
+
+def refused_workloads(api: Api, namespace: str) -> Iterator[str]:
+    """Yield the workloads of a namespace whose pods the confinement would refuse. Raises ApiError."""
+    for kind in confinement.KINDS:
+        for thing in api.list(RESOURCES[kind].path(namespace)):
+            if reason := confinement.refusal(kind, thing):
+                yield f"{kind} {thing['metadata']['name']} {reason}"
+
+
+def confine(api: Api, namespaces: Mapping[str, bool], check: bool) -> list[str]:
+    """Confine what to_confine() has returned. Return what has changed. Raises ApiError."""
+    kinds = confinement.enforce(api, grants.POD_POLICY, "deny", FIELD_MANAGER, check) if namespaces else []
+    new = [name for name, is_new in namespaces.items() if is_new]
+    for name in new:
+        metadata = {"name": name, "labels": {grants.GRANTED_LABEL: "true"}}
+        api.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, FIELD_MANAGER, True, check, {})
+    policy = grants.POD_POLICY["metadata"]["name"]
+    return [*(f"applied: {kind} {policy}" for kind in kinds), *(f"confined: namespace {name}" for name in new)]
+
+
 def issue(api: Api, grant: Grant, deliver: Callable[[Grant, str], None]) -> Grant:
     """Create a grant, call deliver with it and its token, and return it with the expiry that the server chose.
 
     If that fails, the grant is removed again. Raises PlainkubeError.
     """
-    api.apply(grants.namespace(), FIELD_MANAGER, live={})
+    for thing in (
+        grants.namespace(),
+        *(grants.deployer_roles() if grant.terms.role == deployer_rights.ROLE_NAME else ()),
+    ):
+        api.apply(thing, FIELD_MANAGER, force=True, live={})
+    with_budgets = [
+        name
+        for name, metadata in _namespaces(api, grant.terms).items()
+        if "PodDisruptionBudget" in metadata.get("annotations", {}).get(deployer_rights.KINDS_ANNOTATION, "")
+    ]
     try:
         api.apply(grants.account(grant), FIELD_MANAGER, live={})
         token, expires = _token(api, grant)
         grant = replace(grant, expires=expires)
-        for thing in (grants.account(grant), *grants.bindings(grant)):
+        for thing in (grants.account(grant), *grants.bindings(grant, with_budgets)):
             api.apply(thing, FIELD_MANAGER, live={})
         deliver(grant, token)
     except PlainkubeError as error:

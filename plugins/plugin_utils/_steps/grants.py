@@ -10,8 +10,9 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from ...module_utils._access import grants, grants_io
+from ...module_utils._access.confinement import CONFINED_LABEL
 from ...module_utils._access.grants import Grant, Terms
-from ...module_utils._base.errors import printable
+from ...module_utils._base.errors import accept, printable
 from ...module_utils._base.present import present
 from ...module_utils._kubernetes.api import Api, title
 from .._api.cluster_api import connect
@@ -34,6 +35,7 @@ def run(
     file: str = "",
     server: str = "",
     end: str = "",
+    cut_in_use: bool = False,
 ) -> Result:
     """Issue or end a grant, and remove those that have expired. The arguments are the inputs of grant_access."""
     terms = None
@@ -51,16 +53,19 @@ def run(
         expired = [grant for grant in found.grants.values() if grant.expires <= grants.time_text(now)]
         ending = dict.fromkeys(expired, "removed after its expiry") | dict.fromkeys(named, "ended")
         staying = {name: grant for name, grant in found.grants.items() if grant not in ending}
-        target = None
+        target, to_confine = None, grants_io.to_confine(api, terms) if terms else {}
         if terms:
             target = GrantFile(file or f"~/{terms.person}.{cluster_name}.kubeconfig", kubeconfig, server, cluster_name)
-            _check(api, target, terms, staying)
+            _check(
+                api, target, terms, staying, [name for name, is_new in to_confine.items() if is_new and not cut_in_use]
+            )
 
         bindings = found.bindings_without(staying)
         if not check:
             grants_io.remove(api, bindings, ending)
         changes = [f"{word}: {grant.words}" for grant, word in ending.items()]
         changes += [f"removed, as its grant is gone: {title(left)}" for left in found.bindings_without(found.grants)]
+        changes += grants_io.confine(api, to_confine, check)
         if terms and target and target.grant not in staying:
             expires = grants.time_text(now + timedelta(hours=terms.hours))
             new = Grant(grants.name_for(terms.person, secrets.token_hex(4)), terms, expires)
@@ -80,9 +85,28 @@ def run(
     return {"changed": bool(changes), "report": report, "warnings": warnings}
 
 
-def _check(api: Api, file: GrantFile, terms: Terms, valid: dict[str, Grant]) -> None:
-    """Raise Faults with everything that prevents a grant."""
+def end_all(task: Task) -> Result:
+    """End all grants, because restored data does not tell which of its grants have been ended since."""
+    if task.check_mode:
+        return {"changed": False}
+    with task.api() as api:
+        found = grants_io.read(api)
+        grants_io.remove(api, found.bindings, found.grants.values())
+    now = grants.time_text(datetime.now(UTC))
+    valid = [printable(grant.words) for grant in found.grants.values() if grant.expires > now]
+    warning = f"The restore has ended all grants. Issue those again that are still needed: {'; '.join(valid)}"
+    return {"changed": bool(found.grants or found.bindings), "warnings": [warning] if valid else []}
+
+
+def _check(api: Api, file: GrantFile, terms: Terms, valid: dict[str, Grant], confined: list[str]) -> None:
+    """Raise Faults with everything that prevents a grant. confined: the namespaces that it would confine."""
     faults = [*grants_io.cluster_faults(api, terms), *file.faults()]
+    for name in confined:
+        if refused := list(grants_io.refused_workloads(api, name)):
+            faults.append(
+                f"grant_access_namespaces: the grant confines {name}, but {', and '.join(refused)}. To keep "
+                f"that, run: kubectl label namespace {name} {CONFINED_LABEL}=false. To cut it, add {accept('in_use')}."
+            )
     held = valid.get(file.grant)
     if held and (held.terms != terms or not file.has_this_server):
         faults.append(

@@ -12,7 +12,7 @@ argument_specs:
         default: ""
       grant_access_role:
         type: str
-        description: The ClusterRole that the person gets, such as V(view) or V(edit).
+        description: The ClusterRole that the person gets, such as V(view), or V(plainkube:deployers) for the rights of a tenant's deployers.
         default: ""
       grant_access_namespaces:
         type: list

@@ -15,6 +15,7 @@
     file: "{{ grant_access_file }}"
     server: "{{ grant_access_server }}"
     end: "{{ grant_access_end }}"
+    cut_in_use: "{{ 'in_use' in plainkube_accept_risks }}"
   run_once: true
   register: __grant_access_result
 

@@ -4,6 +4,7 @@ argument_specs:
     short_description: Quotas, limits and defaults of tenants
     description:
       - Applies quotas, LimitRanges and everything else that a tenants document defines for namespaces, from the controller, once per cluster.
+      - C(site.yml) runs it before the applications, if there is a document.
       - In check mode, the API server validates every write without storing it.
     options:
       quota_document:
@@ -26,7 +27,7 @@ argument_specs:
       quota_force:
         type: bool
         description:
-          - Take over fields that other field managers own. Otherwise, the run reports them and writes nothing.
+          - Take over objects in which other field managers have set other values. Otherwise, the run reports them and writes nothing.
         default: false
       quota_delete_namespaces:
         type: bool
@@ -37,9 +38,8 @@ argument_specs:
         type: str
         description:
           - What the API does with a tenant's pod that has a system priority, or could run on a dedicated control-plane host.
-          - V(auto) keeps what the cluster has. The first time, it means V(deny), or V(warn) if tenants already have pods.
-        choices: [auto, deny, warn]
-        default: auto
+        choices: [deny, warn]
+        default: deny
       quota_deadline:
         type: int
         description:

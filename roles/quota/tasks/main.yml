@@ -15,29 +15,13 @@
 
 - name: Check that there is a tenants document
   ansible.builtin.assert:
-    that: quota_file | length > 0 or quota_document | length > 0
+    that: __quota_has_document
     fail_msg: There is no tenants document. Set plainkube_tenants in the inventory, or quota_file to the path of a file. See docs/tenants.md.
     quiet: true
   run_once: true
 
-- name: Apply quotas
-  plainkube.cluster.quota:
-    kubeconfig: "{{ quota_kubeconfig }}"
-    tenants: "{{ omit if quota_file else quota_document }}"
-    tenants_file: "{{ quota_file or omit }}"
-    on_shrink: "{{ quota_on_shrink }}"
-    force: "{{ quota_force }}"
-    delete_namespaces: "{{ quota_delete_namespaces }}"
-    confinement: "{{ quota_confinement }}"
-    deadline: "{{ quota_deadline }}"
-    report_csv: "{{ quota_report_csv or omit }}"
-    report_junit: "{{ quota_report_junit or omit }}"
-  delegate_to: localhost
-  run_once: true
-  register: __quota_result
-  vars:
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    ansible_become: false
+- name: Apply the tenants document
+  ansible.builtin.import_tasks: _apply.yml
 
 - name: Show the result
   ansible.builtin.debug:

@@ -32,11 +32,14 @@ FULL_PROFILE: dict[str, Any] = {
 # Namespace, LimitRange, four quotas, policy, service account. Without applications there are no disruption budgets.
 OBJECTS_OF_FULL_PROFILE = 8
 
+# The keys with which a tenant gets only what its profile names.
+OPEN = {"isolated": False, "confined": False, "objects": False}
+
 
 def document(*namespaces: Any, profile: dict[str, Any] | None = None, **tenant: Any) -> Document:
-    """Return a document with one tenant and one profile."""
+    """Return a document with one tenant, which has only what its profile names."""
     return {
-        "tenants": {"shop": {"profile": "web", "namespaces": list(namespaces), **tenant}},
+        "tenants": {"shop": {"profile": "web", "namespaces": list(namespaces), **OPEN, **tenant}},
         "profiles": {"web": copy.deepcopy(profile if profile is not None else FULL_PROFILE)},
     }
 

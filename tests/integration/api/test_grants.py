@@ -19,6 +19,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors imp
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from api_servers import CHECKOUT
 from permissions import becomes, creating, listing
+from quota_runs import apply, document, get
 
 # Without controllers, the built-in role view has no rules. It would get them from this one.
 VIEW = "system:aggregate-to-view"
@@ -30,6 +31,10 @@ def server(api_server):
     yield api_server
     found = grants_io.read(api_server.api())
     grants_io.remove(api_server.api(), found.bindings, found.grants.values())
+    for kind in ("ValidatingAdmissionPolicyBinding", "ValidatingAdmissionPolicy"):
+        api_server.api().delete({**grants.POD_POLICY, "kind": kind})
+    for role in grants.deployer_roles():
+        api_server.api().delete(role)
 
 
 def play(*arguments, home: Path) -> str:
@@ -144,3 +149,29 @@ def test_a_grant_that_cannot_be_delivered_is_taken_back(server, namespace):
     with pytest.raises(PlainkubeError, match=r"The disk is full\. Nothing was granted"):
         grants_io.issue(server.api(), Grant("eve-1", Terms("eve", VIEW, (namespace,), 1), LATER), deliver)
     assert grants_io.read(server.api()) == grants_io.Found({}, [])
+
+
+def test_a_grant_gives_a_deployer_s_rights_and_confines_its_namespaces(server, make_namespaces, tmp_path):
+    team, plain, agents, watched = make_namespaces(4)
+    tenants = document(team, profile={"disruption_budget": {"max_unavailable": 1}}, deployers={"users": ["zoe"]})
+    assert "failed" not in apply(server, tenants).result
+    critical = {"containers": [{"name": "a", "image": "a"}], "priorityClassName": "system-node-critical"}
+    assert creating(server.api(), "Pod", agents, spec=critical) == 201
+    terms = {"person": "dan", "role": "plainkube:deployers", "namespaces": [team, plain]}
+    viewer = {"person": "vic", "role": VIEW, "namespaces": [watched]}
+    steps = ({**terms, "namespaces": [agents]}, {**terms, "check": True}, terms, terms, viewer)
+    refused, checked, issued, again, _viewer = results(server, tmp_path, *steps)
+    assert "has the priority system-node-critical. To keep that, run: kubectl label" in refused["faults"][0]
+    assert f"confined: namespace {plain}" in checked["report"]["would_be"]
+    assert (f"confined: namespace {plain}" in issued["report"]["changes"], again["changed"]) == (True, False)
+
+    dan = server.api(Path(issued["report"]["kubeconfig"]))
+    becomes(lambda: creating(dan, "PodDisruptionBudget", plain), 201)
+    becomes(lambda: creating(dan, "Secret", team), 201)
+    assert creating(dan, "NetworkPolicy", team) == creating(dan, "PodDisruptionBudget", team) == 403
+    [grant] = (name for name in grants_io.read(server.api()).grants if name.startswith("dan"))
+    role = get(server, "RoleBinding", team, grants.binding_name(grant))["roleRef"]["name"]
+    assert get(server, "ClusterRole", "", role)["rules"] == get(server, "Role", team, "plainkube:deployers")["rules"]
+    becomes(lambda: creating(dan, "Pod", plain, spec=critical), 403)
+    assert creating(dan, "Pod", plain, spec={"containers": critical["containers"]}) == 201
+    assert [creating(server.api(), "Pod", name, spec=critical) for name in (agents, watched)] == [201, 201]

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ..._access.confinement import TENANT_LABEL
+from ..._access.deployer_rights import KINDS_ANNOTATION
 from .quotas import (
     EXTRAS,
     Item,
@@ -19,7 +21,7 @@ from .quotas import (
     replaced_in,
     stand_in,
 )
-from .tenants import KINDS_ANNOTATION, TENANT_LABEL, Object
+from .tenants import Object
 
 
 @dataclass(frozen=True)

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 from typing import Any
 
+from ..._access.confinement import TENANT_LABEL
 from ..._base.errors import PlainkubeError
 from ..._kubernetes.quantities import format_quantity, parse_quantity
 from .resource_names import ALIASES
-from .tenants import TENANT_LABEL
 
 LEVELS = ("ok", "notice", "warning", "full")
 UNKNOWN = "unknown"

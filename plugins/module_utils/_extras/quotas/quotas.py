@@ -9,11 +9,13 @@ first gets the smaller of both values. A quota whose scopes change has a stand-i
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any, NamedTuple
 
+from ..._access.confinement import TENANT_LABEL
+from ..._access.deployer_rights import KINDS_ANNOTATION
 from ..._base.file_nodes import FileFault
 from ..._kubernetes.quantities import add_quantities, parse_quantity, same_quantity
 from . import deployers
@@ -22,9 +24,7 @@ from .resource_names import ALIASES
 from .tenant_objects import extra_kinds, namespace_object, objects
 from .tenants import (
     FIELD_MANAGER,
-    KINDS_ANNOTATION,
     MADE_ANNOTATION,
-    TENANT_LABEL,
     Document,
     Member,
     Object,
@@ -249,10 +249,18 @@ def compare(wanted: Object, live: Live | None) -> tuple[Path, ...] | None:
     return (*different, *dropped)
 
 
+def has_drifted(item: Item) -> bool:
+    """Return whether an item restores an object of ours."""
+    return item.live is not None and bool(item.live.owned) and item.action == "change"
+
+
 def conflicts(item: Item) -> dict[str, list[str]]:
-    """Return the fields for which other managers set different values, by manager."""
+    """Return the fields for which other managers set different values, by manager.
+
+    In an object that is ours already, that is drift and no conflict.
+    """
     found: dict[str, list[str]] = {}
-    if item.live is None or item.wanted is None:
+    if item.live is None or item.wanted is None or has_drifted(item):
         return found
     for path, value in flattened(item.wanted).items():
         manager = item.live.others.get(path)
@@ -302,6 +310,8 @@ def needed_extras(document: Document, namespaces: Iterable[Live] = ()) -> list[s
     wanted = {kind for profile in document.profiles.values() for kind in extra_kinds(profile)}
     if any(tenant.deployers for tenant in document.tenants.values()):
         wanted.update(deployers.KINDS)
+    if any(tenant.isolated for tenant in document.tenants.values()):
+        wanted.add("NetworkPolicy")
     for live in namespaces:
         if live.owned:
             wanted.update(given_kinds(live))
@@ -333,18 +343,20 @@ def build(
     state: State,
     delete_namespaces: bool = False,
     applications: Mapping[str, Sequence[Application]] | None = None,
-    confined: Collection[str] = (),
+    services: Mapping[str, Sequence[Object]] | None = None,
+    confinement: str = "deny",
 ) -> Plan:
     """Return the plan for the members of all tenants. applications, by namespace, get disruption budgets.
 
-    confined: the namespaces that need the label by which the admission policy selects them.
+    services: those of the isolated namespaces.
     """
     plan = Plan()
     budgets_of_others: dict[str, list[Mapping[str, Any] | None]] = {}
     for live in state.values():
         if live.kind == "PodDisruptionBudget" and not live.owned:
             budgets_of_others.setdefault(live.namespace, []).append(live.body["spec"].get("selector"))
-    connected = {one.tenant for one in found if "tenant" in (*one.profile.allow_from, *one.profile.allow_to)}
+    peers = {(one.tenant, peer) for one in found for peer in (*one.allow_from, *one.profile.allow_to)}
+    connected = {peer.partition(":")[2] or own for own, peer in peers if peer.startswith("tenant")}
     wanted_keys: set[Key] = set()
     for member in found:
         live_namespace = state.get(("Namespace", "", member.namespace))
@@ -357,13 +369,14 @@ def build(
             plan.faults.append(FileFault(member.path, f"namespace {member.namespace} is being deleted", remedy))
             continue
         made = live_namespace is None or MADE_ANNOTATION in live_namespace.annotations
-        kinds = [*extra_kinds(member.profile), *(deployers.KINDS if member.deployers else ())]
-        own = namespace_object(member, made, kinds, member.namespace in confined or member.tenant in connected)
+        kinds = {*extra_kinds(member.profile), *(deployers.KINDS if member.deployers else ())}
+        kinds |= {"NetworkPolicy"} if member.isolated else set()
+        own = namespace_object(member, made, kinds, member.tenant in connected, confinement)
         to_protect = (applications or {}).get(member.namespace, ()) if member.profile.disruption_budget else ()
         made_budgets = budgets(
             member.profile.disruption_budget, to_protect, budgets_of_others.get(member.namespace, ())
         )
-        things = [*([own] if own else ()), *objects(member, made_budgets)]
+        things = [*([own] if own else ()), *objects(member, made_budgets, (services or {}).get(member.namespace, ()))]
         for thing in things:
             metadata = thing["metadata"]
             key = (thing["kind"], metadata.get("namespace", ""), metadata["name"])
@@ -504,9 +517,3 @@ def _worst_total(plan: Plan, tenant: Tenant, state: State) -> dict[str, Fraction
 
 def _shape(spec: Mapping[str, Any]) -> tuple[Sequence[str], bool, Mapping[str, str]]:
     return spec.get("scopes") or (), "scopeSelector" in spec, spec.get("hard", {})
-
-
-# The order
-
-
-# Reports

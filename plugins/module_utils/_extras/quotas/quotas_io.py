@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..._access.deployer_rights import ROLE_NAME
 from ..._base.errors import PlainkubeError
 from ..._base.file_nodes import FileFault
 from ..._base.waiting import attempts
@@ -16,7 +17,7 @@ from . import deployers, quota_checks, quota_order, quotas
 from .disruption_budgets import KINDS, Application, application_of
 from .quota_order import Chain, Write
 from .quotas import Item, Live, Plan, State
-from .tenants import FIELD_MANAGER, POLICY_NAME, Document, Member, Object
+from .tenants import FIELD_MANAGER, Document, Member, Object
 
 # Objects have one or two kilobytes, so a thousand namespaces fit on one page.
 PAGE = 1500
@@ -35,11 +36,7 @@ PAUSE_SECONDS = 0.3
 # The number of objects that a message names.
 NAMED = 5
 # For these kinds, only one name is ours.
-ONE_NAME = {
-    "NetworkPolicy": POLICY_NAME,
-    "ServiceAccount": "default",
-    **dict.fromkeys(deployers.KINDS, deployers.ROLE_NAME),
-}
+ONE_NAME = {"ServiceAccount": "default", **dict.fromkeys(deployers.KINDS, ROLE_NAME)}
 
 
 def read_cluster(api: Api, document: Document) -> State:
@@ -111,6 +108,13 @@ class Inspector:
             for thing in self._in_namespaces(kind, namespaces):
                 applications.setdefault(thing["metadata"]["namespace"], []).append(application_of(kind, thing))
         return applications
+
+    def services(self, found: Iterable[Member]) -> dict[str, list[Object]]:
+        """Return the Services of the isolated namespaces. Raises ApiError."""
+        services: dict[str, list[Object]] = {member.namespace: [] for member in found if member.isolated}
+        for thing in self._in_namespaces("Service", list(services)):
+            services[thing["metadata"]["namespace"]].append(thing)
+        return services
 
     def pods(self, namespaces: Sequence[str]) -> quota_checks.PodUse:
         """Return the usage of the pods in these namespaces. Raises ApiError."""
@@ -305,7 +309,8 @@ class Writer:
         if self._dry_run and is_new_there:
             # The server cannot test objects in a namespace that does not exist yet.
             return Outcome("created")
-        body, word = self._api.apply(write.thing, FIELD_MANAGER, self._force, self._dry_run, live={})
+        force = self._force or quotas.has_drifted(item)
+        body, word = self._api.apply(write.thing, FIELD_MANAGER, force, self._dry_run, live={})
         if item.action == "create":
             # Also if somebody else deleted it: it did not exist when the plan was made, or when check mode read it.
             return Outcome("created", after=self._reader.live(item.kind, body) if self._keep_after else None)

@@ -5,16 +5,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from fractions import Fraction
 from typing import Any
 
+from ..._access import confinement, deployer_rights
+from ..._access.confinement import TENANT_LABEL
+from ..._access.deployer_rights import KINDS_ANNOTATION
 from ..._access.grants import RBAC
-from . import deployers
+from ..._kubernetes.quantities import format_quantity
+from . import deployers, object_limits
 from .tenants import (
-    KINDS_ANNOTATION,
     LIMIT_RANGE_NAME,
     MADE_ANNOTATION,
     POLICY_NAME,
-    TENANT_LABEL,
     Member,
     Object,
     Profile,
@@ -23,21 +26,36 @@ from .tenants import (
 MANAGED_LABELS = {"app.kubernetes.io/managed-by": "plainkube"}
 INGRESS_NAMESPACE = "plainkube-ingress"
 POD_SECURITY = "pod-security.kubernetes.io/"
+# Label of a namespace that admits only its tenant, the ingress and the exceptions of its entry.
+ISOLATED_LABEL = "plainkube.io/isolated"
+POD_POLICY = confinement.pod_policy(
+    "plainkube-tenants", [{"key": TENANT_LABEL, "operator": "Exists"}], "A tenant's pod"
+)
 
 
-def objects(member: Member, budgets: Iterable[tuple[str, Object]] = ()) -> list[Object]:
-    """Return the objects in a namespace, without the namespace itself. budgets: names and specs of disruption
-    budgets."""
+def objects(
+    member: Member, budgets: Iterable[tuple[str, Object]] = (), services: Iterable[Object] = ()
+) -> list[Object]:
+    """Return the objects in a namespace, without the namespace itself.
+
+    budgets: names and specs of disruption budgets. services: its Services.
+    """
     profile = member.profile
     made = [_object(member, kind, name, {"spec": spec}) for kind, name, spec in _specs(profile)]
     made += [_object(member, "PodDisruptionBudget", name, {"spec": spec}) for name, spec in budgets]
-    if profile.allow_from or profile.allow_to:
+    if member.counts:
+        hard = {name: format_quantity(Fraction(number)) for name, number in member.counts.items()}
+        made.append(_object(member, "ResourceQuota", object_limits.QUOTA_NAME, {"spec": {"hard": hard}}))
+    # Before the isolation, so that their clients notice nothing.
+    made += [_object(member, "NetworkPolicy", name, {"spec": spec}) for name, spec in _published(services)]
+    if member.allow_from or profile.allow_to:
         made.append(_object(member, "NetworkPolicy", "tenant-connections", {"spec": _connections(member)}))
     if not profile.service_account_token:
         made.append(_object(member, "ServiceAccount", "default", {"automountServiceAccountToken": False}))
     if member.deployers:
-        made.append(_object(member, "Role", deployers.ROLE_NAME, deployers.role(bool(profile.disruption_budget))))
-        made.append(_object(member, "RoleBinding", deployers.ROLE_NAME, deployers.binding(member.deployers)))
+        name = deployer_rights.ROLE_NAME
+        made.append(_object(member, "Role", name, deployer_rights.role(bool(profile.disruption_budget))))
+        made.append(_object(member, "RoleBinding", name, deployers.binding(member.deployers)))
     return made
 
 
@@ -51,20 +69,25 @@ def extra_kinds(profile: Profile) -> list[str]:
     return [kind for kind, is_wanted in wanted.items() if is_wanted]
 
 
-def namespace_object(member: Member, make: bool, kinds: Iterable[str], labelled: bool = False) -> Object | None:
+def namespace_object(
+    member: Member, make: bool, kinds: Iterable[str], labelled: bool = False, mode: str = "deny"
+) -> Object | None:
     """Return the namespace with its labels and annotations, or None if there is nothing to set.
 
-    labelled: a policy selects it by the label of its tenant.
+    labelled: a policy selects it by the label of its tenant. mode: that of the confinement.
     """
     labels = {f"{POD_SECURITY}{mode}": level for mode, level in member.profile.pod_security.items()}
+    safeguards = {ISOLATED_LABEL: member.isolated, object_limits.LIMITED_LABEL: member.counts}
+    labels.update({label: "true" for label, is_on in safeguards.items() if is_on})
     annotations = {}
     listed = ",".join(sorted(kinds))
     if listed:
         annotations[KINDS_ANNOTATION] = listed
     if make:
         annotations[MADE_ANNOTATION] = "true"
-    if not (labels or annotations or labelled):
+    if not (labels or annotations or labelled or member.confined):
         return None
+    labels[confinement.CONFINED_LABEL] = {"deny": "true", "warn": "warn"}[mode] if member.confined else "false"
     metadata: Object = {"name": member.namespace, "labels": {TENANT_LABEL: member.tenant, **labels}}
     if annotations:
         metadata["annotations"] = annotations
@@ -105,16 +128,30 @@ def _specs(profile: Profile) -> Iterator[tuple[str, str, Object]]:
         yield "NetworkPolicy", POLICY_NAME, policy
 
 
-def _connections(member: Member) -> Object:
-    """Return the policy with the exceptions to default_deny."""
-    named = {"ingress": {"kubernetes.io/metadata.name": INGRESS_NAMESPACE}, "tenant": {TENANT_LABEL: member.tenant}}
+def _published(services: Iterable[Object]) -> Iterator[tuple[str, Object]]:
+    """Yield a policy for each Service with node ports or an outside address. Its clients can have any address."""
+    for service in services:
+        spec = service["spec"]
+        if spec.get("type") in ("NodePort", "LoadBalancer") and spec.get("selector") and spec.get("ports"):
+            ports = [{"protocol": port["protocol"], "port": port["targetPort"]} for port in spec["ports"]]
+            policy = {"podSelector": {"matchLabels": spec["selector"]}, "policyTypes": ["Ingress"]}
+            yield f"tenant-service-{service['metadata']['name']}", {**policy, "ingress": [{"ports": ports}]}
 
-    def peer(name: str) -> Object:
-        return {"namespaceSelector": {"matchLabels": named[name]}} if name in named else {"ipBlock": {"cidr": name}}
+
+def _connections(member: Member) -> Object:
+    """Return the policy that admits the namespace's peers, and nobody else in these directions."""
+    short = {"ingress": f"namespace:{INGRESS_NAMESPACE}", "tenant": f"tenant:{member.tenant}"}
+    labels = {"namespace": "kubernetes.io/metadata.name", "tenant": TENANT_LABEL}
+
+    def peer(text: str) -> Object:
+        if "/" in text:
+            return {"ipBlock": {"cidr": text}}
+        kind, _colon, name = short.get(text, text).partition(":")
+        return {"namespaceSelector": {"matchLabels": {labels[kind]: name}}}
 
     policy: Object = {"podSelector": {}, "policyTypes": []}
     for side, word, peers in (
-        ("ingress", "from", member.profile.allow_from),
+        ("ingress", "from", member.allow_from),
         ("egress", "to", member.profile.allow_to),
     ):
         if peers:

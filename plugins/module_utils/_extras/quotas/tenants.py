@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import difflib
 import ipaddress
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any
 
@@ -17,24 +18,25 @@ from ..._base.file_nodes import FileFault, joined, path_of
 from ..._base.formats import TENANTS
 from ..._base.plain_text import number_of
 from ..._contract.json_schema import checked
+from ..._contract.names import DNS_LABEL
 from ..._kubernetes.quantities import LARGEST, format_quantity, parse_quantity
+from . import object_limits
 from .amounts import Amounts, alias_faults, amounts_of, canonical, quota_amounts, unit_faults
 from .deployers import Subject, subjects_of
 from .errors import FAULTS_SHOWN
 from .limits import LIMIT_FIELDS, LIMIT_TYPES, limits_of
-from .resource_names import ALIASES, overcommit_faults, reserve_faults
+from .resource_names import ALIASES, COUNTED, overcommit_faults, reserve_faults
 
 Object = dict[str, Any]
 
 FIELD_MANAGER = "plainkube-tenants"
-TENANT_LABEL = "plainkube.io/tenant"
-# Annotation of a namespace: the kinds it got in addition to quotas and LimitRanges, so that they can be found later.
-KINDS_ANNOTATION = "plainkube.io/tenant-kinds"
 # Annotation of a namespace: it was created for a tenant, and may be deleted on request.
 MADE_ANNOTATION = "plainkube.io/made-for-tenant"
 LIMIT_RANGE_NAME = "tenant-limits"
 POLICY_NAME = "default-deny"
 SYSTEM_NAMESPACES = frozenset({"kube-system", "kube-public", "kube-node-lease", OF_GRANTS})
+# Who may connect to an isolated tenant.
+OWN_PEERS = ("ingress", "tenant")
 
 # The resources that quotas for only some pods can limit.
 OF_PODS = frozenset({"pods", "cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"})
@@ -83,13 +85,17 @@ class Entry:
 
 @dataclass(frozen=True)
 class Tenant:
-    """A tenant of a document."""
+    """A tenant of a document. objects: its own limits on their numbers, or None if it has no limits at all."""
 
     name: str
     budget: Amounts
     create_namespaces: bool
     entries: tuple[Entry, ...]
     deployers: tuple[Subject, ...] = ()
+    isolated: bool = True
+    allow_from: tuple[str, ...] = ()
+    confined: bool = True
+    objects: Mapping[str, int] | None = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -104,13 +110,25 @@ class Document:
 
 @dataclass(frozen=True)
 class Member:
-    """A namespace of a tenant with its profile. path: its place in the document."""
+    """A namespace of a tenant with its profile. path: its place in the document.
+
+    isolated: its profile leaves it to the tenant who may connect. allow_from: who may, if not everybody.
+    counts: the limits on the numbers of its objects.
+    """
 
     tenant: str
     namespace: str
     profile: Profile
     path: str
     deployers: tuple[Subject, ...] = ()
+    isolated: bool = False
+    allow_from: tuple[str, ...] = ()
+    confined: bool = False
+    counts: Mapping[str, int] = field(default_factory=dict)
+
+
+# For the tenants of a document without profiles.
+NO_PROFILE = Profile("", (), (), {}, (), {}, True)
 
 
 def faults_of(document: Any, schema: Mapping[str, Any]) -> list[FileFault]:
@@ -133,7 +151,24 @@ def faults_of(document: Any, schema: Mapping[str, Any]) -> list[FileFault]:
         for name, raw in sound.get("tenants", {}).items()
     }
     named, double = members(tenants.values(), profiles, None)
+    for name, tenant in tenants.items():
+        denies = any("Ingress" in profiles.get(entry.profile, NO_PROFILE).default_deny for entry in tenant.entries)
+        if tenant.allow_from and not (tenant.isolated or denies):
+            problem = "has exceptions, but the tenant is not isolated"
+            meaning.append(FileFault(path_of(["tenants", name, "allow_from"]), problem, "Remove one of the two."))
+    meaning += _unknown_peers(tenants, profiles)
     return [*shape, *meaning, *double, *(budget_faults(tenants, named) if not shape else ())]
+
+
+def _unknown_peers(tenants: Mapping[str, Tenant], profiles: Mapping[str, Profile]) -> Iterator[FileFault]:
+    lists = {path_of(["tenants", name, "allow_from"]): one.allow_from for name, one in tenants.items()}
+    for name, profile in profiles.items():
+        lists[path_of(["profiles", name, "allow_from"])] = profile.allow_from
+        lists[path_of(["profiles", name, "allow_to"])] = profile.allow_to
+    for path, peers in lists.items():
+        for kind, _colon, name in (peer.partition(":") for peer in peers):
+            if kind == "tenant" and name and name not in tenants:
+                yield FileFault(path, f"tenant {name} does not exist", "Correct its name, or remove it.")
 
 
 def _capacity_faults(reserve: Mapping[str, Any], overcommit: Mapping[str, Any]) -> list[FileFault]:
@@ -156,6 +191,9 @@ def _profile(name: str, raw: Mapping[str, Any], faults: list[FileFault]) -> Prof
     guaranteed = bool(raw.get("guaranteed"))
     limits = limits_of(raw.get("limit_range") or {}, f"{path}.limit_range", guaranteed, faults)
     faults += _fit_faults(path, quotas, limits)
+    for key, side in (("allow_from", "ingress"), ("allow_to", "egress")):
+        if _peers(raw, key, path, []) and side not in (raw.get("default_deny") or ()):
+            faults.append(FileFault(f"{path}.{key}", f"has exceptions, but default_deny lacks {side}", "Add it there."))
     return Profile(
         name=name,
         quotas=quotas,
@@ -167,24 +205,24 @@ def _profile(name: str, raw: Mapping[str, Any], faults: list[FileFault]) -> Prof
         default_deny=tuple(sorted(side.capitalize() for side in raw.get("default_deny") or () if side)),
         pod_security=dict(raw.get("pod_security") or {}),
         service_account_token=raw.get("service_account_token") is not False,
-        allow_from=_peers(raw, "allow_from", "ingress", path, faults),
-        allow_to=_peers(raw, "allow_to", "egress", path, faults),
+        allow_from=_peers(raw, "allow_from", path, faults),
+        allow_to=_peers(raw, "allow_to", path, faults),
     )
 
 
-def _peers(raw: Mapping[str, Any], key: str, side: str, path: str, faults: list[FileFault]) -> tuple[str, ...]:
-    """Return the exceptions to one side of default_deny, with networks as the API wants them."""
+def _peers(raw: Mapping[str, Any], key: str, path: str, faults: list[FileFault]) -> tuple[str, ...]:
+    """Return the exceptions to a denial, with networks as the API wants them."""
     peers = set()
     for peer in filter(None, raw.get(key) or ()):
+        kind, _colon, name = peer.partition(":")
+        is_named = peer in OWN_PEERS or (kind in ("tenant", "namespace") and DNS_LABEL.fullmatch(name))
         try:
-            peers.add(peer if peer in ("ingress", "tenant") else str(ipaddress.ip_network(peer)))
+            peers.add(peer if is_named else str(ipaddress.ip_network(peer)))
         except ValueError:
-            problem = f"{peer} is neither ingress, tenant, an address nor a network"
+            problem = f"{peer} is neither ingress, tenant, tenant:NAME, namespace:NAME, an address nor a network"
             faults.append(
                 FileFault(f"{path}.{key}", problem, "Write a network with its first address, like 192.0.2.0/24.")
             )
-    if peers and side not in (raw.get("default_deny") or ()):
-        faults.append(FileFault(f"{path}.{key}", f"has exceptions, but default_deny lacks {side}", "Add it there."))
     return tuple(sorted(peers))
 
 
@@ -214,14 +252,14 @@ def _fit_faults(path: str, quotas: Sequence[Quota], limits: Sequence[Mapping[str
     for quota in (quota for quota in quotas if quota.is_for_all_pods):
         hard = {ALIASES.get(name, name): value for name, value in quota.hard.items()}
         for item in limits:
-            for field, side in fields.items():
-                for name, value in item.get(field, {}).items():
+            for part, side in fields.items():
+                for name, value in item.get(part, {}).items():
                     wanted = hard.get(f"{side}.{name}")
                     if wanted is not None and parse_quantity(value) > parse_quantity(wanted):
                         problem = f"{value} is more than the quota {quota.name} allows for the whole namespace"
                         remedy = f"Set it to at most {wanted}, or no pod will fit."
                         yield FileFault(
-                            joined(f"{path}.limit_range.{kinds[item['type']]}.{words[field]}", name), problem, remedy
+                            joined(f"{path}.limit_range.{kinds[item['type']]}.{words[part]}", name), problem, remedy
                         )
 
 
@@ -238,13 +276,14 @@ def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None,
             problem = "has both name and labels" if "name" in entry else "has neither name nor labels"
             faults.append(FileFault(inner, problem, "Set one of them."))
             continue
-        profile = entry.get("profile", raw.get("profile"))
+        profile = entry.get("profile", raw.get("profile", None if profiles else NO_PROFILE.name))
         if profile is None:
             remedy = f"Set profile here or for the whole tenant ({path}.profile)."
             faults.append(FileFault(f"{inner}.profile", "missing", remedy))
             continue
         where = f"{inner}.profile" if "profile" in entry else f"{path}.profile"
-        if profiles is not None and profile not in profiles and where not in unknown:
+        is_named = "profile" in entry or "profile" in raw
+        if is_named and profiles is not None and profile not in profiles and where not in unknown:
             unknown.add(where)
             # The search reads all profiles, so it is left out for faults that the message only counts.
             remedy = _other_profile(profile, profiles) if len(faults) < FAULTS_SHOWN else ""
@@ -259,7 +298,22 @@ def _tenant(name: str, raw: Mapping[str, Any], profiles: Collection[str] | None,
         bool(raw.get("create_namespaces")),
         tuple(entries),
         subjects_of(raw.get("deployers") or {}, f"{path}.deployers", faults),
+        isolated=raw.get("isolated") is not False,
+        allow_from=_peers(raw, "allow_from", path, faults),
+        confined=raw.get("confined") is not False,
+        objects=_counts(raw.get("objects"), f"{path}.objects", faults),
     )
+
+
+def _counts(raw: Any, path: str, faults: list[FileFault]) -> dict[str, int] | None:
+    if not isinstance(raw, dict):
+        return None if raw is False else {}
+    known = len(faults)
+    amounts = quota_amounts(raw, path, faults)
+    for name in amounts if len(faults) == known else ():
+        if name not in COUNTED and not name.startswith("count/"):
+            faults.append(FileFault(joined(path, name), "is not a number of objects", "Move it to a profile's quota."))
+    return {object_limits.count_name(name): int(amount) for name, amount in amounts.items()}
 
 
 def _other_profile(name: str, profiles: Collection[str]) -> str:
@@ -301,12 +355,31 @@ def members(
                     faults.append(FileFault(entry.path, problem, "Remove it from one of them."))
                 else:
                     found[name] = (tenant, entry)
+    sizes = Counter(owner.name for owner, _entry in found.values())
     known = [
-        Member(owner.name, name, profiles[entry.profile], entry.path, owner.deployers)
+        _member(owner, name, profiles.get(entry.profile, NO_PROFILE), entry.path, sizes[owner.name])
         for name, (owner, entry) in found.items()
-        if entry.profile in profiles
+        if entry.profile in profiles or entry.profile == NO_PROFILE.name
     ]
     return known, faults
+
+
+def _member(tenant: Tenant, namespace: str, profile: Profile, path: str, namespaces: int) -> Member:
+    # A profile that denies connections names all its exceptions itself.
+    denies = "Ingress" in profile.default_deny
+    peers = {*(profile.allow_from if denies else OWN_PEERS), *tenant.allow_from} if denies or tenant.isolated else ()
+    hard = {name: value for quota in profile.quotas if quota.is_for_all_pods for name, value in quota.hard.items()}
+    return Member(
+        tenant.name,
+        namespace,
+        profile,
+        path,
+        tenant.deployers,
+        isolated=tenant.isolated and not denies,
+        allow_from=tuple(sorted(peers)),
+        confined=tenant.confined,
+        counts={} if tenant.objects is None else object_limits.counts(namespaces, hard, tenant.objects),
+    )
 
 
 def _labelled(labels: Mapping[str, str], live: Mapping[str, Mapping[str, str]]) -> list[str]:
@@ -369,7 +442,8 @@ def budget_faults(tenants: Mapping[str, Tenant], found: Iterable[Member]) -> lis
                 totals[member.tenant, name] = totals.get((member.tenant, name), Fraction(0)) + value
     for tenant, profile, name in sorted(uncapped):
         problem = f"no limit for {name}, but tenant {tenant} has a budget for it"
-        faults.append(FileFault(path_of(["profiles", profile, "quotas"]), problem, "Add it to a quota without scopes."))
+        where = path_of(["profiles", profile, "quotas"] if profile else ["tenants", tenant, "profile"])
+        faults.append(FileFault(where, problem, "Add it to a profile's quota without scopes."))
     for (tenant, name), total in sorted(totals.items()):
         budget = tenants[tenant].budget[name]
         if total > budget:

@@ -11,9 +11,10 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from api_servers import ApiServer
 from module_runs import run_module
+from quota_runs import OPEN
 
 DOCUMENT = {
-    "tenants": {"shop": {"profile": "web", "namespaces": ["a"]}},
+    "tenants": {"shop": {"profile": "web", "namespaces": ["a"], **OPEN}},
     "profiles": {"web": {"disruption_budget": {"max_unavailable": 1}}},
 }
 CONTROLLERS = ("deployment-controller", "replicaset-controller", "disruption-controller")

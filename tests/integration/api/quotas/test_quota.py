@@ -20,7 +20,18 @@ import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import share
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
 from api_servers import CHECKOUT, ApiServer, FaultProxy
-from quota_runs import OBJECTS_OF_FULL_PROFILE, Document, apply, counts, document, get, make_pod, quotas_only, snapshot
+from quota_runs import (
+    OBJECTS_OF_FULL_PROFILE,
+    OPEN,
+    Document,
+    apply,
+    counts,
+    document,
+    get,
+    make_pod,
+    quotas_only,
+    snapshot,
+)
 
 
 @pytest.fixture
@@ -120,10 +131,9 @@ def test_a_change_is_written_alone_and_shown(server: ApiServer) -> None:
     assert "limits.memory" not in get(server, "ResourceQuota", "a", "compute")["spec"]["hard"]
 
 
-def test_what_another_manager_changed_is_named_and_taken_over_by_force(server: ApiServer) -> None:
+def test_an_object_of_another_manager_is_named_and_taken_over_by_force(server: ApiServer) -> None:
     server.make_namespaces(["a"])
     wanted = document("a", profile=quotas_only(pods=5))
-    apply(server, wanted)
     thing = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"namespace": "a", "name": "compute"}}
     server.apply({**thing, "spec": {"hard": {"pods": "9"}}}, field_manager="somebody", force=True)
     for check in (True, False):
@@ -289,10 +299,11 @@ def test_what_cannot_shrink_leaves_no_room_in_the_budget(server: ApiServer) -> N
     wanted["tenants"]["shop"] = {
         "profile": "web",
         "budget": {"pods": 14},
+        **OPEN,
         "namespaces": [{"name": "a", "profile": "small"}, "b"],
     }
     wanted["profiles"]["small"] = quotas_only(pods=4, requests_cpu="4")
-    wanted["tenants"]["other"] = {"profile": "web", "namespaces": ["c"]}
+    wanted["tenants"]["other"] = {"profile": "web", "namespaces": ["c"], **OPEN}
     reported = apply(server, wanted, on_shrink="report")
     assert counts(reported) == {"created": 1, "refused": 2}
     assert [entry["namespace"] for entry in reported.result["outcomes"]["created"]] == ["c"]

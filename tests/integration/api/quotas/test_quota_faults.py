@@ -12,6 +12,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api 
 from api_servers import ApiServer, FaultProxy
 from module_processes import start_module
 from module_runs import Answer, run_module
+from quota_runs import OPEN
 
 NAMESPACES = [f"team-{number}" for number in range(12)]
 PROFILE = {
@@ -20,7 +21,7 @@ PROFILE = {
     "default_deny": ["ingress"],
 }
 DOCUMENT = {
-    "tenants": {"team": {"profile": "small", "namespaces": NAMESPACES, "budget": {"pods": 120}}},
+    "tenants": {"team": {"profile": "small", "namespaces": NAMESPACES, "budget": {"pods": 120}, **OPEN}},
     "profiles": {"small": PROFILE},
 }
 # For each namespace: the Namespace itself (annotated with the managed kinds), a quota, a LimitRange and a policy.

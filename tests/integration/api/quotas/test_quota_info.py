@@ -9,9 +9,10 @@ import json
 import pytest
 from api_servers import ApiServer
 from module_runs import Answer, run_module
+from quota_runs import OPEN
 
 DOCUMENT = {
-    "tenants": {"shop": {"profile": "web", "namespaces": ["a", "b"], "budget": {"requests.memory": "8Gi"}}},
+    "tenants": {"shop": {"profile": "web", "namespaces": ["a", "b"], "budget": {"requests.memory": "8Gi"}, **OPEN}},
     "profiles": {"web": {"quotas": {"compute": {"hard": {"requests.memory": "2Gi", "pods": 10}}}}},
 }
 

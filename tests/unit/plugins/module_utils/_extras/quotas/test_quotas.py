@@ -11,12 +11,15 @@ from fractions import Fraction
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._access.confinement import TENANT_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import quota_checks, quota_order, quotas
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import Item, Live, Plan, State
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenant_objects import objects
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenant_objects import (
+    namespace_object,
+    objects,
+)
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import (
     FIELD_MANAGER,
-    TENANT_LABEL,
     Document,
     Member,
     document_of,
@@ -30,6 +33,8 @@ from hypothesis import strategies as some
 RESOURCES = ("pods", "requests.cpu")
 TENANTS = ("red", "blue")
 NAMESPACES = ("n1", "n2", "n3", "n4")
+# Tenants that have nothing but quotas.
+OPEN = {"isolated": False, "confined": False}
 
 
 def as_live(thing: dict[str, Any], manager: str = FIELD_MANAGER, **status: Any) -> Live:
@@ -65,7 +70,7 @@ def raw_document(shares: dict[str, tuple[str, dict[str, int]]], budget: dict[str
     """Return a document from namespace -> (tenant, hard)."""
     tenants: dict[str, Any] = {}
     for name, (tenant, _hard) in shares.items():
-        entry = tenants.setdefault(tenant, {"namespaces": [], **({"budget": budget} if budget else {})})
+        entry = tenants.setdefault(tenant, {"namespaces": [], **OPEN, **({"budget": budget} if budget else {})})
         entry["namespaces"].append({"name": name, "profile": name})
     profiles = {name: {"quotas": {"q": {"hard": hard}}} for name, (_tenant, hard) in shares.items() if hard}
     return {"tenants": tenants, "profiles": {name: profiles.get(name, {}) for name in shares}}
@@ -75,7 +80,8 @@ def cluster_of(shares: dict[str, tuple[str, dict[str, int]]]) -> State:
     """Return the cluster state after a document is applied."""
     _document, found = made_of(raw_document(shares))
     things = [as_live(thing) for member in found for thing in objects(member)]
-    return state_of([*things, *(namespace(name) for name in NAMESPACES)])
+    labelled = [as_live(own) for member in found if (own := namespace_object(member, False, ()))]
+    return state_of([*things, *(namespace(name) for name in NAMESPACES), *labelled])
 
 
 def totals(state: State) -> dict[tuple[str, str], Fraction]:
@@ -297,7 +303,7 @@ def test_a_plan_carried_out_leaves_nothing_to_do(
 
 def plan_between(before: dict[str, Any], after: dict[str, Any]) -> Plan:
     """Return the plan that leads from one profile of a namespace to another."""
-    profile = {"tenants": {"red": {"namespaces": [{"name": "n1", "profile": "p"}]}}}
+    profile = {"tenants": {"red": {"namespaces": [{"name": "n1", "profile": "p"}], "objects": False, **OPEN}}}
     _document, found = made_of({**profile, "profiles": {"p": before}})
     state = state_of([namespace("n1"), *(as_live(thing) for member in found for thing in objects(member))])
     document, found = made_of({**profile, "profiles": {"p": after}})
@@ -487,6 +493,8 @@ def test_what_is_promised_is_held_against_losses() -> None:
 
 def test_a_tenant_that_connects_to_itself_has_its_label_on_all_namespaces() -> None:
     raw = raw_document({"n1": ("red", {}), "n2": ("red", {"pods": 1}), "n3": ("blue", {"pods": 1})})
+    for entry in raw["tenants"].values():
+        entry["objects"] = False
     raw["profiles"]["n1"] = {"default_deny": ["egress"], "allow_to": ["tenant", "192.0.2.7"]}
     items = quotas.build(*made_of(raw), cluster_of({})).items
     assert [item.name for item in items if item.kind == "Namespace"] == ["n1", "n2"]

@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._access.confinement import TENANT_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import quotas
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.documents import load_document
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.errors import DocumentError
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas import Item, Plan, Reader
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.quotas_io import Inspector, Writer
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenants import TENANT_LABEL
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import (
     RESOURCES,
     ApiError,

@@ -9,6 +9,7 @@ from fractions import Fraction
 from typing import Any
 
 import pytest
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas import object_limits
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.quotas.tenant_objects import (
     namespace_object,
     objects,
@@ -233,3 +234,62 @@ def test_no_tenant_gets_the_namespace_of_grants():
     document["tenants"]["shop"]["namespaces"] = ["plainkube-access"]
     [fault] = faults_of(document, SCHEMA)
     assert "belongs to the cluster itself" in str(fault)
+
+
+def member_of(profile: dict[str, Any] | None = None, namespaces: int = 1, **keys: Any) -> Any:
+    entry = {"namespaces": [f"n{number}" for number in range(namespaces)], **keys}
+    raw: dict[str, Any] = {"tenants": {"shop": entry}}
+    if profile is not None:
+        raw["profiles"], entry["profile"] = {"web": profile}, "web"
+    assert faults_of(raw, SCHEMA) == []
+    document = document_of(raw)
+    return members(document.tenants.values(), document.profiles, None)[0][0]
+
+
+@pytest.mark.parametrize(
+    ("profile", "keys", "peers"),
+    [
+        (None, {}, ("ingress", "tenant")),
+        ({"default_deny": ["egress"]}, {}, ("ingress", "tenant")),
+        (None, {"allow_from": ["namespace:a", "fd00::1"]}, ("fd00::1/128", "ingress", "namespace:a", "tenant")),
+        (None, {"isolated": False}, ()),
+        ({"default_deny": ["ingress"]}, {}, ()),
+        ({"default_deny": ["ingress"], "allow_from": ["tenant"]}, {"isolated": False}, ("tenant",)),
+    ],
+)
+def test_only_an_entry_opens_a_tenant_and_no_default_opens_a_profile(profile, keys, peers):
+    assert member_of(profile, **keys).allow_from == peers
+
+
+@pytest.mark.parametrize("namespaces", [1, 5, 6, 10, 50, 100])
+def test_the_largest_objects_of_a_tenant_leave_half_of_etcd(namespaces):
+    limits = {name: number for name, number in member_of(None, namespaces).counts.items() if "/" in name}
+    sizes = dict.fromkeys(object_limits.LARGE, 1.5 * 2**20)
+    most = namespaces * sum(number * sizes.get(name, object_limits.MOST_BYTES) for name, number in limits.items())
+    assert most < 4 * 2**30
+
+
+def test_a_number_that_the_user_wrote_replaces_the_default():
+    profile = {"quotas": {"q": {"hard": {"pods": 500, "secrets": 900}}}}
+    counts = member_of(profile, objects={"configmaps": 300, "count/ledgers.example.org": 7}).counts
+    assert (counts["count/pods"], counts["count/configmaps"], counts["count/ledgers.example.org"]) == (1000, 300, 7)
+    assert "count/secrets" not in counts
+    assert member_of(objects=False).counts == {}
+
+
+@pytest.mark.parametrize(
+    ("keys", "words"),
+    [
+        ({"allow_from": ["tenant:shpo"]}, "tenants.shop.allow_from: tenant shpo does not exist"),
+        ({"allow_from": ["monitoring"]}, "is neither ingress, tenant, tenant:NAME, namespace:NAME"),
+        ({"allow_from": ["namespace:a"], "isolated": False}, "has exceptions, but the tenant is not isolated"),
+        ({"objects": {"requests.cpu": 3}}, "is not a number of objects"),
+        ({"objects": {"count/secret": 3}}, "Did you mean count/secrets?"),
+        ({"objects": 3}, "tenants.shop.objects: must be a mapping"),
+        ({"profile": ""}, "profile '' does not exist"),
+        ({"budget": {"pods": 3}}, "tenants.shop.profile: no limit for pods"),
+    ],
+)
+def test_wrong_exceptions_are_named(keys, words):
+    [fault] = faults_of({"tenants": {"shop": {"namespaces": ["a"], **keys}}}, SCHEMA)
+    assert words in str(fault)

@@ -1,0 +1,20 @@
+---
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
+
+- name: Check the tenants document
+  plainkube.cluster._step:
+    do: tenants
+    document: "{{ quota_document }}"
+    file: "{{ quota_file }}"
+    confinement: "{{ quota_confinement }}"
+    is_ours: "{{ quota_kubeconfig | expanduser | realpath == cluster_admin_kubeconfig | expanduser | realpath }}"
+    twin: "{{ plainkube_twin_of | length > 0 }}"
+  run_once: true
+  register: __quota_found
+
+# The check of what safeguards would cut reads the results.
+- name: Read who is connected to the pods
+  plainkube.cluster._step: {do: tenants.connections}
+  when: __quota_found.isolates and 'nodes' in cluster_kinds
+  register: __quota_connections

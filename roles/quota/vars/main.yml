@@ -1,0 +1,2 @@
+---
+__quota_has_document: "{{ quota_file | length > 0 or quota_document | length > 0 }}"
