@@ -24,6 +24,18 @@
 - name: Run the preflight checks
   ansible.builtin.import_playbook: included/preflight.yml
 
+- name: Check the tenants
+  hosts: _plainkube_hosts
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless there is a tenants document
+      ansible.builtin.meta: end_play
+      when: not __quota_has_document
+    - name: Check the tenants
+      ansible.builtin.import_role: {name: plainkube.cluster.quota, tasks_from: _check, rolespec_validate: false, public: true}
+
 - name: Check what safeguards would cut
   ansible.builtin.import_playbook: included/safeguards.yml
 
@@ -330,6 +342,18 @@
     - name: Back up etcd, unless there is a good and recent backup
       ansible.builtin.import_role: {name: plainkube.cluster.etcd_backup, tasks_from: _ensure, rolespec_validate: false, public: true}
 
+- name: Apply the tenants
+  hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"
+  gather_facts: false
+  order: sorted
+  any_errors_fatal: true
+  tasks:
+    - name: Skip this play unless there are tenants to apply
+      ansible.builtin.meta: end_play
+      when: not __quota_found.applies | default(false)
+    - name: Apply the tenants
+      ansible.builtin.import_role: {name: plainkube.cluster.quota, tasks_from: _apply, rolespec_validate: false, public: true}
+
 # Last, so that a broken application or an unavailable chart does not prevent repairs of the cluster.
 - name: Apply the applications
   hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_first_control_plane') }}"
@@ -342,6 +366,9 @@
       when: plainkube_applications is undefined
     - name: Apply the applications
       ansible.builtin.import_role: {name: plainkube.cluster.kube_applications, rolespec_validate: false, public: true}
+    - name: Give new namespaces, workloads and Services of tenants their policies and disruption budgets
+      ansible.builtin.include_role: {name: plainkube.cluster.quota, tasks_from: _apply, rolespec_validate: false}
+      when: __quota_found.applies | default(false) and __kube_applications_applied is changed and not ansible_check_mode
 
 - name: Report drift
   hosts: "{{ '_plainkube_and_edge' if ansible_check_mode else 'all:!all' }}"

@@ -433,6 +433,8 @@ not_installed:
   - plainkube_state_dir
   # Only an empty list removes applications
   - plainkube_applications
+  # Only a document without tenants removes them
+  - plainkube_tenants
   # What one role passes to another
   - authorities_host_facts
   - ingress_controller_labels
@@ -476,7 +478,6 @@ not_installed:
   - guard_rails_*
   - ingress_audit_*
   - maintain_*
-  - plainkube_tenants
   - plainkube_twin_environment
   - plainkube_twin_password
   - plainkube_twin_repository

@@ -117,7 +117,7 @@ plainkube_ingress_address: ""
 plainkube_ingress_instances: []
 plainkube_ingress_default_class: ""
 
-# Quotas of tenants; applied by plainkube.cluster.apply_quotas
+# Teams with their namespaces, quotas and isolation
 plainkube_tenants: {}
 
 plainkube_storage: false

@@ -747,6 +747,6 @@ argument_specs:
       plainkube_tenants:
         description:
           - >-
-            Quotas of tenants: the document that C(plainkube.cluster.apply_quotas) applies. See C(docs/tenants.md).
+            The teams with their namespaces, quotas and isolation. Without it, tenants keep what they have. See C(docs/tenants.md).
         type: dict
         default: {}
