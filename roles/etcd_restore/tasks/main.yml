@@ -90,6 +90,13 @@
     deadline: "{{ etcd_restore_deadline }}"
   when: cluster_is_control_plane
 
+- name: End the grants in the restored data
+  plainkube.cluster._step: {do: grants.end_all}
+  run_once: true
+  register: __etcd_restore_grants
+  # A webhook whose pods do not run yet may refuse it. The last task tries again.
+  ignore_errors: true
+
 - name: Start controllers and schedulers and wait until they are ready
   plainkube.cluster.units:
     items:
@@ -127,3 +134,8 @@
 - name: Bring the restored data to the present keys
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _after_restore, rolespec_validate: false}
   when: *has_rotated
+
+- name: End the grants that are left in the restored data
+  plainkube.cluster._step: {do: grants.end_all}
+  run_once: true
+  when: __etcd_restore_grants is failed
