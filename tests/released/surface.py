@@ -26,6 +26,8 @@ ROOT = RELEASED.parents[1]
 # The only exceptions, each with its reason.
 WITHDRAWN = {
     "filter edge_certificates": "documented as internal",
+    "module quota option confinement choice auto": "it left the tenants of an existing cluster unconfined",
+    "variable quota_confinement choice auto": "it left the tenants of an existing cluster unconfined",
     "module artifacts option payload": "documented as not for playbooks",
     "module certificates option payload": "documented as not for playbooks",
     "module files option payload": "documented as not for playbooks",

@@ -25,7 +25,7 @@ LAYERS = {
 # It serves the old names of all layers.
 APART = "_old_names"
 EXTRAS = "_extras"
-# The plugins through which users reach the extras.
+# The plugins through which users reach the extras. The check of safeguards also reads the tenants.
 OF_EXTRAS = {"etcd_migrate", "guard_rails", "ingress_audit", "quota", "quota_info", "workload_audit"}
 # The libraries and our own files that reach outside the process. Their constants are harmless.
 DOES_IO = re.compile(
@@ -86,7 +86,7 @@ def test_no_file_imports_itself_through_others():
 def test_only_the_plugins_of_the_extras_import_them():
     users = {file for file in TREES if any(package_of(imported) == EXTRAS for imported in IMPORTS[file])}
     assert [path for path in PLUGINS.parent.glob("roles/*/*.py") if EXTRAS in path.read_text(encoding="utf-8")] == []
-    assert {package_of(file) for file in users} == {EXTRAS, *OF_EXTRAS}
+    assert {package_of(file) for file in users} == {EXTRAS, *OF_EXTRAS, "_safeguards"}
 
 
 @pytest.mark.parametrize("file", sorted(file for file in TREES if file.endswith("_io")))
