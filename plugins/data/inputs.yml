@@ -433,8 +433,18 @@ not_installed:
   - plainkube_state_dir
   # Only an empty list removes applications
   - plainkube_applications
-  # Only a document without tenants removes them
+  # Without a document, tenants keep what they have
   - plainkube_tenants
+  - quota_confinement
+  - quota_deadline
+  - quota_delete_namespaces
+  - quota_document
+  - quota_file
+  - quota_force
+  - quota_kubeconfig
+  - quota_on_shrink
+  - quota_report_csv
+  - quota_report_junit
   # What one role passes to another
   - authorities_host_facts
   - ingress_controller_labels
@@ -481,7 +491,6 @@ not_installed:
   - plainkube_twin_environment
   - plainkube_twin_password
   - plainkube_twin_repository
-  - quota_*
   - remove_node_*
   - reset_*
   - rotate_keys_*
