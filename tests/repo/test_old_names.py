@@ -119,7 +119,7 @@ def test_an_old_input_that_would_lead_to_another_cluster_stops_the_role(tmp_path
     said, _warnings = run(*LOCAL, playbook(tmp_path, {"tasks": tasks}), plainkube_tenants={"profiles": {}})
     assert "tenancy_kubeconfig: differs from its successor quota_kubeconfig" in said
     assert "'misspelt' is undefined" in said
-    assert "Apply quotas" not in said
+    assert "quotas and policies" not in said
 
 
 def test_the_validation_warns_once_about_each_old_variable_that_the_cluster_reads() -> None:

@@ -56,9 +56,7 @@ def run(
         target, to_confine = None, grants_io.to_confine(api, terms) if terms else {}
         if terms:
             target = GrantFile(file or f"~/{terms.person}.{cluster_name}.kubeconfig", kubeconfig, server, cluster_name)
-            _check(
-                api, target, terms, staying, [name for name, is_new in to_confine.items() if is_new and not cut_in_use]
-            )
+            _check(api, target, terms, staying, {} if cut_in_use else to_confine)
 
         bindings = found.bindings_without(staying)
         if not check:
@@ -98,11 +96,11 @@ def end_all(task: Task) -> Result:
     return {"changed": bool(found.grants or found.bindings), "warnings": [warning] if valid else []}
 
 
-def _check(api: Api, file: GrantFile, terms: Terms, valid: dict[str, Grant], confined: list[str]) -> None:
-    """Raise Faults with everything that prevents a grant. confined: the namespaces that it would confine."""
+def _check(api: Api, file: GrantFile, terms: Terms, valid: dict[str, Grant], to_confine: dict[str, bool]) -> None:
+    """Raise Faults with everything that prevents a grant."""
     faults = [*grants_io.cluster_faults(api, terms), *file.faults()]
-    for name in confined:
-        if refused := list(grants_io.refused_workloads(api, name)):
+    for name, is_new in to_confine.items():
+        if is_new and (refused := list(grants_io.refused_workloads(api, name))):
             faults.append(
                 f"grant_access_namespaces: the grant confines {name}, but {', and '.join(refused)}. To keep "
                 f"that, run: kubectl label namespace {name} {CONFINED_LABEL}=false. To cut it, add {accept('in_use')}."

@@ -81,7 +81,9 @@ def counts(namespaces: int, of_profile: Mapping[str, str], of_entry: Mapping[str
 
 def _small_kinds() -> dict[str, list[str]]:
     found = {"": ["events", "pods/ephemeralcontainers"], "events.k8s.io": ["events"]}
-    for group, plural in (group_and_plural(name) for name in COUNTS if "/" in name and name not in LARGE):
+    # Only Kubernetes writes Endpoints, which grow with the number of pods.
+    small = (name for name in COUNTS if "/" in name and name not in (*LARGE, "count/endpoints"))
+    for group, plural in map(group_and_plural, small):
         found.setdefault(group, []).append(plural)
     return found
 

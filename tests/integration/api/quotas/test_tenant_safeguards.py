@@ -77,13 +77,13 @@ def test_tenants_get_neither_system_priorities_nor_control_plane_hosts(server, m
     assert "has the priority system-node-critical" in apply(server, tenants).message
 
 
-def test_one_team_cannot_fill_etcd(server):
+def test_one_team_cannot_fill_etcd(server, make_namespaces):
     api, rule = server.api(), {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}
-    a, b = server.make_namespaces(["a", "b"])
+    a, b = make_namespaces(2)
     team = server.api(server.kubeconfig_for("team-b", [rule], b))
     server.apply(large := deployment(b, "large", **with_variable("x" * 140_000)))
     with server.controllers("resourcequota-controller"):
-        assert "Deployment b/large is larger than 128 KiB" in apply(server, teams(a, b)).message
+        assert f"Deployment {b}/large is larger than 128 KiB" in apply(server, teams(a, b)).message
         assert not apply(server, teams(a, b), deadline=60, cut_in_use=True).result.get("warnings")
         becomes(lambda: listing(team, "ConfigMap", b), 200)
     # Without the controller, nothing counts again while the objects are created.
@@ -107,6 +107,31 @@ def test_one_team_cannot_fill_etcd(server):
         live["spec"]["template"]["spec"] |= with_variable("x" * size)
         live["metadata"]["managedFields"] = [{}]
         assert team.ask("update", path_of(large), live)[0] == status
+
+
+def test_the_limit_on_sizes_admits_ordinary_objects_of_all_shapes(server, namespace):
+    api, spec = server.api(), deployment(namespace, "a")["spec"]
+    apply(server, teams(namespace))
+    becomes(lambda: creating(api, "Pod", namespace, spec=with_variable("x" * 140_000)), 403)
+    job = {"template": {"spec": {**CONTAINERS, "restartPolicy": "Never"}}}
+    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    scaled = {"scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "a"}, "maxReplicas": 2}
+    contents = {
+        "StatefulSet": {"spec": {**spec, "volumeClaimTemplates": [{"metadata": {"name": "a"}, "spec": claim}]}},
+        "ControllerRevision": {"data": {"spec": {"a": None, "b": 1.5}}, "revision": 1},
+        "CronJob": {"spec": {"schedule": "@daily", "jobTemplate": {"spec": job}}},
+        "Job": {"spec": job},
+        "PersistentVolumeClaim": {"spec": claim},
+        "HorizontalPodAutoscaler": {"spec": scaled},
+        "PodDisruptionBudget": {"spec": {"maxUnavailable": "50%"}},
+        "EndpointSlice": {"addressType": "IPv4"},
+        "Lease": {"spec": {"renewTime": "2026-01-01T00:00:00.000000Z"}},
+        "Role": {},
+    }
+    for kind, content in contents.items():
+        path = RESOURCES[kind].path(namespace)
+        status, answer = api.ask("create", path, thing(kind, namespace, "a", **content), dryRun="All")
+        assert status == 201, answer
 
 
 def test_every_kind_that_a_team_may_create_is_counted(server, namespace):
