@@ -12,7 +12,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.stat
 from faults_lab import wait_for
 from plainkube_lab.access import lab_folder
 
-TENANTS = "{tenants: {demo: {profile: a, namespaces: [demo]}}, profiles: {a: {quotas: {pods: {hard: {pods: 20}}}}}}"
+# The demo has a NetworkPolicy of its own.
+TENANTS = "{tenants: {demo: {namespaces: [demo], isolated: false}}}"
 
 
 def test_a_page_answers_through_the_edge():
