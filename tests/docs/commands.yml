@@ -193,7 +193,7 @@ last:
 
   # Tenants, audits and guard rails
   - shell: |-
-      echo '{tenants: {demo: {profile: small, namespaces: [demo]}}, profiles: {small: {quotas: {pods: {hard: {pods: 20}}}}}}' > tenants.yml
+      echo '{tenants: {demo: {profile: small, namespaces: [demo], isolated: false}}, profiles: {small: {quotas: {pods: {hard: {pods: 20}}}}}}' > tenants.yml
   - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml --check --diff
   - ansible-playbook -i <inventory> playbooks/apply_quotas.yml -e quota_file=tenants.yml
   - ansible-playbook -i inventories/mine playbooks/apply_guard_rails.yml
