@@ -64,7 +64,7 @@ harmful:
     instead: To rebuild one member, run plainkube.cluster.replace_etcd_member. To restore the data of one on all, set etcd_restore_from_member.
   rotate_keys: {reads: [rotate_keys_*], hosts: []}
   run_drill: {reads: [drill_*], hosts: [drill_target]}
-  site: {hosts: [--limit]}
+  site: {reads: [quota_*], hosts: [--limit]}
   upgrade_cluster: {reads: [upgrade_*], hosts: [--limit]}
 
 harmless:
