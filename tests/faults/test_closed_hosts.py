@@ -7,6 +7,7 @@ import shlex
 
 import pytest
 from faults_lab import api_at, wait_for
+from plainkube_lab.access import installing
 
 INVENTORY = "faults-neighbour"
 NODES, NEIGHBOUR = ["node1", "node2", "node3"], "neighbour"
@@ -49,6 +50,7 @@ def add_service(api, name, **more):
 
 def test_a_neighbour_reaches_the_api_ssh_the_ingress_and_node_ports_alone(lab, web):
     pod, service = web
+    lab.each([NEIGHBOUR, "node1"], installing("iproute2"))
     first, node_port = lab.nodes["node1"].address, service.spec.ports[0].node_port
     lab.ssh("node1", "systemd-run --unit=forgotten python3 -m http.server 9100 --directory /usr/share/doc")
     inside = [f"{pod.status.pod_ip}:8080", f"{service.spec.cluster_ip}:80"]
@@ -80,11 +82,12 @@ def test_a_pod_reaches_neither_ssh_nor_etcd_on_any_host(lab, web):
 
 
 def test_the_hosts_have_the_base_hardening(lab):
+    lab.each(NODES, installing("kmod"))
     for host in NODES:
         assert lab.ssh(host, "sysctl -n net.ipv4.icmp_echo_ignore_broadcasts=0 >/dev/null; ls -d /var/log/journal")
         lab.ssh(host, "systemctl restart plainkube-base-hardening")
         assert lab.ssh(host, "sysctl -n net.ipv4.icmp_echo_ignore_broadcasts").strip() == "1"
-        assert "install /bin/false" in lab.ssh(host, "modprobe --showconfig | sed -n 's/^install dccp/install/p'")
+        assert "install dccp /bin/false" in lab.ssh(host, "modprobe --showconfig")
     assert lab.converge().changed == set()
 
 
