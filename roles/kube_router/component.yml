@@ -43,14 +43,22 @@ kube-router:
       content: "{{ kube_router_peers | map(attribute='password', default='') | map('b64encode') | join(',') }}"
       mode: "0600"
       secret: true
+    - {path: /usr/local/lib/plainkube/await-policies, entry_point: plugins/module_utils/_host/pod_start_io.py}
+    - {template: opt/cni/bin/plainkube-policies.j2, mode: "0755"}
+    - {template: etc/cni/net.d/plainkube/policies.conf.j2, mode: "0600", state: "{{ __kube_router_plugin_state }}"}
+    # containerd does not watch subdirectories, so this file changes after the previous one.
+    - path: /etc/cni/net.d/plainkube.reload
+      state: "{{ __kube_router_plugin_state }}"
+      content: "# Managed by plainkube.cluster, role kube_router. A change makes containerd read plainkube/ again. {{ cluster_facts.api_endpoint }}\n"
+      mode: "0600"
   units:
     - name: kube-router.service
       trial: [--version]
       ready: "{{ __kube_router_ready }}"
       restart_unless: [node-follows, pods-protected]
       also_reads: "{{ ['/etc/kubernetes/pki/ca.crt'] + kube_router_start_files }}"
-      # It reloads a renewed client certificate by itself.
-      ignores: [/etc/kubernetes/pki/kube-router.crt]
+      # It reloads a renewed client certificate by itself. The other files belong to the CNI plugin.
+      ignores: [/etc/kubernetes/pki/kube-router.crt, /usr/local/lib/plainkube/*, /opt/cni/bin/*, /etc/cni/net.d/*]
   checks:
     kube-router:
       type: http
@@ -63,7 +71,7 @@ kube-router:
       url: "http://127.0.0.1:{{ cluster_ports['kube-router'].metrics }}/metrics"
       contains: kube_router_controller_policy_chains
       unit: kube-router.service
-      hint: NetworkPolicies are still enforced for pods from before the failure, but pods that were created since then are not protected
+      hint: NetworkPolicies are still enforced for pods from before the failure, but changes have no effect, and new pods with a policy do not start
     pods-protected:
       type: _pods_protected
       name: "{{ inventory_hostname }}"
@@ -74,7 +82,12 @@ kube-router:
       unit: kube-router.service
       hint: site.yml restarts kube-router, which then reads the node's address and pods again
   cleanup:
-    folders: [/etc/kubernetes, /etc/cni/net.d/10-plainkube.conflist*, /etc/plainkube/kube-router.conflist]
+    folders:
+      - /etc/kubernetes
+      - /etc/cni/net.d/10-plainkube.conflist*
+      - /etc/cni/net.d/plainkube
+      - /etc/plainkube/kube-router.conflist
+      - /opt/cni/bin/plainkube-policies
     tables: {plainkube_pods: "masquerades pod traffic to the outside, and restricts pod traffic as NetworkPolicies say"}
   explained:
     chains:

@@ -87,6 +87,7 @@ def test_policies_are_enforced_and_nothing_answers_outside_of_the_host(host: Hos
     """verify_cluster checks that individual connections are allowed or denied correctly."""
     for command in ("iptables", "ip6tables")[: int(facts["families"])]:
         assert "-j KUBE-ROUTER-FORWARD" in host.check_output("%s -S FORWARD", command)
+    assert "plainkube-policies" in host.check_output("crictl info"), "containerd has not loaded the CNI plugin"
     listening = host.check_output("ss -Hltn 'sport = 20241 or sport = 20244'")
     assert {line.split()[3].rpartition(":")[0] for line in listening.splitlines()} == {"127.0.0.1"}
     # Any local user could change routes through this port.

@@ -6,7 +6,7 @@ kube_router_as_number: "{{ plainkube_bgp_as_number }}"
 kube_router_peers: "{{ plainkube_bgp_peers }}"
 kube_router_tunnel: "{{ plainkube_bgp_tunnel }}"
 kube_router_mtu: "{{ plainkube_pod_mtu }}"
-kube_router_closed_until_known: false
+kube_router_closed_until_known: true
 kube_router_sync_seconds: 60
 # With routes, these come from the role network. Without them, pods would lose their network.
 kube_router_start_commands: >-

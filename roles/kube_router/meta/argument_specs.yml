@@ -36,9 +36,9 @@ argument_specs:
         type: bool
         description:
           - >-
-            Block all traffic of a new pod until its rules are in place. Otherwise, a new pod is unprotected for about a second. If set, connections are
-            refused in this time, and programs that do not retry fail.
-        default: false
+            Start the containers of a pod only when its NetworkPolicies are enforced. With V(false), a new pod is unrestricted for about a second, or for as
+            long as kube-router is down.
+        default: true
       kube_router_sync_seconds:
         type: int
         description:

@@ -35,7 +35,6 @@ def unit(**inputs: Any) -> str:
         "kube_router_firewall": True,
         "kube_router_routes": False,
         "kube_router_sync_seconds": 60,
-        "kube_router_closed_until_known": False,
         "kube_router_start_commands": [],
         "kube_router_extra_arguments": {},
         "kube_router_as_number": 64512,
