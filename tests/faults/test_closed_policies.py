@@ -48,7 +48,7 @@ class Pods:
     def __init__(self, lab):
         self.api, self.nodes = api_at(lab, "node1"), [*lab.nodes]
         images = self.api.read_node("node1").status.images
-        self.image = next(name for entry in images for name in entry.names if "agnhost" in name)
+        self.image = next(name for entry in images for name in entry.names or () if "agnhost" in name)
         for namespace in ("open", "guest", *POLICIES):
             self.api.create_namespace({"metadata": {"name": namespace}})
             wait_for("its account", lambda at=namespace: self.api.list_namespaced_service_account(at).items, 60, 0.2)
@@ -67,7 +67,7 @@ class Pods:
     def create(self, namespace, node, arguments, restart="Never", **more):
         name = f"pod-{next(NUMBERS)}"
         container = {"name": "it", "image": self.image, "args": arguments, **more}
-        container |= {"imagePullPolicy": "Never", "terminationMessagePolicy": "FallbackToLogsOnError"}
+        container |= {"imagePullPolicy": "IfNotPresent", "terminationMessagePolicy": "FallbackToLogsOnError"}
         spec = {"nodeName": node, "restartPolicy": restart, "containers": [container]}
         self.api.create_namespaced_pod(namespace, {"metadata": {"name": name, "labels": {"name": name}}, "spec": spec})
         return name
