@@ -9,7 +9,7 @@ kube-router:
     contract: plugins.module_utils._contract.contract.bgp_faults
   # On slow hosts and in large clusters, its first read of the API can take minutes. By default it gives up after one and starts again.
   deadline: 300
-  verify: "{{ ['kube-router'] + (['network-policy', 'pods-protected'] if cluster_facts.enforces_policies else []) }}"
+  verify: "{{ ['kube-router'] + (['network-policy', 'pods-protected', 'policies-awaited'] if cluster_facts.enforces_policies else []) }}"
   ports:
     - {port: "{pods}", protocol: any, program: "", from: [nodes], only: kube_router, purpose: "pod traffic between nodes, with pod addresses"}
     - {name: bgp, port: 179, from: [nodes, peers], tried_from: [nodes], only: kube_router, purpose: BGP}
@@ -45,9 +45,10 @@ kube-router:
       secret: true
     - {path: /usr/local/lib/plainkube/await-policies, entry_point: plugins/module_utils/_host/pod_start_io.py}
     - {template: opt/cni/bin/plainkube-policies.j2, mode: "0755"}
+    - {path: /etc/cni/net.d/plainkube, state: directory, mode: "0755"}
     - {template: etc/cni/net.d/plainkube/policies.conf.j2, mode: "0600", state: "{{ __kube_router_plugin_state }}"}
-    # containerd does not watch subdirectories, so this file changes after the previous one.
-    - path: /etc/cni/net.d/plainkube.reload
+    # containerd does not watch subdirectories, so this file must change after the previous one. New files are created in alphabetical order.
+    - path: /etc/cni/net.d/reload-plainkube
       state: "{{ __kube_router_plugin_state }}"
       content: "# Managed by plainkube.cluster, role kube_router. A change makes containerd read plainkube/ again. {{ cluster_facts.api_endpoint }}\n"
       mode: "0600"
@@ -81,6 +82,17 @@ kube-router:
       key: /var/lib/kubelet/pki/kubelet-client-current.pem
       unit: kube-router.service
       hint: site.yml restarts kube-router, which then reads the node's address and pods again
+    # It only fails with proof: the plugin is configured, and containerd has the network without it.
+    policies-awaited:
+      type: command
+      argv:
+        - sh
+        - -c
+        - >-
+          test -e /etc/cni/net.d/plainkube/policies.conf && loaded=$(crictl info) || exit 0;
+          case $loaded in *plainkube-policies*) ;; *host-local*) echo containerd has not loaded the CNI plugin plainkube-policies; exit 1 ;; esac
+      unit: containerd.service
+      hint: new pods start before their NetworkPolicies hold. To load the plugin, run touch -m /etc/cni/net.d/reload-plainkube
   cleanup:
     folders:
       - /etc/kubernetes

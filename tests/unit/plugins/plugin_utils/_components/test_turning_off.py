@@ -153,7 +153,7 @@ def test_a_unit_of_somebody_else_with_the_same_name_stays(host):
 
 def test_what_required_components_use_stays_even_on_a_host_that_the_inventory_does_not_know():
     plan = component_removal.plan(["kube-router"], [])
-    own = ("kube-router", "/usr/local/lib/plainkube/", "/opt/cni/bin/plainkube-", "/etc/cni/net.d/plainkube")
+    own = ("kube-router", "/usr/local/lib/plainkube/", "/opt/cni/bin/plainkube-", "net.d/plainkube", "reload-")
     assert [path for path in plan["paths"] if not any(word in path for word in own)] == []
     assert (plan["tables"], plan["links"]) == ([], ["/usr/local/bin/kube-router"])
 
