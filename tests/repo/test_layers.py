@@ -18,7 +18,7 @@ PACKAGE = "ansible_collections.plainkube.cluster.plugins"
 LAYERS = {
     "module_utils": "_base _components _contract _artifacts _kubernetes _host _packages _etcd _etcd_members "
     "_etcd_restore _etcd_backup _explain _checks _changes _reset _evidence _hardening _record _preflight _access "
-    "_lifecycle _drills _twin _extras",
+    "_ingress _lifecycle _drills _twin _extras",
     "plugin_utils": "_text _run _inputs _pki _record _api _procedures _applications _components _expiry _monitoring "
     "_evidence _drills _twin _safeguards _steps _extras",
 }

@@ -195,6 +195,10 @@ RESOURCES: dict[str, Resource] = {
     "MutatingAdmissionPolicyBinding": Resource(
         "admissionregistration.k8s.io/v1", "mutatingadmissionpolicybindings", False
     ),
+    "ValidatingWebhookConfiguration": Resource(
+        "admissionregistration.k8s.io/v1", "validatingwebhookconfigurations", False
+    ),
+    "FlowSchema": Resource("flowcontrol.apiserver.k8s.io/v1", "flowschemas", False),
     "APIService": Resource("apiregistration.k8s.io/v1", "apiservices", False),
     "CustomResourceDefinition": Resource("apiextensions.k8s.io/v1", "customresourcedefinitions", False),
     "Lease": Resource("coordination.k8s.io/v1", "leases"),

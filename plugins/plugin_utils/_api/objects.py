@@ -50,6 +50,8 @@ REMOVABLE = (
     "ValidatingAdmissionPolicyBinding",
     "MutatingAdmissionPolicy",
     "MutatingAdmissionPolicyBinding",
+    "ValidatingWebhookConfiguration",
+    "FlowSchema",
 )
 
 # Objects that others depend on come first. Removal uses the reverse order.

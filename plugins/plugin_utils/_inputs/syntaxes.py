@@ -213,6 +213,11 @@ SYNTAXES = {
         "is neither a DNS name nor an IP address",
         "Write it without https:// and port.",
     ),
+    "host_or_all": Syntax(
+        lambda text: text == "*" or _is_host(text.removeprefix("*.")),
+        "is neither a DNS name nor *",
+        "Write it without https:// and port.",
+    ),
     "dns_zone": Syntax(
         lambda text: text == "." or _is_host(text) or _is_cidr(text), "is not a DNS name", "Write it like example.org."
     ),
