@@ -83,8 +83,8 @@ class Cluster:
         backend = {"service": {"name": "app", "port": {"name": "http"}}}
         rule = {"host": name, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
         tls = [{"hosts": [name], "secretName": "app"}] if name == NAME else []
-        # As Traefik does, NGINX then serves plain HTTP too.
-        metadata = {"annotations": {"nginx.org/ssl-redirect": "false"}}
+        # The clients use plain HTTP too.
+        metadata = {"annotations": {"nginx.org/ssl-redirect": "false", "plainkube.io/plain-http": "true"}}
         self._apply("networking.k8s.io/v1", "Ingress", name, metadata=metadata, spec={"rules": [rule], "tls": tls})
 
     def remove_route(self, name: str) -> None:

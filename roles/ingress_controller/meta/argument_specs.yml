@@ -5,6 +5,7 @@ argument_specs:
     description:
       - Applies the objects of an ingress controller, removes instances that are no longer wanted, and waits until the pods on all ingress hosts are up to date.
       - The roles C(ingress_traefik) and C(ingress_nginx) use it with their own settings. Run one of these instead of this role.
+      - The role C(control_plane) runs its ingress guard, which keeps the host names and backends of different namespaces apart.
     options:
       ingress_controller_name:
         type: str
@@ -30,3 +31,31 @@ argument_specs:
         elements: str
         description: Names of the Traefik instances that match paths strictly. Their IngressClasses get an annotation that says so.
         default: []
+      ingress_controller_reserved_hosts:
+        type: list
+        elements: dict
+        description:
+          - >-
+            Host names that only certain namespaces may use, and that these share, in Ingresses of any class and in routes of the Gateway API. Any other
+            name belongs to the first namespace that uses it. See C(docs/ingress.md).
+        default: []
+        options:
+          host:
+            type: str
+            required: true
+            description:
+              - Host name, for example C(shop.example.org). It includes all names below it. V(*) stands for all names.
+          namespaces:
+            type: list
+            elements: str
+            required: true
+            description:
+              - Namespaces that may use it.
+      ingress_controller_https_redirect:
+        type: bool
+        description: Redirect plain HTTP to HTTPS for the host names that an Ingress lists under C(tls).
+        default: true
+      ingress_controller_log_queries:
+        type: bool
+        description: Write query strings to the access log. They often contain tokens.
+        default: false

@@ -7,6 +7,10 @@ __ingress_controller_class_controllers:
 __ingress_controller_replaced: >-
   {{ {'traefik': 'ingress-nginx', 'nginx': 'ingress-traefik'}[ingress_controller_name] if plainkube_ingress == ingress_controller_name else '' }}
 
+# For the objects of both controllers, which this role applies.
+__ingress_controller_redirects: "{{ ingress_controller_https_redirect | bool }}"
+__ingress_controller_logs_queries: "{{ ingress_controller_log_queries | bool }}"
+
 # An exemption from the workload audit, for the DaemonSet of an instance with a single host.
 __ingress_controller_single_host:
   audit.plainkube.io/update-stops-service: "until 9999-12-31: only one host serves this class, so an update interrupts it"

@@ -39,7 +39,7 @@ __ingress_nginx_stopping: /var/lib/nginx/stopping
 # The ports in a pod. Ports of its host lead to the first three.
 __ingress_nginx_ports: {http: 80, https: 443, ping: 8182, status: 8080, ready: 8081, metrics: 9113, no-backend: 8181}
 __ingress_nginx_log_format: >-
-  {"time":"$time_iso8601","request_id":"$request_identity","client":"$remote_addr","method":"$request_method","host":"$host","path":"$request_uri",
+  {"time":"$time_iso8601","request_id":"$request_identity","client":"$remote_addr","method":"$request_method","host":"$host","path":"$logged_path",
   "status":"$status","bytes":"$body_bytes_sent","seconds":"$request_time","namespace":"$resource_namespace","resource":"$resource_name","service":"$service",
   "upstream":"$upstream_addr","upstream_status":"$upstream_status","upstream_seconds":"$upstream_response_time","agent":"$http_user_agent"}
 __ingress_nginx_config:

@@ -21,7 +21,6 @@ ingress_traefik_access_log_headers: [X-Request-Id, User-Agent]
 ingress_traefik_tracing_endpoint: ""
 ingress_traefik_tracing_sample_rate: 0.0
 ingress_traefik_log_level: INFO
-ingress_traefik_reserved_hosts: []
 ingress_traefik_middlewares: {}
 ingress_traefik_every_request: []
 ingress_traefik_ingress_nginx_options: {}

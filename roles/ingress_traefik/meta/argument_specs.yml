@@ -119,24 +119,6 @@ argument_specs:
         description:
           - Log level.
         default: INFO
-      ingress_traefik_reserved_hosts:
-        type: list
-        elements: dict
-        description:
-          - Host names that only certain namespaces may use, in Ingresses of any class and in routes of the Gateway API. See C(docs/ingress.md).
-        default: []
-        options:
-          host:
-            type: str
-            required: true
-            description:
-              - Host name, for example C(shop.example.org). It includes all names below it.
-          namespaces:
-            type: list
-            elements: str
-            required: true
-            description:
-              - Namespaces that may use it.
       ingress_traefik_middlewares:
         type: dict
         description:

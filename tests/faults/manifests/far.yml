@@ -2,7 +2,8 @@
 # An application behind the ingress, on two nodes that have no ingress controller.
 apiVersion: v1
 kind: Namespace
-metadata: {name: far}
+# Its Ingress has no host name.
+metadata: {name: far, labels: {plainkube.io/ingress: trusted}}
 ---
 apiVersion: apps/v1
 kind: DaemonSet

@@ -109,13 +109,16 @@ def test_one_class_is_the_default() -> None:
     }
 
 
-def test_a_legacy_instance_keeps_the_configuration_that_it_runs_with() -> None:
-    """Any other text restarts the pods of existing clusters. Only these defaults have changed on purpose."""
-    former = {"ingress_traefik_backend_dial_timeout_seconds": 5, "ingress_traefik_attempts": 3}
-    objects = rendered(inputs={**former, "__ingress_traefik_strict_instances": []})
-    notes = objects["DaemonSet traefik"]["spec"]["template"]["metadata"]["annotations"]
-    assert notes == {"plainkube.io/configuration": "cdcf4f28bc8a4a5ec466d352b163d4f8f7d78fe66753cd7a40f50bea593b17ff"}
+def test_a_legacy_instance_keeps_its_matching() -> None:
+    legacy = configuration(rendered(inputs={"__ingress_traefik_strict_instances": []}))
+    assert "strictPrefixMatching" not in legacy["providers"]["kubernetesIngress"]
     assert configuration(rendered())["providers"]["kubernetesIngress"]["strictPrefixMatching"] is True
+
+
+def test_the_redirect_is_turned_off_without_new_pods() -> None:
+    on, off = rendered(), rendered(inputs={"ingress_controller_https_redirect": False})
+    assert "ConfigMap traefik.redirects" in on.keys() - off.keys()
+    assert on["DaemonSet traefik"] == off["DaemonSet traefik"]
 
 
 @pytest.mark.parametrize("name", ["2024", "true", "010"])

@@ -390,6 +390,10 @@ def test_a_real_nginx_with_these_settings_loses_nothing_and_tells_when_it_serves
             assert figures["failed"] == 0, figures["samples"]
             assert [kind for kind, counts in figures["kinds"].items() if not counts["done"]] == []
 
+            get(ports["http"], "/logged?token=made-up-4711", NAME)
+            until(lambda: '"path":"/logged"' in Path(folder, "access.log").read_text(), "the request is logged")
+            assert "made-up-4711" not in Path(folder, "access.log").read_text()
+
             assert checks() == [200, 404, 503]
             nginx.add_sentinel()
             until(lambda: checks() == [200, 302, 200], "the sentinel answers")

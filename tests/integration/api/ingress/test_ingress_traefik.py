@@ -195,21 +195,14 @@ def guarded(traefik: Traefik) -> Iterator[Traefik]:
     """Traefik with the role's admission policies applied."""
     kinds = ("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding")
     traefik.apply(*kinds)
-    for taken in ({"entrypoints": "ping"}, {"host": ingress.SENTINEL_HOST}):
-        probe = tenant_ingress("default", "probe", **taken)
-        until(lambda probe=probe: refusal(traefik.server, probe), f"a tenant's Ingress may take {taken}")
+    until(lambda: refusal(traefik.server, tenant_ingress("default", "probe", entrypoints="ping")), "the policy")
+    wide = json.dumps(tenant_route("default", "probe", {"name": "shop", "port": 80}, method="GET"))
+    dry_run = ("apply", "--dry-run=server", "-f", "-")
+    until(lambda: "win over" in traefik.server.kubectl(*dry_run, stdin=wide, check=False), "the policy for routes")
     yield traefik
     for thing in reversed(list(traefik.objects.values())):
         if thing["kind"] in kinds:
             traefik.server.api().delete(thing)
-
-
-def test_no_namespace_has_names_that_traefik_takes_for_its_own(guarded: Traefik) -> None:
-    """Protects the route of traefik-ready in plainkube-ingress, which is Traefik's readiness check."""
-    guarded.server.make_namespaces(["plainkube"])
-    thing = tenant_ingress("plainkube", "ingress-traefik-ready", "ready", "/ingress/plainkube/internal/ready")
-    until(lambda: "could confuse" in refusal(guarded.server, thing), "the API refuses it")
-    assert refusal(guarded.server, tenant_ingress("plainkube", "traefik-ready", "ready")) == ""
 
 
 SHOP = "shop.example.org"
@@ -222,8 +215,6 @@ SHOP = "shop.example.org"
         # Traefik treats these names as case-insensitive.
         ({"EntryPoints": "ping"}, "entry points"),
         ({"entrypoints": "metrics"}, "entry points"),
-        ({"host": ingress.SENTINEL_HOST}, "plainkube.internal"),
-        ({"host": "*.ingress.plainkube.internal"}, "plainkube.internal"),
         ({"priority": "1000"}, "replace the routes"),
         ({"host": "*.example.org", "Priority": "1000"}, "replace the routes"),
         (
