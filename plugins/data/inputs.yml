@@ -172,7 +172,6 @@ node_port_network:
 host:
   - control_plane_names[]
   - dns_hosts{}
-  - ingress_traefik_reserved_hosts[].host
   - log_shipping_server_name?
   - node_dns_hosts{}
 dns_zone:
@@ -196,7 +195,6 @@ interface:
 # Names
 namespace:
   - control_plane_pod_security_exempt_namespaces[]
-  - ingress_traefik_reserved_hosts[].namespaces[]
   - load_balancer_reserved.*
   - twin_running_namespaces[]
   - verify_namespace

@@ -31,6 +31,7 @@ variables:
   dns_cache_upstreams: node_dns_upstreams
   dns_cache_zones: node_dns_zones
   etcd_restore_member: etcd_replace_member
+  ingress_traefik_reserved_hosts: ingress_controller_reserved_hosts
   plainkube_dns_cache: plainkube_node_dns
   plainkube_dns_cache_address: plainkube_node_dns_address
   plainkube_dns_cache_fallback: plainkube_node_dns_fallback

@@ -40,6 +40,7 @@ EXPOSURES = {
     "plainkube-edge-address": 8.9,
     "plainkube-edge-check": 2.0,
     "plainkube-firewall": 2.0,
+    "plainkube-ingress-guard": 1.2,
     "plainkube-load-balancer": 2.7,
     "plainkube-log-reader": 1.6,
     "plainkube-log-shipping": 1.9,

@@ -55,6 +55,7 @@ def variables_of(role: str, inventory: str) -> dict[str, dict[str, Any]]:
     return {
         name: {
             **role_variables("cluster", "defaults"),
+            **role_variables(caller, "defaults"),
             **role_variables(role, "defaults"),
             **given,
             **role_variables("cluster", "vars"),

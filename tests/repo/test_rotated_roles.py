@@ -19,7 +19,8 @@ def test_every_role_with_keys_is_rotated():
     for record in ROLES.glob("*/component.yml"):
         files = [*record.parent.glob("vars/*.yml"), *record.parent.rglob("*.j2")]
         with_keys |= {record.parent.name for path in files if "cluster._keys" in path.read_text()}
-    assert set(site_roles.rotated(role_names())) == (with_keys - {*site_roles.NODE_ROLES}) | {
+    assert records()["ingress-guard"]["run_by"] == ["control_plane"]
+    assert set(site_roles.rotated(role_names())) == (with_keys - {*site_roles.NODE_ROLES, "ingress_controller"}) | {
         "node",
         *records()["node-pool"]["run_by"],
     }

@@ -26,7 +26,7 @@
 
 - name: Run the control plane, one host at a time
   plainkube.cluster.component:
-    name: [kube-apiserver, kube-controller-manager, kube-scheduler, kubectl]
+    name: [ingress-guard, kube-apiserver, kube-controller-manager, kube-scheduler, kubectl]
     take_turns: "control plane of {{ plainkube_cluster_name }}"
     deadline: "{{ control_plane_deadline }}"
 

@@ -38,8 +38,8 @@ Object = dict[str, Any]
 
 
 def access_objects() -> list[Object]:
-    """Return the RBAC and admission rules of all components. There is no OpenID provider."""
-    names = [name for record in records().values() for name in record.get("rights", ())]
+    """Return the RBAC and admission rules of all components. There is no OpenID provider and no ingress guard."""
+    names = [name for key, record in records().items() if key != "ingress-guard" for name in record.get("rights", ())]
     files = [path for name in names for path in ROLES.glob(f"*/templates/{name}")]
     texts = (plain_jinja().from_string(path.read_text("utf-8")).render(plainkube_oidc_providers=[]) for path in files)
     return [thing for text in texts for thing in yaml.safe_load_all(text)]

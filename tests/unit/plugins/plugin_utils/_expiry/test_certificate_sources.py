@@ -17,7 +17,8 @@ HOST = {
     "inventory_hostname": "a",
     "cluster_kinds": ["etcd", "control_plane", "nodes"],
     "cluster_ports": ports(),
-    "cluster_facts": {"no_proxy": ["inside.test"], "ingress_instances": []},
+    "cluster_facts": {"no_proxy": ["inside.test"], "ingress_instances": [], "topology": {"ingress": [{"name": "b"}]}},
+    "plainkube_ingress": "traefik",
     "plainkube_address": "192.0.2.1",
     "plainkube_api_port": 6443,
     "plainkube_artifact_source": "upstream",
@@ -33,7 +34,7 @@ def asked(**variables):
 
 def test_ports_and_their_files_are_those_of_the_records():
     found = list(sources.ports(HOST.get, tls_ports.of_host(Renderer(Templar(), HOST))))
-    assert sorted(endpoint["port"] for endpoint in found) == [2379, 2380, 6443, 10250, 10257, 10259]
+    assert sorted(endpoint["port"] for endpoint in found) == [2379, 2380, 6443, 10250, 10257, 10259, 10280]
     known = {path for record in records().values() for path in purposes(record)["certificates"]}
     assert {path for endpoint in found for path in endpoint.get("files", ())} <= known
 
