@@ -106,6 +106,16 @@ def tidy_extensions(api: Api, directory: StateDirectory) -> list[str]:
     ]
 
 
+def tidy_webhooks(api: Api, directory: StateDirectory) -> None:
+    """Let the API servers trust the cluster's own webhooks again, whose certificates are from the present CA."""
+    bundle = base64.b64encode(directory.bundle("cluster").encode()).decode()
+    for thing in list_kind(api, "ValidatingWebhookConfiguration", labelSelector=objects.PART_OF):
+        found = thing["webhooks"] if objects.cluster_set(thing) else []
+        hooks = [{**hook, "clientConfig": {**hook["clientConfig"], "caBundle": bundle}} for hook in found]
+        if hooks != found:
+            api.ask("update", path_of(thing), {**thing, "webhooks": hooks})
+
+
 def early_readers(api: Api, since: str) -> list[dependents.Object]:
     """Return the pods that may use the API, and that have read its CA before this time."""
     bindings = [one for kind in ("ClusterRoleBinding", "RoleBinding") for one in api.list(RESOURCES[kind].path())]

@@ -232,4 +232,5 @@ def tidy(task: Task, *, state_dir: str, deadline: int = DEADLINE) -> Result:
                 rotation_api.restart(api, workload, moment(now()))
             warnings.append(RESTORED.format(", ".join(map(dependents.title, own)) or "none"))
         rotation_api.tidy_extensions(api, directory)
+        rotation_api.tidy_webhooks(api, directory)
         return _result(directory, api.writes > 0, warnings)
