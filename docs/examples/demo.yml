@@ -4,7 +4,10 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: demo
-  labels: {pod-security.kubernetes.io/enforce: restricted}
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+    # Only because its Ingress has no host name. Without the label, it would keep all names from other namespaces.
+    plainkube.io/ingress: trusted
 ---
 apiVersion: v1
 kind: ConfigMap
