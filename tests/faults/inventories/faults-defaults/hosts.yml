@@ -15,3 +15,6 @@ all:
     workers:
       children:
         etcd:
+    ingress:
+      children:
+        etcd:
