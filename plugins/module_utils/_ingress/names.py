@@ -163,7 +163,7 @@ def _joined(thing: Object, *parts: str) -> str:
 def _backends(thing: Object) -> Iterator[tuple[str, str, str]]:
     """Yield host name, path, and Service with its port."""
     spec = thing["spec"]
-    paths = [
+    paths: list[tuple[str, Object]] = [
         (rule.get("host", ""), path)
         for rule in spec.get("rules") or ()
         for path in (rule.get("http") or {}).get("paths", ())
