@@ -99,7 +99,7 @@ def settle_forever(guard: Guard, changed: threading.Event) -> None:
             is_busy = True
         except PlainkubeError as error:
             if str(error) != said:
-                print(f"Cannot follow the Ingresses, and keeps trying: {error}", file=sys.stderr)
+                sys.stderr.write(f"Cannot follow the Ingresses, and keeps trying: {error}\n")
             is_busy, said = True, str(error)
         if changed.wait(BUSY_SECONDS if is_busy or was_told else IDLE_SECONDS):
             time.sleep(STORED_SECONDS)
