@@ -35,11 +35,13 @@ NOTE_BYTES = 256 * 1024
 # Objects in trusted namespaces leave no note.
 LIST_SECONDS = 10
 REQUEST_SECONDS = 10
+# The second one also comes while an API server fills its cache of a kind.
+TRY_AGAIN = (http.client.CONFLICT, http.client.TOO_MANY_REQUESTS)
 REFRESHED = "plainkube.io/redirects"
 
 
 class Overtaken(PlainkubeError):
-    """Somebody else has changed the object since it was read."""
+    """Other requests have come first, so this one must be repeated."""
 
 
 class Guard:
@@ -63,7 +65,7 @@ class Guard:
                     return self._decide(request, is_fresh=False) and self._decide(request, is_fresh=True)
                 except Overtaken:
                     time.sleep(random.uniform(0, 0.05))
-        raise PlainkubeError("too many Ingresses and routes are being written at once")
+        raise PlainkubeError("the API server is too busy")
 
     def _decide(self, request: Object, is_fresh: bool) -> str:
         ledger = self._read(is_fresh)
@@ -155,7 +157,7 @@ class Guard:
         if response.status in missing:
             return {}
         if response.status != http.client.OK:
-            failure = Overtaken if response.status == http.client.CONFLICT else PlainkubeError
+            failure = Overtaken if response.status in TRY_AGAIN else PlainkubeError
             raise failure(f"{method} {path}: {response.status} {response.reason}")
         return dict(json.loads(text))
 
