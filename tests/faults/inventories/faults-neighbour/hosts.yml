@@ -18,3 +18,6 @@ all:
     strangers:
       hosts:
         neighbour: {ansible_host: 10.89.61.20}
+    ingress:
+      children:
+        etcd:
