@@ -17,13 +17,15 @@ from dataclasses import replace
 from typing import Any
 
 # All are installed next to this file.
+from address_holds import namespaces, updated
 from api_watch import Api, Objects, notify
 from edge_backends import COMPARE_SECONDS, Collection, say
-from service_addresses import TIME_FORMAT, Grant, Service, grants, name_of, ours, status_for
+from service_addresses import TIME_FORMAT, Grant, Service, grants, in_use, name_of, ours, status_for
 from service_limits import common_limits
 
 SERVICES = "/api/v1/services?fieldSelector=spec.type%3DLoadBalancer&"
 SLICES = "/apis/discovery.k8s.io/v1/endpointslices?"
+HOLDS = "/api/v1/namespaces/kube-system/configmaps/plainkube-load-balancer"
 API_SECONDS = 5
 
 
@@ -83,6 +85,8 @@ class Follower(ABC):
         self.watched = [self.services, self.slices]
         # The versions of Services that a change of ours has replaced.
         self.outdated: set[str] = set()
+        # The addresses in use, with their namespaces, when the holds were last written.
+        self.noted: dict[str, str] | None = None
         self.faults: list[str] = []
 
     @abstractmethod
@@ -100,6 +104,8 @@ class Follower(ABC):
         # One host writes, so that no address is given twice.
         if is_here(self.given["shared_address"]):
             faults += self.give_addresses(services)
+        else:
+            self.noted = None
         for fault in faults:
             if fault not in self.faults:
                 say(fault)
@@ -112,7 +118,11 @@ class Follower(ABC):
         if self.outdated:
             return
         now = time.strftime(TIME_FORMAT, time.gmtime())
-        granted = grants(services, self.given["pool"], self.given["reserved"], now, self.ip_mode)
+        try:
+            granted = self._grants(services, now)
+        except (OSError, http.client.HTTPException) as error:
+            yield f"no Service gets an address until it is known which are held: {error}"
+            return
         slices = self.slices_by_service()
         for service in services:
             grant = granted[name_of(service)]
@@ -123,6 +133,27 @@ class Follower(ABC):
                 self._write_status(service, grant, now)
             except (OSError, http.client.HTTPException) as error:
                 yield f"{name_of(service)}: cannot set its address: {error}"
+
+    def _grants(self, services: Sequence[Service], now: str) -> dict[str, Grant]:
+        """Return what each Service gets, once the cluster has a note of it. Raises OSError, HTTPException."""
+        about = (services, self.given["pool"], self.given["reserved"], now, self.ip_mode)
+        used, granted = in_use(*about), grants(*about)
+        # Holds only matter if an address comes or goes, so most rounds need no request.
+        if used == self.noted and all(grant.address in used for grant in granted.values() if grant.address):
+            return granted
+        self.noted = None
+        with self.api.get(HOLDS, API_SECONDS, self.services.turn) as response:
+            stored = json.load(response)
+        before = stored.get("data", {})
+        entries = updated(before, used, now, self.given["hold_hours"])
+        granted = grants(*about, namespaces(entries))
+        entries.update({grant.address: name.partition("/")[0] for name, grant in granted.items() if grant.address})
+        if entries != before:
+            version = stored["metadata"]["resourceVersion"]
+            patch = {"metadata": {"resourceVersion": version}, "data": {**dict.fromkeys(before), **entries}}
+            self.api.get(f"{HOLDS}?fieldManager={self.manager}", API_SECONDS, self.services.turn, patch).close()
+        self.noted = {address: entry for address, entry in entries.items() if " " not in entry}
+        return granted
 
     def _write_status(self, service: Service, grant: Grant, now: str) -> None:
         if status := status_for(service, grant, now, self.ip_mode):

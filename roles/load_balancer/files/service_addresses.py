@@ -13,6 +13,7 @@ the address, and False since when it no longer has it. Tenants cannot write cond
 from __future__ import annotations
 
 import ipaddress
+from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -27,6 +28,11 @@ SETTLED_AFTER = timedelta(days=7)
 TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
 # So that one Service cannot use up the listeners of all.
 MOST_PORTS = 16
+# A namespace for which so many free addresses are held gets no other one. So it cannot collect the whole pool.
+MOST_HELD = 3
+HELD_BY_OTHER = "loadBalancerIP is still held for the namespace that had it before."
+HOLDS_MANY = f"{MOST_HELD} former addresses of this namespace are still held for it. Use one of those."
+ALL_HELD = "The pool has no free address, but some are still held for the namespaces that had them before."
 # The values of ipMode. Edge hosts are proxies. With VIP, kube-proxy forwards packets to the address on every node.
 PROXY, VIP = "Proxy", "VIP"
 RANGES_ANNOTATION = "service.beta.kubernetes.io/load-balancer-source-ranges"
@@ -157,16 +163,62 @@ def _claims(
     return found
 
 
-def grants(
+def in_use(
     services: Sequence[Service], pool: Sequence[str], reserved: Mapping[str, str], now: str, mode: str = PROXY
+) -> dict[str, str]:
+    """Return the namespace of each address that a Service has, or is to get back."""
+    holding = held(services, pool, reserved, mode)
+    pairs = [*_claims(services, holding, pool, reserved, now).items(), *holding.items()]
+    return {address: name.partition("/")[0] for name, address in pairs}
+
+
+class _Free:
+    """The addresses that no Service has. reserved, holds: the only namespace that may get each of some addresses."""
+
+    def __init__(self, addresses: Sequence[str], reserved: Mapping[str, str], holds: Mapping[str, str]) -> None:
+        self.reserved = reserved
+        self.owners = {address: reserved.get(address, holds.get(address, "")) for address in addresses}
+        self.queues: dict[str, deque[str]] = {"": deque()}
+        for address in (address for address in addresses if address not in reserved):
+            self.queues.setdefault(self.owners[address], deque()).append(address)
+
+    def allows(self, address: str, namespace: str) -> bool:
+        """Return whether a namespace may ask for an address."""
+        owner = self.owners.get(address)
+        return owner == namespace or (owner == "" and len(self.queues.get(namespace, ())) < MOST_HELD)
+
+    def next_for(self, namespace: str) -> str:
+        """Return an address that is held for a namespace, or else one for anybody. Empty if there is none."""
+        return next(iter(self.queues.get(namespace) or self.queues[""]), "")
+
+    def take(self, address: str) -> None:
+        """Note that a Service has an address, which need not have been free."""
+        owner = self.owners.pop(address, None)
+        if owner is not None and address not in self.reserved:
+            self.queues[owner].remove(address)
+
+    @property
+    def has_held(self) -> bool:
+        return any(queue for owner, queue in self.queues.items() if owner)
+
+
+def grants(
+    services: Sequence[Service],
+    pool: Sequence[str],
+    reserved: Mapping[str, str],
+    now: str,
+    mode: str = PROXY,
+    holds: Mapping[str, str] | None = None,
 ) -> dict[str, Grant]:
-    """Return what each Service gets, by its name. None loses its address, or its former one, to another Service."""
+    """Return what each Service gets, by its name. None loses its address, or its former one, to another Service.
+
+    holds: the namespace that has had each address lately.
+    """
     holding = held(services, pool, reserved, mode)
     claims = _claims(services, holding, pool, reserved, now)
     # An address that its Service leaves now is only free in the next round, because that write can fail.
     taken = {*holding.values(), *claims.values()}
-    free = dict.fromkeys(address for address in pool if address not in taken)
-    for_anybody = (address for address in pool if address in free and address not in reserved)
+    free = _Free([address for address in pool if address not in taken], reserved, holds or {})
     found = {}
     # Those that ask for an address first, or another one could be given just that.
     for service in sorted(services, key=lambda service: not service["spec"].get("loadBalancerIP")):
@@ -174,15 +226,17 @@ def grants(
         address, asked = claims.get(name, ""), service["spec"].get("loadBalancerIP", "")
         if problem := _refusal(service, mode):
             address = ""
-        elif asked in free and reserved.get(asked, namespace) == namespace:
+        elif free.allows(asked, namespace):
             address = asked
         elif asked and asked != address:
             problem = "loadBalancerIP is not a free address of the pool, or is reserved."
-        elif not (address := address or next(for_anybody, "")):
-            problem = "The pool has no free address."
+            if asked in free.owners and asked not in reserved:
+                problem = HELD_BY_OTHER if free.owners[asked] else HOLDS_MANY
+        elif not (address := address or free.next_for(namespace)):
+            problem = ALL_HELD if free.has_held else "The pool has no free address."
         if mode == PROXY and len(tcp_ports(service)) < len(service["spec"].get("ports", ())):
             problem = problem or f"Only the first {MOST_PORTS} TCP ports are forwarded."
-        free.pop(address, None)
+        free.take(address)
         found[name] = Grant(address, problem)
     return {name: found[name] for name in map(name_of, services)}
 

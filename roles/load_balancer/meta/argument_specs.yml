@@ -4,7 +4,7 @@ argument_specs:
     short_description: Addresses for Services of the type LoadBalancer
     description:
       - With C(plainkube_load_balancer_addresses), the edge hosts give each such Service an address and forward its TCP ports. Without, removes this.
-      - Without edge hosts, the role C(shared_addresses) lets nodes do it, with the reservations and the lifetime that are set here.
+      - Without edge hosts, the role C(shared_addresses) lets nodes do it, with the reservations, the hold and the lifetime that are set here.
       - See C(docs/shared-addresses.md).
     options:
       load_balancer_reach:
@@ -18,6 +18,10 @@ argument_specs:
         type: dict
         description: Addresses of the pool, each with the only namespace whose Services may ask for it with C(loadBalancerIP).
         default: {}
+      load_balancer_hold_hours:
+        type: int
+        description: For this long, an address that a Service has given up goes to no other namespace. V(0) frees it at once.
+        default: 24
       load_balancer_slots:
         type: int
         description: How many nodes or pods one port of a Service can have.

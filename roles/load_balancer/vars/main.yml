@@ -16,6 +16,7 @@ __load_balancer_configuration:
   ports: "{{ __load_balancer_ports }}"
   pool: "{{ __cluster_address_pool }}"
   reserved: "{{ load_balancer_reserved | plainkube.cluster._compute('text_values') }}"
+  hold_hours: "{{ load_balancer_hold_hours | int }}"
   shared_address: "{{ plainkube_edge_address }}"
   reach: "{{ load_balancer_reach }}"
   # Data from the cluster is validated against these.
@@ -30,6 +31,7 @@ __load_balancer_node_configuration:
   key: /etc/plainkube/node-pool/client.key
   pool: "{{ __cluster_address_pool }}"
   reserved: "{{ load_balancer_reserved | plainkube.cluster._compute('text_values') }}"
+  hold_hours: "{{ load_balancer_hold_hours | int }}"
   shared_address: "{{ __cluster_address_pool | first | default('') }}"
   node: "{{ inventory_hostname }}"
   folder: "{{ __cluster_address_folder }}"

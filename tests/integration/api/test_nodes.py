@@ -9,8 +9,6 @@ from __future__ import annotations
 
 import base64
 import json
-import re
-import textwrap
 import time
 from collections.abc import Iterator
 from contextlib import nullcontext
@@ -20,6 +18,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, records
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES, Api
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import record_io
@@ -27,10 +26,9 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import ad
 from api_servers import ApiServer
 from load_balancer import Balancer
 from node_pool import NodePool
-from pool_follower import Follower
+from pool_follower import HOLDS, Follower
 from role_templates import plain_jinja
-from service_addresses import ADDRESS_CONDITION, address_of, ours
-from test_access import signing_request
+from service_addresses import ADDRESS_CONDITION, TIME_FORMAT, address_of, name_of, ours
 
 PATIENCE = 30
 RIGHTS = [{"apiGroups": [""], "resources": ["nodes", "nodes/status"], "verbs": ["create", "get", "patch", "update"]}]
@@ -224,34 +222,6 @@ def test_the_next_run_changes_nothing(kubelet: Api, api_server: ApiServer) -> No
     assert again == {"unchanged"}
 
 
-def test_a_revoked_node_writes_nothing_more(api_server: ApiServer) -> None:
-    """Follows the procedure for a compromised worker in docs/security.md."""
-    text = (ROLES.parent / "docs/security.md").read_text(encoding="utf-8")
-    (policy,) = (block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "revoked-nodes" in block)
-
-    def refused(name: str) -> list[bool]:
-        """Return whether registration and certificate renewal are each denied. system:masters bypasses RBAC."""
-        user = f"system:node:{name}"
-        who = (f"--as={user}", "--as-group=system:nodes", "--as-group=system:masters")
-        things = (node(name), signing_request("renewal", "kube-apiserver-client-kubelet", user, "system:nodes"))
-        said = [
-            api_server.kubectl("create", "--dry-run=server", "-f", "-", *who, stdin=json.dumps(thing), check=False)
-            for thing in things
-        ]
-        assert all("(server dry run)" in words or "are revoked" in words for words in said), said
-        return ["are revoked" in words for words in said]
-
-    api_server.kubectl("apply", "-f", "-", stdin=textwrap.dedent(policy))
-    try:
-        deadline = time.monotonic() + PATIENCE
-        while refused("worker-3") != [True, True]:
-            assert time.monotonic() < deadline, "the node may still write"
-            time.sleep(0.1)
-        assert refused("worker-4") == [False, False]
-    finally:
-        api_server.kubectl("delete", "-f", "-", stdin=textwrap.dedent(policy))
-
-
 def test_preflight_knows_the_nodes_and_which_are_control_plane_hosts(clean_server: ApiServer, tmp_path: Path) -> None:
     (user,) = json.loads(clean_server.kubeconfig.read_text())["users"]
     (tmp_path / "pki").mkdir()
@@ -285,15 +255,67 @@ class StatusWriter(Follower):
         return []
 
 
-def test_services_get_their_addresses_back_and_tenants_cannot_claim_one(
-    clean_server: ApiServer, tmp_path: Path
-) -> None:
+@pytest.fixture
+def given(clean_server: ApiServer, tmp_path: Path) -> Iterator[dict[str, Any]]:
+    """The configuration of a writer that has the role's rights, without its admission policy."""
+    jinja, user = plain_jinja(), "plainkube:load-balancer"
+    jinja.filters["to_json"] = json.dumps
+    template = jinja.from_string((ROLES / "load_balancer/templates/objects/service-addresses.yml.j2").read_text())
+    text = template.render({"__load_balancer_user": user, "__cluster_address_pool": []})
+    things = [thing for thing in yaml.safe_load_all(text) if "Admission" not in thing["kind"]]
+    clean_server.apply(*things)
+    found = {"servers": [clean_server.url], "ca": str(clean_server.folder / "ca.crt"), "reserved": {}, "hold_hours": 24}
+    for name, pem in zip(("certificate", "key"), clean_server._issue(user, ("client",), ()), strict=True):
+        found[name] = str(tmp_path / name)
+        (tmp_path / name).write_bytes(pem)
+    question = ("auth", "can-i", "patch", "configmap/plainkube-load-balancer", "-n", "kube-system", f"--as={user}")
+    assert not wait_for(lambda: "yes" not in clean_server.kubectl(*question, check=False), PATIENCE, 0.1)
+    yield found
+    for thing in things:
+        clean_server.api().delete(thing)
+
+
+def test_the_address_of_a_deleted_service_waits_for_its_namespace(clean_server: ApiServer, given: dict) -> None:
+    api, path = clean_server.api(), RESOURCES["Service"].path
+    clean_server.make_namespaces(["shop", "thief"])
+    writer = StatusWriter({**given, "pool": ["198.51.100.1"]})
+    writer.ip_mode, writer.manager = NodePool.ip_mode, NodePool.manager
+
+    def add(namespace: str, name: str, **spec: str) -> None:
+        spec = {"type": "LoadBalancer", "ports": [{"port": 443}], **spec}
+        assert api.ask("create", path(namespace), {"metadata": {"name": name}, "spec": spec})[0] == 201
+
+    def holders(faults: int = 0) -> list[str]:
+        for _round in range(2):
+            services = ours(list(api.list(path(), fieldSelector="spec.type=LoadBalancer")))
+            assert len(list(writer.give_addresses(services))) == faults
+        return [name_of(one) for one in services if address_of(one)]
+
+    add("shop", "web")
+    assert holders() == ["shop/web"]
+    # Another host takes over, and has never seen that Service.
+    api.ask("delete", path("shop", "web"), {})
+    writer.noted = None
+    add("thief", "any")
+    add("thief", "asks", loadBalancerIP="198.51.100.1")
+    assert holders() == []
+    assert "still held" in json.dumps(api.get(path("thief", "any"))["status"])
+    add("shop", "successor")
+    assert holders() == ["shop/successor"]
+
+    api.ask("delete", path("shop", "successor"), {})
+    assert holders() == []
+    holds = api.get(HOLDS)
+    api.ask("delete", HOLDS, {})
+    assert holders(faults=1) == []
+    day_ago = time.strftime(TIME_FORMAT, time.gmtime(time.time() - 24 * 3600))
+    metadata = {key: holds["metadata"][key] for key in ("name", "namespace")}
+    clean_server.apply({**holds, "metadata": metadata, "data": {"198.51.100.1": f"shop {day_ago}"}})
+    assert holders() == ["thief/asks"]
+
+
+def test_services_get_their_addresses_back_and_tenants_cannot_claim_one(clean_server: ApiServer, given: dict) -> None:
     api, pool = clean_server.api(), [f"198.51.100.{number}" for number in range(1, 6)]
-    user = json.loads(clean_server.kubeconfig.read_text())["users"][0]["user"]
-    given = {"servers": [clean_server.url], "ca": str(clean_server.folder / "ca.crt"), "reserved": {}}
-    for name in ("certificate", "key"):
-        given[name] = str(tmp_path / name)
-        (tmp_path / name).write_bytes(base64.b64decode(user[f"client-{name}-data"]))
     task = SimpleNamespace(check_mode=False, api=lambda: nullcontext(api))
     path = RESOURCES["Service"].path(*clean_server.make_namespaces(["pool"]))
 

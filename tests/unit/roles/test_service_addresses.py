@@ -5,8 +5,12 @@
 from __future__ import annotations
 
 import pytest
+from address_holds import namespaces, updated
 from node_pool import unserved
 from service_addresses import (
+    ALL_HELD,
+    HELD_BY_OTHER,
+    HOLDS_MANY,
     PROXY,
     RANGES_ANNOTATION,
     VIP,
@@ -219,3 +223,32 @@ def test_an_address_is_not_given_away_before_its_service_has_left_it():
     moving = service("a/shop", has=THREE)
     assert deal([moving], [ONE], 0) == [ONE]
     assert addresses(moving, service("b/new", born=1)) == {"a/shop": THREE, "b/new": TWO}
+
+
+@pytest.mark.parametrize(
+    ("asking", "reserved", "expected"),
+    [
+        (service("evil/web"), {}, Grant(THREE)),
+        (service("evil/web"), {THREE: "blog"}, Grant("", ALL_HELD)),
+        (service("evil/web", loadBalancerIP=TWO), {}, Grant("", HELD_BY_OTHER)),
+        (service("shop/web"), {}, Grant(TWO)),
+        (service("shop/web", loadBalancerIP=TWO), {}, Grant(TWO)),
+        (service("blog/web", loadBalancerIP=TWO), {TWO: "blog"}, Grant(TWO)),
+    ],
+)
+def test_a_held_address_only_goes_to_its_namespace_unless_it_is_reserved(asking, reserved, expected):
+    assert [*grants([asking], POOL, reserved, NOW, PROXY, {ONE: "other", TWO: "shop"}).values()] == [expected]
+
+
+def test_a_namespace_cannot_collect_the_pool_by_asking_for_one_address_after_the_other():
+    asking, holds = [service("evil/web", loadBalancerIP=OTHER_POOL[0])], dict.fromkeys(POOL, "evil")
+    assert grants(asking, POOL + OTHER_POOL, {}, NOW, PROXY, holds) == {"evil/web": Grant("", HOLDS_MANY)}
+    del holds[ONE]
+    assert grants(asking, POOL + OTHER_POOL, {}, NOW, PROXY, holds) == {"evil/web": Grant(OTHER_POOL[0])}
+
+
+def test_a_hold_begins_when_an_address_is_first_seen_free():
+    entries = updated({ONE: "shop", TWO: "blog"}, {TWO: "blog"}, day(5), 48)
+    assert namespaces(updated(entries, {}, day(6), 48)) == {ONE: "shop", TWO: "blog"}
+    assert namespaces(updated(entries, {}, day(7), 48)) == {TWO: "blog"}
+    assert updated(entries, {}, day(5), 0) == {}
