@@ -96,6 +96,22 @@ def end(directory: StateDirectory, now: datetime) -> None:
     directory.save(ended)
 
 
+def replace_at_once(
+    directory: StateDirectory, kinds: Collection[str], specs: Mapping[str, AuthoritySpec], now: datetime
+) -> None:
+    """Rotate keys that no host has, without stages. Restores and older copies of the directory see a usual rotation."""
+    # The reset may have come during a rotation, or an earlier run was killed here.
+    _end_at_once(directory, now)
+    begin(directory, directory.generations, present_keys(directory, kinds), specs, now)
+    _end_at_once(directory, now)
+
+
+def _end_at_once(directory: StateDirectory, now: datetime) -> None:
+    if rotation := directory.generations.rotation:
+        directory.save(replace(directory.generations, rotation=replace(rotation, stage="drop", proven_at=moment(now))))
+        end(directory, now)
+
+
 def _retire_signers(directory: StateDirectory, signers: list[Certificate]) -> None:
     """Keep only the certificates, by which a signer is known as one that must never be trusted again."""
     directory.file(FORMER).mkdir(mode=0o700, exist_ok=True)

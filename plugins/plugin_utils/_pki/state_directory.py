@@ -34,6 +34,8 @@ FORMER = "pki/former"
 TRUSTED_CLIENTS = "pki/trusted-clients.crt"
 # The user writes the SHA-256 of signers into it that the hosts use without a proof.
 ACCEPTED_SIGNERS = "pki/accepted-signers"
+# Exists from a reset of the whole cluster until the next installation. It is in pki, so that it is sealed.
+WAS_RESET = "pki/was-reset"
 # Only exists once keys have been rotated.
 GENERATIONS = "secrets/generations.json"
 LOCK_SECONDS = 60

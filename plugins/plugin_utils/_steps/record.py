@@ -11,10 +11,11 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ...module_utils._base.atomic_files import write_atomically
 from ...module_utils._components.records import ports
 from ...module_utils._record import founding, record_io
 from ...module_utils._record.record import DamagedRecord, Record, parse
-from .._pki.state_directory import StateDirectory, authority_certificate
+from .._pki.state_directory import WAS_RESET, StateDirectory, authority_certificate
 from .._procedures.task import Task
 from .._record import state_copy
 from .._record.run import Run
@@ -109,14 +110,20 @@ def forget_on_host(task: Task, *, hosts: dict[str, str]) -> Result:
 
 
 def forget_in_state(task: Task, *, hosts: dict[str, str], state_dir: str, everything: bool) -> Result:
-    """Take hosts that were reset out of the state directory's record. everything: these are all in the inventory."""
+    """Take hosts that were reset out of the state directory's record. everything: these are all in the inventory.
+
+    Once no etcd or control-plane host is left, note that the next cluster gets new keys.
+    """
     directory = StateDirectory(state_dir)
-    if not (copy := state_copy.read(directory)):
-        return {"changed": False}
-    left = _without(copy, hosts)
-    is_gone = everything and not any(host.keeps_record for host in left.hosts.values())
-    if not task.check_mode:
-        state_copy.write(directory, Record(left.cluster) if is_gone else left, left.inventory)
+    copy = state_copy.read(directory)
+    left = _without(copy or Record(""), hosts)
+    has_keepers = any(host.keeps_record for host in left.hosts.values())
+    if copy and not task.check_mode:
+        state_copy.write(directory, left if has_keepers or not everything else Record(left.cluster), left.inventory)
+    # Hosts can also be reset one after the other. A job of AWX has no copy that tells.
+    is_gone = not has_keepers and (everything or bool(copy and copy.hosts))
+    if is_gone and directory.exists(authority_certificate("cluster")) and not task.check_mode:
+        write_atomically(str(directory.file(WAS_RESET)), b"The next installation replaces these CAs.\n", 0o600)
     names = ", ".join(f"{name} ({host.address})" for name, host in left.hosts.items())
     warning = f"{names}: in the cluster that has the keys in {directory.path}, but not in this inventory, so not reset."
     return {"changed": False, "warnings": [warning] if everything and names else []}

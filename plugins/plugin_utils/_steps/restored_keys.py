@@ -24,7 +24,7 @@ from ...module_utils._etcd_backup.backup import KEYS_NAME
 from .._pki import backup_file
 from .._pki.passphrases import Passphrases
 from .._pki.sealed_state import unseal
-from .._pki.state_directory import ENCRYPTION_KEY, StateDirectory
+from .._pki.state_directory import ENCRYPTION_KEY, WAS_RESET, StateDirectory
 from .._procedures.task import Task
 from .._run.host_calls import HostError
 from .._run.steps import PathName, Result
@@ -101,6 +101,8 @@ def take(
         changed = state.files != before
     else:
         directory.take(text, title)
+        # Whoever asks for the keys wants the cluster that had them.
+        directory.directory.file(WAS_RESET).unlink(missing_ok=True)
         changed = directory.files() != before
     restore = f"-e confirm={cluster} -e {shlex.quote(f'etcd_restore_snapshot={snapshot}')}"
     restore += f" -e etcd_restore_cluster_id={found['cluster_id']}" if found else ""

@@ -11,6 +11,17 @@
   run_once: true
   when: __authorities_founding
 
+- name: Replace the keys of a cluster that was reset
+  plainkube.cluster._step:
+    do: reset_keys
+    state_dir: "{{ authorities_state_dir }}"
+    keep: "{{ not __authorities_founding or 'rebuild' in plainkube_accept_risks }}"
+    authorities: "{{ __authorities_and_signer }}"
+    hosts: "{{ __authorities_hosts }}"
+    facts: "{{ authorities_host_facts }}"
+  run_once: true
+  when: (authorities_state_dir ~ '/pki/was-reset') | expanduser is ansible.builtin.exists
+
 - name: Recover shared secrets that the state directory has lost
   plainkube.cluster.lost_secrets:
     state_dir: "{{ authorities_state_dir }}"

@@ -12,3 +12,4 @@ __authorities_wanted:
   - {name: cluster, common_name: "{{ authorities_cluster_name }} cluster", days: "{{ authorities_days }}", parent: "{{ plainkube_parent_ca | bool }}"}
   - {name: front-proxy, common_name: "{{ authorities_cluster_name }} front-proxy", days: "{{ authorities_days }}"}
 __authorities_wanted_signer: {common_name: "{{ authorities_cluster_name }} signer", days: "{{ authorities_signer_days }}"}
+__authorities_and_signer: "{{ __authorities_wanted + [__authorities_wanted_signer | combine({'name': 'signer'})] }}"

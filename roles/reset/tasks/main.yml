@@ -81,6 +81,17 @@
     everything: "{{ __reset_hosts is subset(ansible_play_hosts) }}"
   run_once: true
 
+# Another controller, or a job of AWX, only learns from it that the next cluster needs new keys.
+- name: Note the reset in the sealed state that stays
+  plainkube.cluster.sealed_state:
+    state: sealed
+    folder: "{{ cluster_sealed_state }}"
+    known: "{{ __cluster_opened_state.name }}"
+    state_dir: "{{ reset_state_dir }}"
+  when:
+    - __cluster_opened_state.name | default('') | length > 0
+    - not reset_remove_state | bool and __reset_staying | length == 0
+
 - name: Remove the state directory from the controller
   ansible.builtin.file:
     path: "{{ reset_state_dir | expanduser }}"
