@@ -45,6 +45,8 @@ FUNCTIONS = {
     "address_pool": "module_utils._contract.load_balancer.pool",
     "api_check": "plugin_utils._text.haproxy_text.api_check",
     "api_recovery": "plugin_utils._text.haproxy_text.api_recovery",
+    "api_server_arguments": "plugin_utils._pki.membership.split_arguments",
+    "authorizers": "plugin_utils._pki.membership.authorizers",
     "awx_ids": "plugin_utils._inputs.awx_objects.with_ids",
     "base_hardening": "plugin_utils._inputs.hardening_data.base",
     "check_factor": "plugin_utils._text.haproxy_text.check_factor",

@@ -74,6 +74,8 @@ kube-apiserver:
     - {template: etc/kubernetes/encryption.yml.j2, mode: "0600", secret: true}
     - {template: etc/kubernetes/audit-policy.yml.j2, mode: "0644"}
     - {template: etc/kubernetes/authentication.yml.j2, mode: "0644"}
+    - {template: etc/kubernetes/refusal.conf.j2, mode: "0644"}
+    - {template: etc/kubernetes/authorization.yml.j2, mode: "0644"}
     - {template: etc/kubernetes/admission.yml.j2, mode: "0644"}
     - {template: etc/kubernetes/event-rate-limit.yml.j2, mode: "0644"}
     - {template: etc/kubernetes/pod-security.yml.j2, mode: "0644"}
@@ -97,8 +99,8 @@ kube-apiserver:
       before_restart: [kube-apiserver-others]
       # For OIDC providers and webhooks without a CA of their own.
       reads_system_cas: true
-      # It reloads these CAs by itself. Keys and certificates are copies that systemd makes at the start.
-      ignores: [/etc/kubernetes/pki/client-ca.crt, /etc/kubernetes/pki/front-proxy-ca.crt]
+      # It reloads these files by itself. Keys and certificates are copies that systemd makes at the start.
+      ignores: [/etc/kubernetes/pki/client-ca.crt, /etc/kubernetes/pki/front-proxy-ca.crt, /etc/kubernetes/authorization.yml]
   checks:
     etcd-proxy:
       type: unit

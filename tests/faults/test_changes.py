@@ -59,7 +59,7 @@ MISTAKES: dict[str, tuple[dict[str, Any], str, str]] = {
     "a value that the API server only refuses at its start": (
         {"control_plane_apiserver_extra_arguments": {"authorization-mode": "Nobody"}},
         "kube-apiserver.service",
-        "is not a valid mode",
+        "Unsupported value",
     ),
     "a setting that etcd refuses": (
         {"etcd_extra_arguments": {"auto-compaction-mode": "sometimes"}},

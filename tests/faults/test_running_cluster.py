@@ -77,7 +77,10 @@ def scored_failures(report: dict[str, Any]) -> set[str]:
 
 def test_cis_benchmark_finds_nothing_on_a_control_plane_host(lab: Lab) -> None:
     host = lab.members("control_plane")[0]
-    assert scored_failures(scan(lab, host, "master,etcd,controlplane,node")) == set()
+    # These look for the argument that the authorization file replaces.
+    assert scored_failures(scan(lab, host, "master,etcd,controlplane,node")) <= {"1.2.6", "1.2.7", "1.2.8"}
+    authorizers = yaml.safe_load(lab.ssh(host, "cat /etc/kubernetes/authorization.yml"))["authorizers"]
+    assert [one["name"] for one in authorizers] == ["members", "node", "rbac"]
 
 
 def test_cis_benchmark_finds_nothing_on_a_worker(lab: Lab) -> None:

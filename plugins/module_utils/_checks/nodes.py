@@ -19,6 +19,8 @@ Get = Callable[[str, Definition], tuple[int, str]]
 
 RULES_SECONDS = 20
 NO_ANSWER = "the API does not answer this node's certificate"
+# From the URL in refusal.conf of the role control_plane.
+REFUSED = "this-host-is-not-a-member-of-the-cluster"
 
 
 def attempt_node_follows(get: Get, definition: Definition) -> Result:
@@ -28,6 +30,8 @@ def attempt_node_follows(get: Get, definition: Definition) -> Result:
     status, node = _read(get, definition, f"/api/v1/nodes/{name}")
     if status == 404:
         return Result(False, f"{name} is not registered", expected)
+    if REFUSED in node.get("message", ""):
+        return Result(False, f"the API servers refuse {name}, because it was removed or declared lost", expected)
     if status != 200:
         return Result(True, NO_ANSWER, expected, applicable=False)
     if former := node_pods.former_addresses(node, address):
@@ -61,7 +65,7 @@ def _read(get: Get, definition: Definition, path: str) -> tuple[int, dict[str, A
     """Return the status and the object at a path of the API. The status is 0 without an answer."""
     with contextlib.suppress(OSError, ValueError):
         status, body = get(str(definition["url"]).rstrip("/") + path, definition)
-        return status, json.loads(body) if status == 200 else {}
+        return status, json.loads(body) if status == 200 else {"message": body}
     return 0, {}
 
 

@@ -13,6 +13,7 @@ from . import redundancy
 STAGES = {
     "drain": "drain the node, and wait until its pods run elsewhere",
     "addresses": "hand its shared addresses over to the other edge hosts",
+    "revoke": "make the API servers refuse its certificates",
     "member": "remove it from etcd's member list",
     "kubelet": "stop its kubelet, which would register again",
     "node": "delete its Node object",
@@ -25,7 +26,8 @@ class HostToRemove(NamedTuple):
     """What is known about the host to remove.
 
     answers: the controller reaches it. declared_lost: the operator says that it is off for good. has_node and
-    node_is_ready: according to the API. member: its entry in the result of etcd_info, empty if there is none.
+    node_is_ready: according to the API. member: its entry in the result of etcd_info, empty if there is none. has_keys:
+    it is a control-plane or etcd host, whose keys only a rotation revokes.
     """
 
     name: str
@@ -35,6 +37,7 @@ class HostToRemove(NamedTuple):
     node_is_ready: bool
     member: Mapping[str, Any]
     is_edge: bool = False
+    has_keys: bool = False
 
 
 def stages(host: HostToRemove) -> list[str]:
@@ -42,6 +45,8 @@ def stages(host: HostToRemove) -> list[str]:
     needed = {
         "drain": host.answers and host.has_node,
         "addresses": host.answers and host.is_edge,
+        # A host that answers needs its certificates until its reset. The last stage revokes them.
+        "revoke": not host.answers,
         "member": bool(host.member),
         "kubelet": host.answers and host.has_node,
         "node": host.has_node,
@@ -86,7 +91,11 @@ def outcome(hosts: Sequence[HostToRemove], left: Sequence[Mapping[str, Any]]) ->
     for host in hosts:
         words.append(f"{host.name} is no longer part of the cluster.")
         words.append("Delete it from the inventory, or site.yml adds it again.")
-        words += [] if host.answers else ["It still has its keys and data: erase its disks before it starts again."]
+        words += (
+            [] if host.answers else ["The API servers refuse it if it starts again, but its disks still have data."]
+        )
+        if host.has_keys and not host.answers:
+            words.append("They also have keys that open the cluster: erase them, or run plainkube.cluster.rotate_keys.")
     if len(left) % 2 == 0:
         words.append(f"etcd has {len(left)} members now: add a host, or remove another one.")
     return " ".join(words)

@@ -20,6 +20,7 @@ from ...module_utils._components.states import optional
 from ...module_utils._host.certificates import LEAF_ARGUMENTS, parse_leaves
 from ...module_utils._host.files import completed
 from ...module_utils._host.units import RECORD_ARGUMENTS as UNIT_ARGUMENTS
+from .._pki.membership import with_host_group
 from .._run import facts_cache, idle_plays
 from .._run.changing_action import ChangingAction
 from .._run.rendering import Renderer
@@ -133,6 +134,7 @@ class Comparer:
         if only:
             found = {key: items if key == only else [] for key, items in found.items()}
         record = validated(found, RECORD_ARGUMENTS)
+        record["certificates"] = [with_host_group(item, self._host) for item in record["certificates"]]
         record["files"] = completed(record["files"])
         render(self._action, record["files"], renderer)
         pairs = [(item["name"], item["version"]) for item in record["artifacts"]]

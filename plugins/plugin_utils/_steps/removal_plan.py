@@ -77,8 +77,9 @@ def host_to_remove(
     """Return what is known about a host. known: what the validation has found out about the hosts that leave."""
     url = f"//{known['addresses'][name]}:"
     member = next((one for one in members if one["name"] == name or url in " ".join(one["peer_urls"])), {})
-    is_ready, is_edge = obstacles.is_ready(nodes.get(name, {})), "edge" in known["facts"]["topology"]["kinds"][name]
-    return host_removal.HostToRemove(name, answers, lost, name in nodes, is_ready, member, is_edge)
+    is_ready, kinds = obstacles.is_ready(nodes.get(name, {})), known["facts"]["topology"]["kinds"][name]
+    has_keys = "etcd" in kinds or "control_plane" in kinds
+    return host_removal.HostToRemove(name, answers, lost, name in nodes, is_ready, member, "edge" in kinds, has_keys)
 
 
 def _pod_refusals(

@@ -11,6 +11,11 @@ __control_plane_etcd_members: >-
   {{ cluster_facts.topology.etcd | plainkube.cluster._compute('preferred_members', inventory_hostname, cluster_facts.topology.control_plane) }}
 __control_plane_etcd_socket: /run/plainkube-etcd-proxy/admin.sock
 
+__control_plane_arguments: "{{ control_plane_apiserver_extra_arguments | plainkube.cluster._compute('api_server_arguments') }}"
+# The hosts whose certificates are accepted. A restore has no preflight, so only its comparison knows those that the inventory lacks.
+__control_plane_members: >-
+  {{ (__cluster_compared['_record'].facts['_peers'] | default(__cluster_peers)).kinds | reject('in', __control_plane_lost | default([])) | list }}
+
 # This host's kubelet stands for all: they have the same CA.
 __control_plane_has_cut_off_kubelets: "{{ __preflight_facts.facts.identity | default({}) | plainkube.cluster._compute('cut_off') }}"
 

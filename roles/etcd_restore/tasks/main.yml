@@ -78,6 +78,11 @@
     addresses: "{{ __etcd_restore_lost_addresses }}"
   when: cluster_is_etcd
 
+- name: Revoke the certificates of the lost hosts
+  ansible.builtin.include_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false}
+  vars: {__control_plane_lost: "{{ __etcd_restore_lost }}"}
+  when: cluster_is_control_plane and etcd_restore_lost_nodes | length > 0
+
 - name: Give the API servers the keys of the restored Secrets
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _before_api, rolespec_validate: false}
   when: &has_rotated not ansible_check_mode and lookup('plainkube.cluster._keys', 'number') > 0

@@ -10,6 +10,8 @@ __etcd_restore_own_writers: "{{ __etcd_restore_writers if cluster_is_control_pla
 __etcd_restore_absent: >-
   {{ __cluster_compared['_record'].facts['_peers'].etcd | default([]) | rejectattr('name', 'in', __etcd_restore_names)
      | items2dict(key_name='name', value_name='address') }}
+# The command line gives one text with commas.
+__etcd_restore_lost: "{{ [etcd_restore_lost_nodes] | flatten | join(',') | split(',') | map('trim') | list }}"
 __etcd_restore_lost_addresses: "{{ (__etcd_restore_absent | combine(cluster_facts['_leaving'].addresses | default({}))).values() | list }}"
 
 # Common options of all modules.

@@ -116,6 +116,10 @@
       plainkube.cluster._step: {do: services.hand_over}
       when: "'addresses' in __remove_node_plan.stages and __remove_node_leaves"
 
+    - name: Revoke the certificates of the lost host
+      ansible.builtin.include_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false}
+      when: "'revoke' in __remove_node_plan.stages and cluster_is_control_plane"
+
     - name: Remove the member from etcd's member list
       plainkube.cluster.etcd_member:
         peer_urls: "{{ __remove_node_peer_urls }}"

@@ -6,6 +6,10 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/_lost_hosts.yml"
   when: "'_leaving' in cluster_facts and 'first_control_plane' in cluster_kinds"
 
+- name: Revoke the certificates of the lost hosts
+  ansible.builtin.include_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false}
+  when: "'_leaving' in cluster_facts and cluster_is_control_plane"
+
 - name: Read the keys that control-plane hosts still have
   plainkube.cluster._step: {do: key_facts.secrets}
   register: __rotate_keys_secrets

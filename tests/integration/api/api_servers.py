@@ -206,7 +206,7 @@ class ApiServer:
             f"--service-account-signing-key-file={self.folder / 'accounts.key'}",
             "--service-account-issuer=https://kubernetes.default.svc",
             "--service-cluster-ip-range=10.96.0.0/24",
-            "--authorization-mode=RBAC",
+            *(() if "--authorization-config" in " ".join(arguments) else ("--authorization-mode=RBAC",)),
             "--allow-privileged=true",
             # No controller creates default service accounts here, but pods must still be admitted.
             "--disable-admission-plugins=ServiceAccount",

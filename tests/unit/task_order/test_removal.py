@@ -15,6 +15,7 @@ PEER_URLS = ["https://a.example.org:2380"]
 STAGES = {
     "drain a": "drain a",
     "uncordon a": "uncordon a",
+    "role:control_plane/_members b": "revoke",
     "etcd_member:absent b": "member",
     "units a": "kubelet",
     "delete_nodes": "node",
@@ -67,7 +68,9 @@ def test_a_host_leaves_etcd_and_the_api_before_its_data_is_deleted(play):
 
 
 def test_a_lost_host_is_removed_without_its_help(play):
-    assert stages(remove(play, lost=True).calls) == simulated(lost=True) == ["member", "node", "others"]
+    calls = remove(play, lost=True).calls
+    assert stages(calls) == simulated(lost=True) == ["revoke", "member", "node", "others"]
+    assert calls.hosts("role:control_plane/_members") == "bc"
 
 
 def test_two_lost_hosts_are_removed_together(play):

@@ -90,6 +90,8 @@ def test_the_control_plane_is_ready_before_lost_nodes_are_deleted(whole):
     ready = [check for items in waits for item in items for check in item["ready"]]
     assert ready == ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
     assert whole.calls.values("delete_nodes", "names") == [["gone"]]
+    # A kubelet that returns would register again.
+    whole.calls.require_order("etcd_restore:finished", "role:control_plane/_members", "delete_nodes")
 
 
 def test_ingress_hosts_are_held_from_before_the_api_starts_until_their_turn(whole):
