@@ -78,6 +78,12 @@
         found: "{{ __cluster_found }}"
       # Either the host is prepared, or the next play prepares it.
       register: __cluster_prepared
+    - name: Let the API servers that --limit leaves out accept new hosts
+      ansible.builtin.import_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false, public: true}
+      vars:
+        __control_plane_hosts: >-
+          {{ __preflight_left_out.results | default([]) | selectattr('facts.identity.signer', 'defined') | map(attribute='host') | list }}
+      run_once: true
 
 - name: Prepare the hosts
   hosts: "{{ query('plainkube.cluster._with_work', '_plainkube_and_edge') }}"
