@@ -295,7 +295,8 @@ def test_every_port_in_a_role_is_in_the_list_of_ports() -> None:
     named = {
         port: path for path in paths for found in written.findall(path.read_text(encoding="utf-8")) for port in found
     }
-    known = {opening.port.partition("-")[0] for opening in all_ports()}
+    # Nothing can listen on port 0.
+    known = {"0", *(opening.port.partition("-")[0] for opening in all_ports())}
     # Ports of pods are not open on hosts.
     endpoints = [entry for record in records().values() for entry in record.get("metrics", ())]
     known |= {str(entry["port"]) for entry in endpoints if "namespace" in entry}

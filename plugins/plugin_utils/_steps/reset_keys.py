@@ -15,16 +15,19 @@ from .._pki.authorities import specs_from
 from .._pki.cluster_identity import hosts_from, listed
 from .._pki.state_directory import WAS_RESET, StateDirectory
 from .._procedures.task import Task, say
-from .._run.steps import Registered, Result
+from .._run.steps import Result
 
 # The encryption key lets nobody in, and the backups of the former cluster need it.
 REPLACED = tuple(kind for kind in KEYS if kind != ENCRYPTION)
 
 
 def run(
-    task: Task, *, state_dir: str, keep: bool, authorities: list[dict[str, Any]], hosts: list[str], facts: Registered
+    task: Task, *, state_dir: str, keep: bool, authorities: list[dict[str, Any]], hosts: list[str], facts: str
 ) -> Result:
-    """Replace the keys of a state directory whose cluster was reset. keep: a cluster uses them, or is to be rebuilt."""
+    """Replace the keys of a state directory whose cluster was reset. keep: a cluster uses them, or is to be rebuilt.
+
+    facts: the variable in which the hosts have registered what preflight has found.
+    """
     directory = StateDirectory(state_dir)
     seen, _unknown = hosts_from(hosts, task.variables["hostvars"], facts)
     if not keep and (left := listed(host.name for host in seen if host.authorities)):
