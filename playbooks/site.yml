@@ -79,7 +79,7 @@
       # Either the host is prepared, or the next play prepares it.
       register: __cluster_prepared
     - name: Let the API servers that --limit leaves out accept new hosts
-      ansible.builtin.import_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false, public: true}
+      ansible.builtin.import_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false, public: false}
       vars:
         __control_plane_hosts: >-
           {{ __preflight_left_out.results | default([]) | selectattr('facts.identity.signer', 'defined') | map(attribute='host') | list }}

@@ -38,6 +38,7 @@ files:
   test_closed_tenants.py: [network, roles/quota, roles/grant_access, roles/etcd_restore, plugins/*quota*, plugins/*tenants*, plugins/*grant*, plugins/*/_access]
   test_closed_policies.py: [network, nodes, versions, plugins/*/pod_start*]
   test_closed_ingress.py: [roles/ingress_controller, roles/ingress_traefik, plugins/module_utils/_ingress, plugins/*/_safeguards/ingress.py]
+  test_closed_membership.py: [control-plane, nodes, keys, backups, roles/remove_node, roles/reset, plugins/*/_record, plugins/*/reset_keys.py]
   test_dead_ends.py: [etcd, backups, keys, rotation, checks, procedures, roles/remove_node, plugins/*backup*, plugins/*/lost_hosts.py]
   test_documentation.py: [playbooks, inventories, tests/docs, tools/cluster, tools/inventory, tools/kubeconfig]
   test_drills.py: [roles/drill, playbooks/*drill*, plugins/*drill*]

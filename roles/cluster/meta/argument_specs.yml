@@ -350,7 +350,7 @@ argument_specs:
             V(ingress) also by a rollout. V(budgets) and V(webhooks) begin a
             drain that they may block. V(replicas) does not wait for evicted pods to become ready again.
           - >-
-            V(rebuild) lets C(site.yml) found an empty cluster with the keys of one that was not reset, before a restore. V(downgrade) lets an older
+            V(rebuild) lets C(site.yml) found an empty cluster with the keys of a former one, before a restore. V(downgrade) lets an older
             release of the collection change the cluster. V(lost_passphrase) seals the state anew, although the copies on the hosts cannot be opened.
           - >-
             V(damaged_log) restores a member's database without its log, which has the latest writes. V(no_manifest) restores a file whose cluster is
