@@ -20,7 +20,10 @@
     hosts: "{{ __authorities_hosts }}"
     facts: "{{ authorities_host_facts }}"
   run_once: true
-  when: (authorities_state_dir ~ '/pki/was-reset') | expanduser is ansible.builtin.exists
+  when:
+    - (authorities_state_dir ~ '/pki/was-reset') | expanduser is ansible.builtin.exists
+    # Only preflight knows whether a cluster runs.
+    - cluster_preflight['_record'].founding is defined
 
 - name: Recover shared secrets that the state directory has lost
   plainkube.cluster.lost_secrets:
