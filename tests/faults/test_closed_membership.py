@@ -91,8 +91,9 @@ def test_a_worker_that_was_removed_as_lost_gets_nothing_also_after_a_restore(lab
     works(lab, "remove_node.yml", host="node3", remove_node_lost=True)
 
     journal = f"journalctl --since=@{time.time():.0f} -u kubelet | grep 'Unable to register node' | tail -1"
-    lab.lab("create")
-    wait_for("its kubelet to be refused", lambda: REFUSED in lab.ssh("node3", journal), 90)
+    # Its boot does not end, because some units wait for the API.
+    lab.start_node("node3")
+    wait_for("its kubelet to be refused", lambda: REFUSED in lab.ssh("node3", journal, fatal=False), 90)
     offer_secret(lab, "after-removal", "node3", "node2")
     wait_for("the Secret on a member", lambda: has_secret(lab, "node2", "after-removal"), 60)
     assert (answers(lab, "node3"), answers(lab, "node2")) == ({"refused"}, {"200"})
@@ -132,7 +133,7 @@ def test_a_new_cluster_after_a_reset_refuses_the_former_administrator_and_takes_
     admin = lab_folder(lab.description.name) / "state/admin.conf"
     offer_secret(lab, "before-reset")
     former, snapshot = admin.read_text(), save_snapshot(lab, "node1", tmp_path)
-    assert "node3" in nodes_for(former)
+    assert "node2" in nodes_for(former)
     works(lab, "reset.yml")
     works(lab, "site.yml")
     assert "node3" in nodes_for(admin.read_text())

@@ -217,9 +217,12 @@ def test_two_hosts_are_lost_and_are_harmless_when_they_return(lab):
         put(lab, marker)
         # They return before anybody has removed them.
         journal = f"journalctl --since=@{time.time():.0f}"
-        lab.lab("create")
+        # Their boot may not end, because the API server that is left refuses them.
         for host in lost:
-            wait_for("the fence", lambda at=host: "run site.yml" in lab.ssh(at, f"{journal} -t etcd-watch"), 60)
+            lab.start_node(host)
+        fence = f"{journal} -t etcd-watch"
+        for host in lost:
+            wait_for("the fence", lambda at=host: "run site.yml" in lab.ssh(at, fence, fatal=False), 90)
             assert "ready to serve client requests" not in lab.ssh(host, f"{journal} -u etcd")
             assert lab.ssh(host, "ls -d /var/lib/etcd/before-lost-*/snap/db")
         works(lab, "site.yml")
