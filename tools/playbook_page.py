@@ -23,8 +23,7 @@ ROLE = re.compile(r"_role: \{name: plainkube\.cluster\.(\w+)")
 def lines(folder: Path, specifications: Mapping[str, Any]) -> Iterator[str]:
     """Yield the lines of the page after its title. specifications: that of each role, by its name."""
     yield "Run a playbook by its full name: `verify_cluster.yml` is `plainkube.cluster.verify_cluster`. This works"
-    yield "both in your own project and in a checkout, which has the files in `playbooks/`. The"
-    yield "[old names](releases.md#old-names) with hyphens, such as `verify-cluster.yml`, keep working with a warning."
+    yield "both in your own project and in a checkout, which has the files in `playbooks/`."
     yield ""
     yield "Each name links to the page that explains the playbook. *Inputs* has the variables that you usually pass"
     yield "with `-e`, and the roles that have more. Set `confirm` to the name of the cluster. *Changes* says what a run"
@@ -32,9 +31,7 @@ def lines(folder: Path, specifications: Mapping[str, Any]) -> Iterator[str]:
     yield from ("", "| Playbook | Purpose | Inputs | Changes |", "|---|---|---|---|")
     paths = sorted(folder.glob("*.yml"), key=lambda path: (path.stem != "site", path.stem))
     for path in paths:
-        text = path.read_text(encoding="utf-8")
-        if "included/renamed.yml" not in text:
-            yield row(path.name, text, specifications)
+        yield row(path.name, path.read_text(encoding="utf-8"), specifications)
 
 
 def row(name: str, text: str, specifications: Mapping[str, Any]) -> str:

@@ -22,7 +22,6 @@ from ..module_utils._artifacts.artifacts_io import install, unavailable
 from ..module_utils._artifacts.catalogue import ARCHITECTURES, describe, fault_of, resolve
 from ..module_utils._artifacts.installed_artifacts import inspect, machine
 from ..module_utils._base.errors import PlainkubeError
-from ..module_utils._old_names.results import with_old_keys
 from ..plugin_utils._components.artifact_supply import catalogue_for, requests, settings, supplies
 from ..plugin_utils._run import facts_cache
 from ..plugin_utils._run.base_action import BaseAction
@@ -36,7 +35,7 @@ class ActionModule(BaseAction):
         """Return what changed, or the faults."""
         self._task_vars = task_vars
         try:
-            result = with_old_keys("artifacts", self._run(self._arguments()))
+            result = self._run(self._arguments())
         except PlainkubeError as error:
             faults = error.faults if isinstance(error, ArtifactFaults) else [str(error)]
             result = {"failed": True, "msg": f"artifacts: {error}", "faults": faults}

@@ -20,7 +20,6 @@ from ..module_utils._preflight.clocks import clock_offset
 from ..module_utils._preflight.preflight_io import inspect
 from ..plugin_utils._components import artifact_supply, component_removal, host_states, image_trial
 from ..plugin_utils._components.records import inspections, oldest_packages
-from ..plugin_utils._inputs import old_names
 from ..plugin_utils._run import this_run
 from ..plugin_utils._run.base_action import BaseAction
 from ..plugin_utils._run.rendering import Renderer
@@ -114,7 +113,7 @@ def from_records() -> dict[str, Any]:
 
 class ActionModule(BaseAction):
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = validated(old_names.with_old_host(self._task.args), ARGUMENTS)
+        arguments = validated(self._task.args, ARGUMENTS)
         arguments["host"]["sysctls"] = {key: str(value) for key, value in arguments["host"]["sysctls"].items()}
         items = self._described(arguments["artifacts"], task_vars)
         renderer = Renderer(self._templar, task_vars)

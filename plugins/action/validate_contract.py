@@ -39,11 +39,10 @@ from ..module_utils._contract.groups import (
 )
 from ..module_utils._contract.leaving import facts_without, hosts_in, leaving_faults, lost_faults, lost_in
 from ..module_utils._contract.specification import role_input_faults, unknown_inputs
-from ..module_utils._old_names import variables as old_names
 from ..module_utils._record import sources
 from ..plugin_utils._components.preloading import preload
 from ..plugin_utils._components.read_inputs import ReadInputs
-from ..plugin_utils._inputs import selection, unrendered
+from ..plugin_utils._inputs import old_names, selection, unrendered
 from ..plugin_utils._inputs.meanings import meaning_faults, protected
 from ..plugin_utils._inputs.spellings import Spellings, variable_files
 from ..plugin_utils._run import jobs
@@ -123,7 +122,10 @@ class ActionModule(ActionBase):
         playing = frozenset(task_vars["ansible_play_hosts_all"]) if require_complete else None
 
         catalogue, wrong_checksums = _catalogue(own.get("plainkube_artifact_checksums"))
-        faults = unrendered.of_contract(errors, hosts) + wrong_checksums
+        beyond_hosts = {name for name in old_names.successors() if name in task_vars and name not in given_here}
+        present = {host: beyond_hosts.union(variables) for host, variables in given.items()}
+        faults = list(old_names.faults(present, own.get(old_names.FOREIGN)))
+        faults += unrendered.of_contract(errors, hosts) + wrong_checksums
         faults_of = partial(
             contract_faults,
             specification,
@@ -132,7 +134,7 @@ class ActionModule(ActionBase):
         faults += faults_of(Inventory(groups, hosts, set_names, playing))
         inventory = Inventory(groups, hosts, set_names)
         names = [name for role in self._roles() for name in self._inputs(role)]
-        of_roles = self._values([*names, *foreign.KUBESPRAY, *old_names.of_inventory()], task_vars, hosts, given)
+        of_roles = self._values([*names, *foreign.KUBESPRAY], task_vars, hosts, given)
         input_faults, warnings = self._check_other_variables(task_vars, own, inventory, given, of_roles, certificates)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
         if faults:
@@ -186,15 +188,12 @@ class ActionModule(ActionBase):
         inputs: dict[str, dict[str, Any]] = {}
         for host in given:
             contract = inventory.hosts[host]
-            own = {
-                new: value for name, value in values[host].items() for new in old_names.successors().get(name, [name])
-            }
             named = contract.keys() & {*of_play, *inventory.set_names[host]}
-            inputs[host] = with_booleans(own, specification) | {name: contract[name] for name in named}
+            inputs[host] = with_booleans(values[host], specification) | {name: contract[name] for name in named}
         # What refers to the variables of its role cannot be rendered here, but is set to something.
         for host, name in errors:
             if host in inputs:
-                inputs[host][old_names.new_name(name)] = UNKNOWN
+                inputs[host][name] = UNKNOWN
 
         @cache
         def renderer(host: str) -> Renderer:
@@ -248,10 +247,7 @@ class ActionModule(ActionBase):
             if name in specification and not _is_written_as(defaults.get(name), name, given[host], task_vars)
         }
         unread = unknown_inputs(inputs, {host: old_names.without_old(names) for host, names in given.items()})
-        old = [name for name in old_names.of_inventory() if any(name in some for some in (task_vars, *given.values()))]
-        specification |= old_names.options(specification)
-        typed = {**specification, **old_names.options(self._inputs("cluster"))}
-        values = {host: with_booleans(found, typed) for host, found in values.items()}
+        values = {host: with_booleans(found, specification) for host, found in values.items()}
         arguments = {**offered(inventory, hosts, own), "inputs": values, "now": datetime.now(UTC)}
         spellings = Spellings(lambda: self._variable_texts(task_vars))
         faults = [
@@ -259,7 +255,6 @@ class ActionModule(ActionBase):
             *role_input_faults(specification, values),
             *meaning_faults(specification, values, spellings.place),
             *hooks.findings("inputs", **arguments),
-            *old_names.conflicts({host: {**hosts[host], **values[host]} for host in hosts}),
         ]
         # These checks take a value that cannot be rendered for one that is not set.
         faults = [
@@ -276,11 +271,10 @@ class ActionModule(ActionBase):
         return [*of_files, *failing, *faults], [
             *warnings,
             *hooks.findings("warnings", **arguments),
-            *old_names.warnings(old),
             *foreign.capital_warnings(present, self._inputs("cluster")),
             *foreign.group_warnings({name: own.get(name) for name in GROUP_VARIABLES.values()}, task_vars["groups"]),
             *foreign.kubespray_warnings(values, hosts, inventory.set_names),
-            *foreign.installer_warnings(present, {*specification, *unread, *old}),
+            *foreign.installer_warnings(present, {*specification, *unread}),
             *foreign.mirror_warnings(unasked, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
         ]
@@ -308,7 +302,7 @@ class ActionModule(ActionBase):
                 yield Fault(INVENTORY, "--limit", "", "the run has no host of the cluster", "Add one to the limit.")
 
     def _defaults(self, role: str) -> dict[str, Any]:
-        return old_names.plain_defaults(self._role_file(role, "defaults/main.yml") or {})
+        return self._role_file(role, "defaults/main.yml") or {}
 
     def _values(
         self,
@@ -365,8 +359,8 @@ class ActionModule(ActionBase):
 
 
 def _contract_names(names: Iterable[str]) -> list[str]:
-    """Return those of the names that have the prefix of the contract, as they are today."""
-    return [old_names.new_name(name) for name in names if name.startswith(PREFIX)]
+    """Return those of the names that have the prefix of the contract. Removed ones get a fault of their own."""
+    return old_names.without_old(name for name in names if name.startswith(PREFIX))
 
 
 def _in_one_line(default: Any) -> Any:

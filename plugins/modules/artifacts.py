@@ -103,7 +103,7 @@ artifacts:
   type: list
   elements: dict
   returned: success
-  contains: &artifacts
+  contains:
     name:
       description: The artifact's name.
       type: str
@@ -121,12 +121,6 @@ artifacts:
       description: The version that is in use.
       type: str
       sample: 3.7.3
-items:
-  description: The old name of RV(artifacts). Templates must write C(['items']).
-  type: list
-  elements: dict
-  returned: success
-  contains: *artifacts
 architecture:
   description: The host's architecture, with the name that publishers use.
   type: str

@@ -253,10 +253,6 @@ key_count:
   returned: with V(all) and V(finish), when it was finished
   type: int
   sample: 100000
-keys:
-  description: The old name of RV(key_count). Templates must write C(['keys']).
-  returned: with V(all) and V(finish), when it was finished
-  type: int
 revision:
   description: Revision of the new cluster.
   returned: with V(all) and V(finish), when it was finished
@@ -289,7 +285,6 @@ from ..module_utils._extras.etcd_migration import migration as run
 from ..module_utils._extras.etcd_migration import phases, states
 from ..module_utils._extras.etcd_migration.census import Rules
 from ..module_utils._extras.etcd_migration.write_requests import REQUEST_BYTES
-from ..module_utils._old_names.results import with_old_keys
 
 COMMAND = {"type": "list", "elements": "str"}
 MEMBER_ARGUMENTS = {
@@ -486,7 +481,7 @@ def main() -> None:
         answer = call.run()
     except PlainkubeError as error:
         module.fail_json(msg=str(error), **(call.known() if call else {}))
-    module.exit_json(**with_old_keys("etcd_migrate", answer))
+    module.exit_json(**answer)
 
 
 if __name__ == "__main__":

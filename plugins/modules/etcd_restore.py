@@ -46,10 +46,8 @@ options:
         restored with O(raw).
       - To undo a finished restore, restore the data that it kept. This way, the revision never decreases.
       - V(set_aside) renames the live data and creates an empty folder, for a member that starts again without data.
-      - V(known) changes nothing. It is the old name of M(plainkube.cluster.etcd_restore_info).
     type: str
-    choices: [claimed, proven, staged, stopped, swapped, started, checked, finished, rolled_back, salvaged, set_aside,
-      known]
+    choices: [claimed, proven, staged, stopped, swapped, started, checked, finished, rolled_back, salvaged, set_aside]
     required: true
   token:
     description:
@@ -202,7 +200,6 @@ token: {description: The token of the latest restore., returned: always, type: s
 finished_token: {description: The token of the latest finished restore., returned: always, type: str}
 restored_revision: {description: The revision of the data from the latest restore., returned: always, type: int}
 kept: {description: Folder of the data that was live before the latest restore., returned: always, type: str}
-kept_revision: {description: The revision of the data that RV(finished_token) kept., returned: with V(known), type: int}
 has_data: {description: Whether there is a live database., returned: always, type: bool}
 running: {description: Whether the member is running., returned: always, type: bool}
 same_request:
@@ -286,10 +283,9 @@ from ..module_utils._etcd_restore.restore_journal import (
     Layout,
     RestoreError,
 )
-from ..module_utils._old_names.notice import notice
 
 STATES = ["claimed", "proven", "staged", "stopped", "swapped", "started", "checked", "finished", "rolled_back"]
-STATES += ["salvaged", "set_aside", "known"]
+STATES += ["salvaged", "set_aside"]
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "state": {"type": "str", "required": True, "choices": STATES},
     "token": {"type": "str", "no_log": False},
@@ -356,11 +352,6 @@ class Restore:
         return {**self.answer, **host_control.restore_state(self.params)}
 
     # One method for each state
-
-    def state_known(self) -> None:
-        self.module.warn(notice("The state known of etcd_restore", "the module plainkube.cluster.etcd_restore_info"))
-        finished = self.journal.latest_finished if self.journal else ""
-        self.answer["kept_revision"] = io.revision_of(self.places_of(finished).kept_member) if finished else 0
 
     def state_claimed(self) -> None:
         # A step of an earlier run may still be in progress.

@@ -116,7 +116,7 @@ entries:
   returned: with O(keys), or O(prefix) without O(compare_with)
   type: list
   elements: dict
-  contains: &entries
+  contains:
     key:
       description: The key. Bytes that are not UTF-8 are written as C(\xff).
       type: str
@@ -144,12 +144,6 @@ entries:
     lease:
       description: Its lease, 0 if it has none.
       type: int
-keys:
-  description: The old name of RV(entries). Templates must write C(['keys']).
-  returned: with O(keys), or O(prefix) without O(compare_with)
-  type: list
-  elements: dict
-  contains: *entries
 missing:
   description: Keys in O(keys) that do not exist.
   returned: with O(keys)
@@ -192,7 +186,6 @@ from ..module_utils._etcd.proofs import verify_snapshot
 from ..module_utils._etcd.secret_keys import in_snapshot
 from ..module_utils._etcd_backup.snapshots import content_of, difference
 from ..module_utils._etcd_backup.snapshots_io import prove_with_manifest
-from ..module_utils._old_names.results import with_old_keys
 
 
 def shown(name: bytes) -> str:
@@ -284,7 +277,7 @@ def main() -> None:
         answer = gather(module.params)
     except (PlainkubeError, OSError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(**with_old_keys("etcd_snapshot_info", answer))
+    module.exit_json(**answer)
 
 
 if __name__ == "__main__":

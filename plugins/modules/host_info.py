@@ -33,13 +33,12 @@ options:
     required: true
   cluster:
     description:
-      - The C(topology), C(network) and C(pod_cidrs) of the cluster, to explain routes.
+      - The variable C(cluster_traffic) of the role C(cluster). Without it, everything of the cluster is unknown.
     type: dict
     default: {}
   expected:
     description:
-      - What the host should have, from the filter P(plainkube.cluster.expected_on#filter). Without it, everything of
-        the cluster is unknown.
+      - What the host should have. Leave it out, because it follows from O(cluster).
     type: dict
     default: {}
     version_added: 1.0.0
@@ -51,7 +50,6 @@ EXAMPLES = r"""
     name: "{{ inventory_hostname }}"
     address: 192.0.2.11
     cluster: "{{ cluster_traffic }}"
-    expected: "{{ cluster_traffic | plainkube.cluster.expected_on(inventory_hostname) }}"
   register: host
 """
 

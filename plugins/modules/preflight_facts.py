@@ -150,7 +150,6 @@ options:
         default: []
       node_dns_address:
         description: Address of the node-local DNS cache, empty if there is none.
-        aliases: [dns_cache_address]
         type: str
         default: ""
       dns_service_ip:

@@ -8,5 +8,5 @@ from pathlib import Path
 
 
 def playbooks(collection: Path) -> list[Path]:
-    """Return a collection's playbooks, without the old names, which have hyphens."""
-    return sorted(path for path in collection.glob("playbooks/*.yml") if "-" not in path.name)
+    """Return a collection's playbooks."""
+    return sorted(collection.glob("playbooks/*.yml"))

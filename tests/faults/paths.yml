@@ -2,7 +2,7 @@
 # What each file of fault tests proves. Its pass counts until the file itself or one of these paths changes.
 # An entry is a group, a file or a directory, and * also matches slashes. A file that is not listed names the product.
 groups:
-  product: [playbooks, plugins, roles, data, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt, .python-version]
+  product: [playbooks, plugins, roles, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt, .python-version]
   addresses: [roles/shared_addresses, roles/load_balancer, plugins/*addresses*]
   backups: [roles/etcd_backup, roles/etcd_restore, playbooks/backup*, playbooks/restore*]
   checks: [roles/verify, playbooks/verify*, plugins/*/_checks, plugins/*/health.py, plugins/*/verify_*]
@@ -16,7 +16,7 @@ groups:
     [tests/faults/life*.py, tests/faults/limits.py, tests/faults/all_options.py, tests/faults/sick.py,
      tests/faults/drift.py, tests/faults/inventories/faults-life]
   network: [roles/network*, roles/kube_proxy, roles/kube_router, roles/*dns*]
-  nodes: [roles/node, roles/node_base, roles/container_runtime]
+  nodes: [roles/node, roles/container_runtime]
   procedures: [plugins/*/_lifecycle, plugins/*/_steps/drain.py, plugins/*/_steps/interruption.py, tests/faults/procedures.py]
   rotation: [roles/rotate_keys, playbooks/rotate_keys.yml, plugins/*/rotation*, plugins/*/key_facts.py, plugins/*/presented_keys.py]
   transaction: [plugins/*/_changes, plugins/*/_components, plugins/*/_run, plugins/*/component.py, plugins/module_utils/_host, plugins/*/_packages]
@@ -82,7 +82,7 @@ files:
   test_surroundings.py: [transaction, nodes, network, checks, plugins/*/_explain, plugins/*/_api, plugins/*/_procedures, tests/faults/surroundings.py]
   test_three_hosts.py: [addresses, procedures, roles/api_proxy, roles/ingress_traefik, tests/faults/sick.py, tests/faults/limits.py]
   test_twin.py: [backups, roles/twin, roles/compare_clusters, playbooks/*twin.yml, playbooks/compare_clusters.yml, plugins/*twin*]
-  test_update_from_older.py: [transaction, etcd, keys, plugins/*/_old_names, plugins/*/_record, tests/faults/updates.py]
+  test_update_from_older.py: [transaction, etcd, keys, plugins/data/renamed.yml, plugins/*/_record, tests/faults/updates.py]
   test_upgrade.py: [upgrade, procedures, control-plane, nodes, versions]
   test_upgrade_single_host.py: [upgrade, procedures, control-plane, nodes, versions]
   test_worst_days.py: [transaction, etcd, keys]

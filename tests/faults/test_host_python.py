@@ -15,7 +15,6 @@ OF_CONTROLLER = [
     *(f"{UTILS}/{name}" for name in ("_contract", "_extras/audit", "_extras/ingress_audit", "_record")),
     *(f"{UTILS}/_artifacts/test_{name}.py" for name in ("catalogue", "new_host", "versions")),
     *(f"{UTILS}/_base/test_{name}.py" for name in ("pem", "served")),
-    f"{UTILS}/_old_names/test_old_checks.py",
     *(f"{UTILS}/_host/test_{name}.py" for name in ("certificate_metrics", "guard", "run_lock")),
     f"{UTILS}/_components/test_hooks.py",
     f"{UTILS}/_explain/test_service_paths.py",

@@ -10,6 +10,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import re
 import shutil
 from collections.abc import Iterator
 from contextlib import nullcontext
@@ -18,6 +19,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.old_names import successors
 from etcd_faults import STORE_ACCESS, backup_store, hashes, names, put, restore
 from faults_lab import (
     RUN_AT_MOST,
@@ -84,6 +86,13 @@ def install_with(checkout: Path, lab: Lab) -> None:
     assert built.code == 0, built.output[-6000:]
 
 
+def rename_variables(inventory: Path) -> None:
+    """Take the changelog's upgrade step for removed variables."""
+    for path in inventory.rglob("*.yml"):
+        text = re.sub(r"(?m)^( *)(\w+):", lambda key: f"{key[1]}{successors().get(key[2], key[2])}:", path.read_text())
+        path.write_text(text)
+
+
 def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: bool = False) -> Iterator[Lab]:
     """Yield a cluster of three hosts that a release has built from its lab inventory.
 
@@ -110,6 +119,7 @@ def built_by(release: str, tmp_path_factory: pytest.TempPathFactory, defaults: b
                     **({"plainkube_state_passphrase": PASSPHRASE} if release == PREVIOUS else {}),
                 )
             install_with(old, found)
+            rename_variables(found.inventory)
             yield found
     finally:
         found.lab("destroy")

@@ -222,13 +222,6 @@ def test_variables_from_the_command_line_count(site: Site) -> None:
 
 
 @pytest.mark.long
-def test_the_local_proxy_cannot_be_moved_away_from_its_clients(site: Site) -> None:
-    groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
-    (fault,) = faults_in(site.run(groups, {"api_proxy_port": 7443}))
-    assert "api_proxy_port: differs from its successor plainkube_api_port. Set only plainkube_api_port." in fault
-
-
-@pytest.mark.long
 def test_a_number_in_quotes_is_named_and_a_boolean_is_understood(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
     faults = faults_in(site.run(groups, {"plainkube_pod_mtu": "1400", "verify_workload": "false"}))
@@ -451,12 +444,3 @@ def test_a_closed_vault_does_not_stop_a_playbook_that_does_not_need_it(site: Sit
     said = site.play("restore_etcd", groups, {"plainkube_monitoring": True}, "-e", f"@{site.folder}/more.yml")
     assert "kube_monitoring_receivers cannot be decrypted" in said
     assert site.mark.exists(), said
-
-
-@pytest.mark.long
-def test_an_old_role_name_takes_parameters(tmp_path: Path) -> None:
-    role = {"role": "plainkube.cluster.audit", "audit_fail_on": "never"}
-    variables = {"workload_audit_manifests": [str(ROOT / "docs/examples/demo.yml")]}
-    (tmp_path / "old.yml").write_text(json.dumps([{"hosts": "localhost", "vars": variables, "roles": [role]}]))
-    done = subprocess.run([PLAYBOOK, tmp_path / "old.yml"], cwd=ROOT, capture_output=True, text=True, check=False)
-    assert (done.returncode, "workload_audit_fail_on" in done.stderr) == (0, True), done.stdout + done.stderr

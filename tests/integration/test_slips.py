@@ -129,7 +129,7 @@ def test_a_missing_worker_stays_a_peer_also_for_a_controller_without_the_record(
 def test_a_forgotten_file_is_refused_with_no_option_set(site):
     networks = {f"host_firewall_{kind}_networks": ["192.0.2.0/24"] for kind in ("admin", "client")}
     # The record is on a host outside the limit.
-    assert site.run(HOSTS, "--limit=worker-1", plays=RECORDING, **FILE, **networks, dns_cache_concurrent=2000)[0]
+    assert site.run(HOSTS, "--limit=worker-1", plays=RECORDING, **FILE, **networks, node_dns_concurrent=2000)[0]
     assert "192.0.2.0" not in site.texts("control-1")[RECORD]
     (site.state / "cluster.json").unlink()
     output = site.refusal()

@@ -63,7 +63,6 @@ def test_the_tests_turn_every_optional_component_off(inventory, tmp_path):
 
 
 def test_every_playbook_runs_in_the_scenario():
-    """An old name only imports its successor."""
-    names = {path.stem for path in CHECKOUT.glob("playbooks/*.yml") if "included/renamed.yml" not in path.read_text()}
+    names = {path.stem for path in CHECKOUT.glob("playbooks/*.yml")}
     assert names == {*PLAYBOOKS, *ELSEWHERE}
     assert [name for name, path in ELSEWHERE.items() if name not in (CHECKOUT / path).read_text()] == []

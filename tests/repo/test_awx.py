@@ -54,7 +54,7 @@ def test_sample_inventories_leave_the_user_to_the_machine_credential() -> None:
     assert [str(path) for path in samples if "ansible_user" in yaml.safe_load(path.read_text(encoding="utf-8"))] == []
 
 
-def test_awx_offers_every_playbook_but_not_its_old_name() -> None:
+def test_awx_offers_every_playbook() -> None:
     """AWX accepts only files with such a line. It does not recognize ansible.builtin.import_playbook."""
     recognized = re.compile(r"^\s*-?\s*(hosts|import_playbook):", flags=re.MULTILINE)
     files = sorted(ROOT.glob("playbooks/*.yml"))

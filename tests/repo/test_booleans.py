@@ -17,7 +17,6 @@ BOOLEANS = [
     if option.get("type") == "bool"
 ]
 FILES = [*ROOT.glob("roles/**/*.j2"), *ROOT.glob("roles/**/*.yml"), *ROOT.glob("playbooks/**/*.yml")]
-FILES.append(ROOT / "plugins/data/renamed.yml")
 # Templates, and conditions with their further lines.
 CODE = re.compile(r"(?s:\{\{.*?\}\}|\{%.*?%\})|^( *)(?:\w*when|that|until):.*(?:\n\1 +.*)*", re.MULTILINE)
 UNCONVERTED = re.compile(rf"(?<![\w.'])({'|'.join(BOOLEANS)})\b(?!(?: \| default\(\w+\))? \| bool)")

@@ -22,8 +22,6 @@ LAYERS = {
     "plugin_utils": "_text _run _inputs _pki _record _api _procedures _applications _components _expiry _monitoring "
     "_evidence _drills _twin _safeguards _steps _extras",
 }
-# It serves the old names of all layers.
-APART = "_old_names"
 EXTRAS = "_extras"
 # The plugins through which users reach the extras. The check of safeguards also reads the tenants.
 OF_EXTRAS = {"etcd_migrate", "guard_rails", "ingress_audit", "quota", "quota_info", "workload_audit"}
@@ -68,7 +66,7 @@ def package_of(file: str) -> str:
 @pytest.mark.parametrize("folder", LAYERS)
 def test_imports_go_downwards(folder):
     layers = LAYERS[folder].split()
-    files = [file for file in TREES if file.startswith(f"{folder}.") and package_of(file) != APART]
+    files = [file for file in TREES if file.startswith(f"{folder}.")]
     assert {package_of(file) for file in files} == set(layers)
     imports = {
         (package_of(file), file, package_of(imported))

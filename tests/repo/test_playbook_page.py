@@ -26,7 +26,7 @@ PLAYBOOK = """---
 SPECIFICATIONS = {"paint": {"options": {"paint_colour": {"required": True}, "paint_brush": {}}}}
 
 
-def test_every_playbook_has_one_row_and_no_old_name_has_any() -> None:
+def test_every_playbook_has_one_row() -> None:
     """If a playbook is missing, run tools/generate-docs."""
     assert sorted(name for name, _inputs in ROWS) == [path.name for path in playbooks(ROOT)]
 

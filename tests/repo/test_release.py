@@ -80,8 +80,7 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     releases = checkout / "tests/repo/test_catalogue.py"
     text = releases.read_text(encoding="utf-8")
     releases.write_text(text.replace("INSTALLED = {", f'INSTALLED = {{"{version}": {{}}, '), encoding="utf-8")
-    # Both tools have tests of their own, and the second one needs servers.
-    (checkout / "tests/released/surface.py").write_text("print('role dns')\n", encoding="utf-8")
+    # This tool has a test of its own, and needs servers.
     copy = "import shutil, sys\nshutil.copytree('tests/released/c5ab7aa2/stored', sys.argv[2])\n"
     (checkout / "tools/stored-samples").write_text(copy, encoding="utf-8")
     git(checkout, "add", "--all")
@@ -112,8 +111,8 @@ def test_a_release_is_committed_tagged_and_built_but_not_published(checkout: Pat
     assert git(checkout, "rev-parse", f"{version}^{{commit}}") == git(checkout, "rev-parse", "main")
     assert git(checkout, "rev-parse", "main^") == before
     frozen = f"{version}:tests/released/{before[:8]}"
-    assert git(checkout, "ls-tree", "--name-only", frozen).split() == ["inventories", "stored", "surface.txt"]
-    assert git(checkout, "show", f"{frozen}/surface.txt") == "role dns"
+    assert git(checkout, "ls-tree", "--name-only", frozen).split() == ["inventories", "stored"]
+    assert len(list(checkout.glob("tests/released/*/inventories"))) == 1
     assert git(checkout, "rev-parse", f"{frozen}/inventories") == git(checkout, "rev-parse", f"{before}:inventories")
     assert git(checkout, "cat-file", "-t", version) == "tag"
     assert git(checkout, "status", "--porcelain") == ""
@@ -141,7 +140,7 @@ def test_a_tarball_with_the_wrong_files_is_refused(checkout: Path) -> None:
 
 def packed_files(checkout: Path) -> set[str]:
     """Return the files that the collection must consist of."""
-    folders = ["data", "docs", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
+    folders = ["docs", "meta", "playbooks", "plugins", "roles", "inventories", ":!inventories/lab"]
     files = [":(glob)*.md", "CHANGELOG.rst", "LICENSE", "requirements.txt", "changelogs/changelog.yaml"]
     return {"MANIFEST.json", "FILES.json", *git(checkout, "ls-files", *folders, *files).splitlines()}
 

@@ -15,7 +15,6 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import all_ports, expected_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults, successors
 from jsonschema import Draft202012Validator
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -32,7 +31,7 @@ def loaded(path: Path) -> Any:
 
 
 def defaults_of(role: str) -> dict[str, Any]:
-    return plain_defaults(loaded(ROOT / "roles" / role / "defaults" / "main.yml") or {})
+    return loaded(ROOT / "roles" / role / "defaults" / "main.yml") or {}
 
 
 def options(role: str) -> dict[str, Any]:
@@ -201,7 +200,7 @@ def test_every_variable_of_the_contract_is_known_and_read() -> None:
             text = expressions(path) if jinja else path.read_text(encoding="utf-8")
             for name in re.findall(r"\bplainkube_[a-z0-9_]+\b", text):
                 mentioned.setdefault(name, set()).add(str(path.relative_to(ROOT)))
-    assert {name: paths for name, paths in mentioned.items() if name not in {*known, *successors()}} == {}
+    assert {name: paths for name, paths in mentioned.items() if name not in known} == {}
     readers = [path for path in (ROOT / "plugins").rglob("*.py") if "_contract" not in str(path.relative_to(ROOT))]
     # The rest of this package only validates variables, which does not count as using them.
     readers += [ROOT / "plugins/module_utils/_contract" / name for name in ("facts.py", "groups.py")]

@@ -446,47 +446,12 @@ def test_coredns_reads_the_resolver_file_only_if_it_has_servers(servers: Any, gi
     assert f"forward . {expected} {{" in text
 
 
-RENAMED = yaml.safe_load((ROOT / "plugins/data/renamed.yml").read_text(encoding="utf-8"))
-# api_proxy_port can only repeat the value of its successor.
-OLD_INPUTS = [(old, new) for old, new in RENAMED["variables"].items() if old != "api_proxy_port"]
-OLD_INPUTS += [(old, new) for old, successors in RENAMED["split"].items() for new in successors]
-OTHER_VALUES = {"str": "192.0.2.77", "path": "/srv/other", "int": 77, "list": ["192.0.2.77"]}
-OTHER_MAPPINGS = {"node_dns_hosts": {"a.example": ["192.0.2.77"]}}
-
-
 @cache
 def all_inputs() -> dict[str, tuple[str, dict[str, Any]]]:
     """Return the role and the specification of each input."""
     paths = (ROOT / "roles").glob("*/meta/argument_specs.yml")
     found = {path.parents[1].name: yaml.load(path.read_bytes(), yaml.CSafeLoader)["argument_specs"] for path in paths}
     return {name: (role, option) for role in found for name, option in found[role]["main"].get("options", {}).items()}
-
-
-def uses(role: str, name: str, variables: dict[str, Any]) -> list[Any]:
-    """Return what a role makes of an input: its files, and the values in its tasks and records."""
-    templar = Templar(loader=DataLoader(), variables=variables)
-    if role == "cluster":
-        return [templar.template(trust_as_template("{{ cluster_facts.dns_addresses }}"))]
-    folder = ROOT / "roles" / role
-    files = [path for path in TEMPLATES if role_of(path) == role and name in path.read_text(encoding="utf-8")]
-    text = "".join(path.read_text(encoding="utf-8") for path in [*folder.glob("*.yml"), *folder.glob("tasks/*.yml")])
-    values = re.findall(rf'^ *\w+: "(\{{\{{.*\b{name}\b.*\}}\}})"$', text, flags=re.MULTILINE)
-    values = [value.replace("omit", "none") for value in values if "__" not in value]
-    return [rendered_with(path, variables) for path in files] + [
-        templar.template(trust_as_template(f"{value} ")) for value in values
-    ]
-
-
-@pytest.mark.parametrize(("old", "new"), OLD_INPUTS)
-def test_an_input_has_the_same_effect_under_its_old_name(old: str, new: str) -> None:
-    role, option = all_inputs()[new]
-    variables = {**next(iter(variables_of(role, "single-node").values())), "member": "somebody"}
-    mapping = OTHER_MAPPINGS.get(new, {"example.org": ["192.0.2.77"]})
-    value = {**OTHER_VALUES, "bool": not option.get("default"), "dict": mapping}[option["type"]]
-    with_old, with_new, without = (
-        uses(role, new, {**variables, **given}) for given in ({old: value}, {new: value}, {})
-    )
-    assert with_old == with_new != without
 
 
 VAULT_SECRET = VaultSecret(b"only for this test")

@@ -19,7 +19,7 @@ from playbook_files import playbooks
 ROOT = Path(__file__).resolve().parents[2]
 PLAYBOOKS = [path.name for path in playbooks(ROOT)]
 # Nobody reads these from top to bottom.
-LISTS = ("LICENSE", "surface.txt", "argument_specs.yml", "changelog.yaml")
+LISTS = ("LICENSE", "argument_specs.yml", "changelog.yaml")
 
 
 def listed(*options: str) -> list[Path]:

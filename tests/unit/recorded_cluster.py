@@ -12,7 +12,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import contract_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts, with_missing_hosts
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory, group_variables
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults
 from ansible_collections.plainkube.cluster.plugins.module_utils._record import comparison, founding, sources
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.comparison import Seen
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import parse
@@ -25,7 +24,7 @@ RELEASE = "1.2.0"
 @cache
 def defaults():
     texts = [(ROLES / role / "defaults/main.yml").read_text(encoding="utf-8") for role in role_names()]
-    return {name: value for text in texts for name, value in plain_defaults(yaml.safe_load(text) or {}).items()}
+    return {name: value for text in texts for name, value in (yaml.safe_load(text) or {}).items()}
 
 
 @cache

@@ -11,14 +11,13 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import contract
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import Fault
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import Inventory
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults
 
 ROLE = Path(__file__).parents[2] / "roles" / "cluster"
 SPECIFICATION = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))["argument_specs"][
     "main"
 ]["options"]
 SOUND = {
-    **plain_defaults(yaml.safe_load((ROLE / "defaults" / "main.yml").read_text(encoding="utf-8"))),
+    **yaml.safe_load((ROLE / "defaults" / "main.yml").read_text(encoding="utf-8")),
     "plainkube_artifact_folder": "/home/admin/mirror",
     "plainkube_metrics": False,
     "plainkube_state_dir": "/home/admin/state",

@@ -25,7 +25,6 @@ from .._base import commands, http_client
 from .._base.errors import PlainkubeError, shortened
 from .._base.text_files import text_of
 from .._host import sysctls, undo
-from .._old_names.checks import attempt_dial, attempt_etcd_first_start
 from .dns import attempt_dns, attempt_dns_chain, attempt_outside_names
 from .etcd import (
     ETCD_EXPECTATIONS,
@@ -337,11 +336,6 @@ KINDS: dict[str, Kind] = {
     "nodes_ready": Kind(attempt_nodes_ready, frozenset({"url", "names"}), TLS_KEYS),
     "_node_follows": Kind(partial(attempt_node_follows, get), frozenset({"url", "name", "address"}), TLS_KEYS),
     "_pods_protected": Kind(partial(attempt_pods_protected, get), frozenset({"url", "name"}), TLS_KEYS),
-    # Old names.
-    "dial": Kind(partial(attempt_dial, get), frozenset({"via", "target"}), frozenset({"contains"})),
-    "etcd_first_start": Kind(
-        partial(attempt_etcd_first_start, get), frozenset({"data_dir", "member", "endpoints"}), TLS_KEYS
-    ),
 }
 
 

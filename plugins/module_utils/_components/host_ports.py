@@ -12,10 +12,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._old_names.switches import components_of_switches
 from .host_kinds import GROUPS, PLACES, kinds_of
 from .records import ports, purposes, records
-from .states import KEPT, WANTED
+from .states import KEPT
 
 # The variants of a component that need a port, as the firewall page words them. "" means all.
 CONDITIONS: dict[str, str] = {
@@ -80,6 +79,7 @@ CLUSTER: dict[str, Any] = {
     "edge_services": [],
     "_api_address": "",
     "_pool": [],
+    "_states": {},
 }
 TUNNELS = ("vxlan", "wireguard")
 INGRESS_PORTS = {"{ingress_http}": "http_port", "{ingress_https}": "https_port", "{ingress_ping}": "ping_port"}
@@ -137,8 +137,7 @@ def expected_on(cluster: Cluster, host: str) -> dict[str, Any]:
 
 def complete(cluster: Cluster) -> dict[str, Any]:
     """Return the settings that determine a cluster's ports, with defaults."""
-    meant = {**CLUSTER, **cluster}
-    return meant if "_states" in meant else {**meant, "_states": dict.fromkeys(components_of_switches(meant), WANTED)}
+    return {**CLUSTER, **cluster}
 
 
 def _counts(cluster: Cluster, component: str) -> bool:

@@ -18,7 +18,7 @@ AUTHORITY = re.compile(r"""cluster\._keys['"], *['"](cluster|etcd|front-proxy)['
 
 
 def role_names() -> list[str]:
-    """Return the names of the roles, without old names, which have no file for a specification."""
+    """Return the names of the roles."""
     return sorted(path.parents[1].name for path in ROLES.glob("*/meta/argument_specs.yml"))
 
 

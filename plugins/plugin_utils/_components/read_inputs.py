@@ -12,7 +12,6 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ...module_utils._components.records import records, role_names
-from ...module_utils._old_names.variables import new_name
 from .._inputs import selection
 from .._inputs.answers import role_of
 from .._run.rendering import Renderer
@@ -31,7 +30,7 @@ class ReadInputs:
 
     def is_read(self, host: str, variable: str) -> bool:
         """Return whether the run has the input's role, and the host one of that role's components."""
-        role = role_of(new_name(variable), role_names())
+        role = role_of(variable, role_names())
         components = [name for one in of_all_roles() if one.directory.name == role for name in one.records]
         try:
             if self._roles.isdisjoint([role, *site_roles.running(components)]):

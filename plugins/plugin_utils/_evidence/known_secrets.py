@@ -14,7 +14,6 @@ from ansible.errors import AnsibleError
 
 from ...module_utils._components.records import role_names
 from ...module_utils._evidence.redaction import BASE64, SECRET_NAME, credentials_in, with_lines
-from ...module_utils._old_names.variables import new_name
 from .._inputs.answers import role_of
 
 LOGIN = re.compile(r"ansible_\w*pass(word|phrase)?")
@@ -46,7 +45,7 @@ def in_variables(names: Iterable[str], value_of: Callable[[str], Any]) -> set[st
     roles = role_names()
     found: set[str] = set()
     for name in names:
-        is_input = role_of(new_name(name), roles) and not name.startswith("cluster_")
+        is_input = role_of(name, roles) and not name.startswith("cluster_")
         if (is_input and name not in PUBLIC) or LOGIN.fullmatch(name):
             with contextlib.suppress(AnsibleError):
                 found.update(in_value(name, value_of(name)))

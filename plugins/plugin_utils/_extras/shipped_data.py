@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from .._api.api_action import ApiModuleAction
-from .._inputs import old_names
 
 
 class ShippedDataAction(ApiModuleAction):
@@ -22,10 +21,7 @@ class ShippedDataAction(ApiModuleAction):
 
     def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         shipped = self.shipped()
-        arguments = old_names.with_old_predicates(self._task.args)
-        if self._connection.transport == "local":
-            arguments = old_names.with_old_paths(arguments, self._loader.get_basedir())
-        answer = self.run_module({**shipped, **arguments}, task_vars)
+        answer = self.run_module({**shipped, **self._task.args}, task_vars)
         # Remove the data from the output, where it would hide the task's own arguments.
         for name in shipped:
             answer.get("invocation", {}).get("module_args", {}).pop(name, None)

@@ -17,9 +17,9 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.utils.vars import load_extra_vars
 
-from ...module_utils._old_names.variables import new_name
 from . import narrowing, selection, uses
 from .narrowing import Playbook
+from .old_names import FOREIGN, successors
 from .spellings import variable_files
 
 # Where Ansible puts the words of -e that are not name=value.
@@ -28,7 +28,6 @@ DROPPED = (
     "An -e has a word that is not NAME=VALUE, which Ansible drops. Write a variable as -e NAME=VALUE, a file as "
     """-e @FILE, a list with commas and no spaces, and a text with spaces as -e '{"NAME": "a b"}'."""
 )
-FOREIGN = "plainkube_foreign_variables"
 
 
 class Finding(NamedTuple):
@@ -42,7 +41,7 @@ def findings(loader: Any, templar: Any, variables: Mapping[str, Any]) -> list[Fi
     """Return the mistakes in the extra variables of this run."""
     given = {str(name): value for name, value in load_extra_vars(loader).items()}
     # To load a playbook takes a second, and a dynamic inventory may take longer.
-    names = [name for name in given if not narrowing.is_read(new_name(name))]
+    names = [name for name in given if not narrowing.is_read(name)]
     if not names:
         return []
     run, plays = _playbooks(loader, variables)
@@ -64,8 +63,10 @@ def judged(names: Collection[str], run: Sequence[Playbook]) -> list[Finding]:
     """Return the findings about extra variables that are not the user's own, in a run of these playbooks."""
     found = [Finding(DROPPED, any(one.harmful for one in run))] if LEFT_OVER in names else []
     for playbook in run:
-        unread = [name for name in names if name != LEFT_OVER and not narrowing.is_read(new_name(name), playbook, run)]
-        near = {name: meant for name in unread if (meant := narrowing.nearest(name, playbook))}
+        unread = [name for name in names if name != LEFT_OVER and not narrowing.is_read(name, playbook, run)]
+        near = {
+            name: meant for name in unread if (meant := successors().get(name) or narrowing.nearest(name, playbook))
+        }
         if not (shown := unread if playbook.harmful else list(near)):
             continue
         parts = [f"{playbook.name}.yml does not read {', '.join(shown)}."]

@@ -16,7 +16,6 @@ from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._components.records import ROLES
 from ...module_utils._contract.faults import PREFIX, Fault, Variables, each, shown
 from ...module_utils._contract.specification import secret_variables, type_faults, without_secret
-from ...module_utils._old_names.variables import new_name
 from .._text.unwritable import Unwritable, one_line
 from .syntaxes import RANGE, syntax
 
@@ -70,13 +69,12 @@ def rules() -> list[Rule]:
 
 
 def rules_of(variable: str) -> list[Rule]:
-    """Return the declarations for an input, which may have an old name.
+    """Return the declarations for an input.
 
     The contract has rules of its own, so a pattern only applies to its variables if it has their prefix.
     """
-    name = new_name(variable)
-    own = [rule for rule in rules() if rule.variable.startswith(PREFIX) == name.startswith(PREFIX)]
-    return [rule for rule in own if fnmatchcase(name, rule.variable)]
+    own = [rule for rule in rules() if rule.variable.startswith(PREFIX) == variable.startswith(PREFIX)]
+    return [rule for rule in own if fnmatchcase(variable, rule.variable)]
 
 
 def meaning_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variables], spelling: Spelling) -> list[Fault]:

@@ -8,7 +8,6 @@ from typing import Any
 
 from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._components.records import ROLES, role_names
-from ...module_utils._old_names.variables import new_name
 from .answers import role_of
 
 
@@ -20,12 +19,19 @@ class RoleInputs:
         self.specifications: dict[str, dict[str, Any]] = {}
 
     def option(self, name: str) -> dict[str, Any] | None:
-        """Return the specification of an input, or None if there is no such input."""
-        name = new_name(name)
+        """Return the specification of an input with its default, unless that is a template. None: no such input."""
         role = role_of(name, self.roles)
         if role is None:
             return None
         if role not in self.specifications:
-            text = (ROLES / role / "meta" / "argument_specs.yml").read_text(encoding="utf-8")
-            self.specifications[role] = load_yaml(text)["argument_specs"]["main"]["options"]
+            self.specifications[role] = _options(role)
         return self.specifications[role].get(name)
+
+
+def _options(role: str) -> dict[str, Any]:
+    entries = load_yaml((ROLES / role / "meta/argument_specs.yml").read_bytes())["argument_specs"]
+    options: dict[str, Any] = entries["main"]["options"]
+    for name, default in (load_yaml((ROLES / role / "defaults/main.yml").read_bytes()) or {}).items():
+        if "{{" not in str(default):
+            options[name]["default"] = default
+    return options

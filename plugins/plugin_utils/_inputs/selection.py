@@ -19,7 +19,7 @@ COLLECTION = "plainkube.cluster."
 PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
 VALIDATION = "validate_contract"
 # These run with any --tags, and only prepare other tasks.
-PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "old_names", "meta"})
+PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "meta"})
 
 
 class Step(NamedTuple):

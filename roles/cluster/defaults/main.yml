@@ -97,9 +97,9 @@ plainkube_bgp_peers: []
 plainkube_bgp_tunnel: none
 
 # DNS: a cache on every node, and the servers for names outside the cluster
-plainkube_node_dns: "{{ plainkube_dns_cache | default(true) }}"
-plainkube_node_dns_address: "{{ plainkube_dns_cache_address | default('169.254.20.10') }}"
-plainkube_node_dns_fallback: "{{ plainkube_dns_cache_fallback | default(true) }}"
+plainkube_node_dns: true
+plainkube_node_dns_address: 169.254.20.10
+plainkube_node_dns_fallback: true
 plainkube_dns_servers: []
 plainkube_dns_zones: {}
 plainkube_dns_hosts: {}
@@ -136,26 +136,3 @@ plainkube_foreign_variables: []
 # Components that are removed, although they would be kept after their option was turned off
 plainkube_deletion_protection: true
 plainkube_remove_kept: []
-
-# Not inputs: old names of derived values, from plugins/data/renamed.yml. As defaults, they give way to users' own variables.
-cluster_api_behind_edge: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_behind_edge') }}"
-cluster_api_endpoint: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_endpoint') }}"
-cluster_api_servers: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_servers') }}"
-cluster_api_service_ip: "{{ lookup('plainkube.cluster._old_variable', 'cluster_api_service_ip') }}"
-cluster_artifacts: "{{ lookup('plainkube.cluster._old_variable', 'cluster_artifacts') }}"
-cluster_dns_addresses: "{{ lookup('plainkube.cluster._old_variable', 'cluster_dns_addresses') }}"
-cluster_dns_service_ip: "{{ lookup('plainkube.cluster._old_variable', 'cluster_dns_service_ip') }}"
-cluster_dual_stack: "{{ lookup('plainkube.cluster._old_variable', 'cluster_dual_stack') }}"
-cluster_enforces_policies: "{{ lookup('plainkube.cluster._old_variable', 'cluster_enforces_policies') }}"
-cluster_etcd_endpoints: "{{ lookup('plainkube.cluster._old_variable', 'cluster_etcd_endpoints') }}"
-cluster_first_control_plane: "{{ lookup('plainkube.cluster._old_variable', 'cluster_first_control_plane') }}"
-cluster_ingress_instances: "{{ lookup('plainkube.cluster._old_variable', 'cluster_ingress_instances') }}"
-cluster_is_ingress: "{{ lookup('plainkube.cluster._old_variable', 'cluster_is_ingress') }}"
-cluster_network: "{{ lookup('plainkube.cluster._old_variable', 'cluster_network') }}"
-cluster_network_units: "{{ lookup('plainkube.cluster._old_variable', 'cluster_network_units') }}"
-cluster_node_extras: "{{ lookup('plainkube.cluster._old_variable', 'cluster_node_extras') }}"
-cluster_node_labels: "{{ lookup('plainkube.cluster._old_variable', 'cluster_node_labels') }}"
-cluster_pod_cidrs: "{{ lookup('plainkube.cluster._old_variable', 'cluster_pod_cidrs') }}"
-cluster_runs_kube_router: "{{ lookup('plainkube.cluster._old_variable', 'cluster_runs_kube_router') }}"
-cluster_service_cidrs: "{{ lookup('plainkube.cluster._old_variable', 'cluster_service_cidrs') }}"
-cluster_topology: "{{ lookup('plainkube.cluster._old_variable', 'cluster_topology') }}"

@@ -339,6 +339,7 @@ argument_specs:
         description:
           - The extra variables that belong to other software, as names or as patterns such as V(pipeline_*).
           - A playbook that destroys or interrupts refuses any other extra variable that neither it nor the inventory reads.
+          - Also list a variable of other software here if it has the name of a removed input, such as C(audit_rules).
         type: list
         elements: str
         default: []

@@ -117,12 +117,6 @@ cluster_traffic:
   _api_address: "{{ plainkube_api_address }}"
   _pool: "{{ __cluster_address_pool }}"
   _states: "{{ lookup('plainkube.cluster._components', 'with_ports', found=__cluster_found, removed=__cluster_removed | default([])) }}"
-  # Only for users' playbooks that read them.
-  policies: "{{ cluster_facts.enforces_policies }}"
-  node_dns: "{{ plainkube_node_dns | bool }}"
-  edge_address: "{{ plainkube_edge_address }}"
-  metrics: "{{ plainkube_metrics | bool }}"
-  load_balancer: "{{ plainkube_load_balancer_addresses | length > 0 }}"
 
 # Routing for pods, and the six values without which a kubelet with protectKernelDefaults does not start.
 __cluster_sysctls:

@@ -15,5 +15,5 @@ etcd_certificate_days: "{{ plainkube_certificate_days }}"
 etcd_extra_arguments: {}
 etcd_open_files: 65536
 etcd_oom_score_adjust: -900
-etcd_replace_member: "{{ etcd_restore_member | default(member | default('')) }}"
+etcd_replace_member: "{{ member | default('') }}"
 etcd_replace_confirm: "{{ confirm | default('', true) }}"

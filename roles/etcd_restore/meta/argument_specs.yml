@@ -94,11 +94,3 @@ argument_specs:
         type: int
         description: Timeout in seconds for each long step, such as restoring the snapshot or starting the members.
         default: 600
-  member:
-    short_description: The old name of the entry replace of the role etcd
-    description: Runs that entry, with a warning. The member's data must be in C(etcd_data_dir).
-    options:
-      etcd_restore_former:
-        type: list
-        elements: dict
-        description: No longer needed. The roles read the progress of a restore from the hosts.

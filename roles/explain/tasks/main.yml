@@ -19,7 +19,6 @@
     name: "{{ inventory_hostname }}"
     address: "{{ plainkube_address }}"
     cluster: "{{ cluster_traffic }}"
-    expected: "{{ cluster_traffic | plainkube.cluster.expected_on(inventory_hostname) }}"
   register: __explain_host
   when: __explain_is_meant
 

@@ -5,4 +5,4 @@ kube_proxy_node_port_addresses: [primary]
 kube_proxy_conntrack: {}
 kube_proxy_extra_config: {}
 kube_proxy_oom_score_adjust: -998
-kube_proxy_certificate_days: "{{ node_base_certificate_days | default(plainkube_certificate_days) }}"
+kube_proxy_certificate_days: "{{ plainkube_certificate_days }}"

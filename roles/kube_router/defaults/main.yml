@@ -15,4 +15,4 @@ kube_router_start_files: []
 kube_router_memory_limit: 512M
 kube_router_cpu_limit: 100%
 kube_router_extra_arguments: {}
-kube_router_certificate_days: "{{ node_base_certificate_days | default(plainkube_certificate_days) }}"
+kube_router_certificate_days: "{{ plainkube_certificate_days }}"

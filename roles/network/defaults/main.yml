@@ -10,4 +10,4 @@ network_address_ipv6: "{{ plainkube_address_ipv6 }}"
 network_mtu: "{{ plainkube_pod_mtu }}"
 network_masquerade: true
 network_bridge_name: cni0
-network_certificate_days: "{{ node_base_certificate_days | default(plainkube_certificate_days) }}"
+network_certificate_days: "{{ plainkube_certificate_days }}"

@@ -18,4 +18,4 @@ node_shutdown_grace_period_critical_pods: 20s
 node_extra_config: {}
 node_extra_arguments: {}
 node_oom_score_adjust: -999
-node_certificate_days: "{{ node_base_certificate_days | default(plainkube_certificate_days) }}"
+node_certificate_days: "{{ plainkube_certificate_days }}"

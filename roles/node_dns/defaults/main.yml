@@ -1,15 +1,15 @@
 ---
 # The node-local DNS cache. Documented in meta/argument_specs.yml.
-node_dns_address: "{{ dns_cache_address | default(plainkube_node_dns_address) }}"
-node_dns_cluster_dns: "{{ dns_cache_cluster_dns | default(cluster_facts.dns_service_ip) }}"
-node_dns_upstreams: "{{ dns_cache_upstreams | default(cluster_dns_upstreams) }}"
-node_dns_zones: "{{ dns_cache_zones | default(plainkube_dns_zones) }}"
-node_dns_hosts: "{{ dns_cache_hosts | default(plainkube_dns_hosts) }}"
-node_dns_entries: "{{ dns_cache_entries | default(9984) }}"
-node_dns_cluster_seconds: "{{ dns_cache_cluster_seconds | default(30) }}"
-node_dns_outside_seconds: "{{ dns_cache_outside_seconds | default(300) }}"
-node_dns_denial_seconds: "{{ dns_cache_denial_seconds | default(5) }}"
-node_dns_stale: "{{ dns_cache_stale | default('1h') }}"
-node_dns_stale_wait: "{{ dns_cache_stale_wait | default('200ms') }}"
-node_dns_concurrent: "{{ dns_cache_concurrent | default(1000) }}"
-node_dns_oom_score_adjust: "{{ dns_cache_oom_score_adjust | default(-900) }}"
+node_dns_address: "{{ plainkube_node_dns_address }}"
+node_dns_cluster_dns: "{{ cluster_facts.dns_service_ip }}"
+node_dns_upstreams: "{{ cluster_dns_upstreams }}"
+node_dns_zones: "{{ plainkube_dns_zones }}"
+node_dns_hosts: "{{ plainkube_dns_hosts }}"
+node_dns_entries: 9984
+node_dns_cluster_seconds: 30
+node_dns_outside_seconds: 300
+node_dns_denial_seconds: 5
+node_dns_stale: 1h
+node_dns_stale_wait: 200ms
+node_dns_concurrent: 1000
+node_dns_oom_score_adjust: -900

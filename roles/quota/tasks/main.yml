@@ -9,8 +9,8 @@
   run_once: true
   when: awx_job_id is defined
 
-- name: Check variables that have an old name
-  plainkube.cluster._step: {do: old_names, inputs_of: quota}
+- name: Check that no removed variable is set
+  plainkube.cluster._step: {do: old_names, foreign: "{{ plainkube_foreign_variables }}"}
   run_once: true
 
 - name: Check that there is a tenants document

@@ -572,4 +572,4 @@ def test_the_playbook_audits_any_cluster_and_fails_as_it_is_told(
     variables |= {"audit_kubeconfig": "other.conf", "audit_log_size": "8M"}
     done = run()
     assert done.returncode == 2, done.stdout + done.stderr
-    assert "audit_kubeconfig: differs from its successor" in done.stdout
+    assert "Rename it to workload_audit_kubeconfig" in done.stdout

@@ -242,7 +242,6 @@ def test_a_name_that_two_teams_already_have_stops_the_run_with_lines_that_keep_b
     ]
     inputs = inputs_of(found)
     assert stops(api_server, **inputs) == []
-    assert stops(api_server, ingress_traefik_reserved_hosts=inputs["ingress_controller_reserved_hosts"]) == []
 
     guards(**inputs)
     assert stops(api_server) == []

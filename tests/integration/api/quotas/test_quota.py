@@ -531,7 +531,7 @@ def test_the_playbook_takes_the_inventory_s_document_and_changes_nothing_twice(
         return done.stdout
 
     before = snapshot(server)
-    assert "tenancy_kubeconfig: differs from its" in play("-e", "tenancy_kubeconfig=other.conf", status=2)
+    assert "Rename it to quota_kubeconfig" in play("-e", "tenancy_kubeconfig=other.conf", status=2)
     assert re.search(r"one .*changed=1 .*failed=0", play("--check", "--diff"))
     assert snapshot(server) == before
     assert re.search(r"one .*changed=1 .*failed=0", play())

@@ -11,6 +11,12 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components import host_kinds, host_ports, records
 
+
+def running(*components: str) -> dict[str, Any]:
+    return {"_states": dict.fromkeys(("kube-proxy", "ingress", *components), "wanted")}
+
+
+NETWORKS = {"bridge": ["node-routes"], "flannel": ["flannel"], "kube_router": ["kube-router"], "none": []}
 HOSTS = {name: {"name": name, "address": f"192.0.2.{number}"} for number, name in enumerate("abcde", start=1)}
 CLUSTER: dict[str, Any] = {
     "topology": {
@@ -22,12 +28,13 @@ CLUSTER: dict[str, Any] = {
     },
     "api_port": 6443,
     "pod_cidrs": ["10.244.0.0/16"],
+    **running("node-routes"),
 }
 DEFAULT_PORTS = {"api_port": 6443, "http_port": 80, "https_port": 443, "ping_port": 8082}
 
 
 def open_ports(host: str, **choices: Any) -> set[str]:
-    rows = host_ports.ports_of({**CLUSTER, **choices}, host)
+    rows = host_ports.ports_of({**CLUSTER, **running(*NETWORKS[choices.get("network", "bridge")]), **choices}, host)
     return {f"{row['protocol']} {row['port']}".strip() for row in rows if not row["local"]}
 
 
@@ -79,7 +86,7 @@ def test_instances_of_the_ingress_open_their_ports_on_their_hosts_alone() -> Non
 
 
 def test_services_of_the_edge_open_their_ports() -> None:
-    choices = {"edge_services": [{"name": "api", "port": 6443}], "edge_address": "192.0.2.100"}
+    choices = {"edge_services": [{"name": "api", "port": 6443}], **running("keepalived")}
     assert open_ports("e", **choices) == EVERY | {"tcp 6443", "vrrp"}
 
 
@@ -100,17 +107,18 @@ def test_a_firewall_is_told_for_every_host_in_words() -> None:
 
 def test_metrics_are_for_the_host_alone_and_the_dns_cache_is_for_pods() -> None:
     local = {
-        row["port"] for row in host_ports.ports_of({**CLUSTER, "node_dns": True, "policies": True}, "c") if row["local"]
+        row["port"]
+        for row in host_ports.ports_of({**CLUSTER, **running("node-dns", "kube-router")}, "c")
+        if row["local"]
     }
     assert {"9253", "20244"} <= local
-    assert {"tcp 53", "udp 53"} <= open_ports("c", node_dns=True)
+    assert {"tcp 53", "udp 53"} <= open_ports("c", **running("node-dns"))
     assert not {"53", "20244"} & {row["port"] for row in host_ports.ports_of(CLUSTER, "c")}
 
 
 def test_every_port_of_a_host_is_kept_free_at_its_address_for_its_process() -> None:
     choices = {
-        "policies": True,
-        "node_dns": True,
+        **running("node-routes", "node-dns", "kube-router"),
         "node_dns_address": "169.254.20.10",
         "ingress": "traefik",
         "ingress_instances": [
@@ -208,7 +216,7 @@ def test_a_component_is_known_everywhere_by_its_record_alone(tmp_path: Path, mon
     ("network", "component"), [("bridge", "node-routes"), ("flannel", "flannel"), ("kube_router", "kube-router")]
 )
 def test_the_rules_for_pods_belong_to_the_network_that_the_cluster_has(network: str, component: str) -> None:
-    expected = host_ports.expected_on({**CLUSTER, "network": network, "policies": True}, "c")
+    expected = host_ports.expected_on({**CLUSTER, "network": network, **running(component, "kube-router")}, "c")
     assert expected["tables"]["plainkube_pods"][0] == component
 
 

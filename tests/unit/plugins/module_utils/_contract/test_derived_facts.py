@@ -11,9 +11,8 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.lookup.facts import RETURN
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.facts import derived_facts
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults
 
-DEFAULTS = plain_defaults(yaml.safe_load((ROLES / "cluster/defaults/main.yml").read_text(encoding="utf-8")))
+DEFAULTS = yaml.safe_load((ROLES / "cluster/defaults/main.yml").read_text(encoding="utf-8"))
 GROUPS = {"etcd": ["a", "b"], "control_plane": ["b"], "workers": ["c"], "ingress": ["c"], "edge": ["e"]}
 
 

@@ -12,13 +12,9 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._components.reco
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import foreign
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import router_password_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.groups import GROUP_VARIABLES, own_groups
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names.variables import plain_defaults
 from sound_inventory import faults_of
 
-INPUTS = {
-    role: plain_defaults(yaml.safe_load((ROLES / role / "defaults/main.yml").read_text("utf-8")))
-    for role in role_names()
-}
+INPUTS = {role: yaml.safe_load((ROLES / role / "defaults/main.yml").read_text("utf-8")) for role in role_names()}
 CONTRACT = INPUTS.pop("cluster")
 DEFAULTS = {name: value for inputs in INPUTS.values() for name, value in inputs.items()}
 

@@ -24,7 +24,11 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import hos
 RECORDED = json.loads((Path(__file__).parents[1] / "recorded" / "kube-proxy.nft.json").read_text(encoding="utf-8"))
 PROXY = proxy_rules.Table(RECORDED)
 NODES = [{"name": "node1", "address": "192.0.2.11"}, {"name": "node2", "address": "192.0.2.12"}]
-CLUSTER = {"topology": {"etcd": [], "control_plane": [], "nodes": NODES, "ingress": [], "edge": []}, "api_port": 6443}
+CLUSTER = {
+    "_states": {"kube-proxy": "wanted", "node-routes": "wanted"},
+    "topology": {"etcd": [], "control_plane": [], "nodes": NODES, "ingress": [], "edge": []},
+    "api_port": 6443,
+}
 NOW = 1_800_000_000.0
 DAY = 86400
 
@@ -196,7 +200,12 @@ def test_what_is_not_known_is_somebody_else_s(changes: dict[str, Any], says: str
 
 
 def test_a_tunnel_s_port_is_the_kernel_s_own() -> None:
-    cluster = {**CLUSTER, "network": "flannel", "backend": "vxlan"}
+    cluster = {
+        **CLUSTER,
+        "network": "flannel",
+        "backend": "vxlan",
+        "_states": {"kube-proxy": "wanted", "flannel": "wanted"},
+    }
     facts = Facts(**{**WELL.__dict__, "listeners": [*WELL.listeners, listener(8472, "", "0.0.0.0", "udp")]})
     answer = explain(facts, expected_on(cluster, "node1"), cluster, "node1", "192.0.2.11")
     assert answer["unknown"] == []
@@ -239,7 +248,11 @@ def test_a_learned_default_route_is_no_route_to_pods() -> None:
 
 
 def test_the_listeners_of_a_range_are_one_known_line() -> None:
-    edge = {"topology": {"edge": [{"name": "front", "address": "192.0.2.9"}]}, "api_port": 6443, "load_balancer": True}
+    edge = {
+        "topology": {"edge": [{"name": "front", "address": "192.0.2.9"}]},
+        "api_port": 6443,
+        "_states": {"load-balancer": "wanted"},
+    }
     listener = {"protocol": "tcp", "address": "0.0.0.0", "process": "haproxy", "pid": 9}
     found = ports(
         Facts(listeners=[{**listener, "port": port} for port in range(21000, 21129)]), expected_on(edge, "front")

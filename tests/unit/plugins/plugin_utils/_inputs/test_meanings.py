@@ -15,7 +15,6 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     version_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._old_names import variables
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import meanings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import changes
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings
@@ -32,8 +31,7 @@ INPUTS = {name: option for options in SPECIFICATIONS for name, option in options
 
 def faults(text: str) -> list[str]:
     spellings = Spellings(lambda: [(Path("all.yml"), text)])
-    known = {**INPUTS, **variables.options(INPUTS)}
-    return [str(fault) for fault in meanings.meaning_faults(known, {"a": yaml.safe_load(text)}, spellings.place)]
+    return [str(fault) for fault in meanings.meaning_faults(INPUTS, {"a": yaml.safe_load(text)}, spellings.place)]
 
 
 def test_every_input_is_declared_and_every_declaration_is_used() -> None:
@@ -47,7 +45,7 @@ def test_every_input_is_declared_and_every_declaration_is_used() -> None:
 
 def test_the_defaults_are_valid() -> None:
     defaults = {name: value for one in of_roles("defaults/main.yml") for name, value in one.items()}
-    plain = {name: value for name, value in variables.plain_defaults(defaults).items() if "{{" not in str(value)}
+    plain = {name: value for name, value in defaults.items() if "{{" not in str(value)}
     assert len(plain) > 150
     assert faults(yaml.safe_dump(plain)) == []
 
@@ -84,7 +82,7 @@ def test_what_a_program_reads_as_it_is_meant_is_accepted(text: str) -> None:
     ("text", "words"),
     [
         ("control_plane_shutdown_delay: 5", "5 is not a duration"),
-        ("dns_cache_stale: 1d", 'dns_cache_stale: "1d" is not a duration'),
+        ("node_dns_stale: 1d", 'node_dns_stale: "1d" is not a duration'),
         ("edge_timeouts: {client: 600}", "edge_timeouts.client: 600 needs a unit"),
         ("edge_timeouts: {clients: 10m}", '"clients" is not one of'),
         ("edge_check_interval: 2", "needs a unit"),
