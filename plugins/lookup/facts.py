@@ -18,6 +18,9 @@ options: {}
 """
 
 EXAMPLES = r"""
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, public: true}
+
 - name: Show the etcd members
   ansible.builtin.debug:
     msg: "{{ lookup('plainkube.cluster.facts').topology.etcd }}"
@@ -109,6 +112,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._contract.facts import derived_facts
+from ..plugin_utils._inputs import old_names
 from ..plugin_utils._run.rendering import Rendered
 
 
@@ -118,7 +122,12 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[Any]:
         """Return the facts as a single mapping."""
         variables = variables or {}
+        rendered = Rendered(self._templar, variables)
+        # A role that runs alone has no validation.
+        names = {str(variables.get("inventory_hostname")): variables}
+        if removed := list(old_names.faults(names, rendered.get(old_names.FOREIGN))):
+            raise AnsibleLookupError(" ".join(map(str, removed)))
         try:
-            return [derived_facts(Rendered(self._templar, variables), variables["hostvars"], variables["groups"])]
+            return [derived_facts(rendered, variables["hostvars"], variables["groups"])]
         except PlainkubeError as error:
             raise AnsibleLookupError(str(error)) from error

@@ -18,8 +18,9 @@ CLUSTER = {
     "topology": {"etcd": HOSTS, "control_plane": HOSTS[:1], "nodes": HOSTS},
     "api_port": 6443,
     "pod_cidrs": ["10.244.0.0/16"],
+    "_states": {"node-routes": "wanted"},
 }
-VXLAN = {**CLUSTER, "network": "flannel", "backend": "vxlan"}
+VXLAN = {**CLUSTER, "network": "flannel", "backend": "vxlan", "_states": {"flannel": "wanted"}}
 COLLECTIONS = Path(__file__).resolve().parents[2] / "collections"
 
 

@@ -60,10 +60,16 @@ def test_other_software_may_have_a_variable_with_such_a_name(tmp_path: Path) -> 
     assert "audit_rules" not in run("-i", inventory, VALIDATE, passes=True)
 
 
-def test_a_role_that_runs_without_the_validation_refuses_its_old_parameter(tmp_path: Path) -> None:
-    said = run(*play(tmp_path, roles=[{"role": "plainkube.cluster.quota", "tenancy_kubeconfig": "/other"}]))
+def test_a_role_that_runs_without_the_validation_refuses_them_too(tmp_path: Path) -> None:
+    said = run(*play(tmp_path, roles=["plainkube.cluster.quota"], vars={"tenancy_kubeconfig": "/other"}))
     assert "tenancy_kubeconfig: this variable was removed. Rename it to quota_kubeconfig." in said
     assert "Apply quotas" not in said
+
+
+def test_so_does_a_role_of_hosts_that_runs_alone(tmp_path: Path) -> None:
+    *_hosts, playbook = play(tmp_path, hosts="workers", roles=["plainkube.cluster.node_dns"], connection="local")
+    inventory = inventory_with(tmp_path, {"dns_cache_entries": 5})
+    assert "Rename it to node_dns_entries." in run("-i", inventory, playbook, "--check", "-e", "ansible_become=false")
 
 
 def test_a_removed_module_names_its_successor(tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from .._base.plain_text import at
+from .._base.plain_text import at, number_of
 
 NAME = "probe"
 NEIGHBOUR = "probe-neighbour"
@@ -380,3 +380,16 @@ def _ingress_checks(view: Mapping[str, Any]) -> dict[str, Any]:
     }
     reason = "no host of its instances has answered" if classes else "no ingress controller serves all namespaces"
     return checks or {"ingress": _not_applicable(reason)}
+
+
+def summary(host: str, results: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return the results of a host as text: the number of passed checks, kube-proxy's rules, and skipped checks."""
+    passed = [result for result in results if result["state"] == "passed"]
+    lines = [f"{host}: {number_of(len(passed), 'check')} of the smoke test passed"]
+    lines += [f"{result['name']}: {result['seen']}" for result in passed if result["name"].startswith("proxy-rules")]
+    lines += [
+        f"{result['name']}: not applicable, {result['seen']}"
+        for result in results
+        if result["state"] == "not applicable"
+    ]
+    return lines

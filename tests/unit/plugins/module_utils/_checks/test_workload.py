@@ -243,9 +243,13 @@ def test_what_one_node_cannot_prove_is_not_called_proven() -> None:
     left_out = {name for name, item in definitions.items() if item["type"] == "not_applicable"}
     assert left_out == {"pod-to-pod-other-host", "mtu", "host-port", "pod-to-outside", "ingress"}
     assert checks.faults_of(definitions) == []
-    results = {name: checks.attempt(definitions[name]) for name in left_out}
-    assert {result.state for result in results.values()} == {"not applicable"}
-    assert results["mtu"].seen == "there is only one node"
+    results = [
+        {"name": name, "state": result.state, "seen": result.seen}
+        for name, result in ((name, checks.attempt(definitions[name])) for name in sorted(left_out))
+    ]
+    lines = workload.summary("a", [*results, {"name": "service", "state": "passed", "seen": "200"}])
+    assert lines[0] == "a: 1 check of the smoke test passed"
+    assert "mtu: not applicable, there is only one node" in lines
 
 
 def test_a_host_without_a_pod_of_its_own_still_asks() -> None:

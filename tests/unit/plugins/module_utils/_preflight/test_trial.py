@@ -14,6 +14,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.trial
 HOSTS = [{"name": f"h{number:03}", "address": f"192.0.2.{number}"} for number in range(1, 201)]
 NAMES = [host["name"] for host in HOSTS]
 CLUSTER = {
+    "_states": {"kube-proxy": "wanted", "node-routes": "wanted"},
     "topology": {"etcd": HOSTS[:3], "control_plane": HOSTS[:3], "nodes": HOSTS},
     "api_port": 7443,
     "pod_cidrs": ["10.244.0.0/16", "fd00:1::/48"],
