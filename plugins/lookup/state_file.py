@@ -26,8 +26,10 @@ EXAMPLES = r"""
   plainkube.cluster.files:
     items:
       - path: /etc/kubernetes/pki/ca.crt
-        content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt') }}"
+        content: "{{ lookup('plainkube.cluster.state_file', 'pki/cluster.crt', state_dir=folder) }}"
         mode: "0644"
+  vars:
+    folder: /home/operator/.plainkube/lab
 """
 
 RETURN = r"""

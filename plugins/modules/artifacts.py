@@ -88,9 +88,10 @@ EXAMPLES = r"""
     items:
       - {name: etcd, version: "3.7.3"}
 
-- name: Install the container runtime from a mirror
+- name: Install the container runtime from a mirror on the controller
   plainkube.cluster.artifacts:
-    source: https://mirror.example.com/plainkube
+    source: push
+    folder: /home/operator/mirror
     items:
       - {name: containerd, version: "2.3.7"}
       - {name: runc, version: "1.4.3"}

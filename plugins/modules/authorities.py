@@ -146,6 +146,8 @@ seealso:
 EXAMPLES = r"""
 - name: Create the cluster's CAs
   plainkube.cluster.authorities:
+    cluster_name: lab
+    state_dir: /home/operator/.plainkube/lab
     authorities:
       - {name: etcd, common_name: lab etcd}
       - {name: cluster, common_name: lab cluster}

@@ -107,6 +107,7 @@ seealso:
 EXAMPLES = r"""
 - name: Issue the certificates of an etcd member
   plainkube.cluster.certificates:
+    state_dir: /home/operator/.plainkube/lab
     items:
       - name: etcd-server
         certificate: /etc/etcd/pki/server.crt

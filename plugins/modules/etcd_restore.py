@@ -180,11 +180,11 @@ EXAMPLES = r"""
     state: swapped
     token: restore-2026-11-21
 
-- name: Make a snapshot of the data that a finished restore kept, to undo it with another restore
+- name: Make a snapshot of the data that the restore kept, to undo it with another restore
   plainkube.cluster.etcd_restore:
     state: salvaged
     token: restore-2026-11-21
-    snapshot: /var/lib/etcd-restore/snapshot.db
+    snapshot: /var/backups/etcd/before-restore.db
     endpoints: ["https://192.0.2.11:2379"]
 """
 

@@ -94,14 +94,18 @@ EXAMPLES = r"""
   plainkube.cluster.etcd_snapshot:
     endpoints: ["https://192.0.2.11:2379", "https://192.0.2.12:2379", "https://192.0.2.13:2379"]
     ca_cert: /etc/etcd/pki/ca.crt
-    client_cert: /etc/etcd/pki/client.crt
-    client_key: /etc/etcd/pki/client.key
+    client_cert: /etc/etcd/pki/health.crt
+    client_key: /etc/etcd/pki/health.key
     dest: /var/backups/etcd
     min_age: 3600
     min_free: 2G
 
 - name: Also test that it can be restored
   plainkube.cluster.etcd_snapshot:
+    endpoints: ["https://192.0.2.11:2379"]
+    ca_cert: /etc/etcd/pki/ca.crt
+    client_cert: /etc/etcd/pki/health.crt
+    client_key: /etc/etcd/pki/health.key
     dest: /var/backups/etcd
     verify: restore
     cluster_id: 7d8f1c5b6a2e3f40

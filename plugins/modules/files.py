@@ -76,14 +76,16 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Write the member's configuration
+- name: Write the files of an agent, with the template templates/etc/agent/agent.conf.j2
   plainkube.cluster.files:
     items:
-      - {path: /etc/etcd/pki, state: directory, group: etcd, mode: "0750"}
-      - {template: etc/systemd/system/etcd.service.j2, mode: "0600"}
-      - {template: etc/haproxy/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
-      - {path: /etc/kubernetes/pki/signer.key, content: "{{ signer_key }}", mode: "0600", secret: true}
-      - {path: /etc/cni/net.d/old.conflist, state: absent}
+      - {path: /etc/agent, state: directory, mode: "0750"}
+      - {template: etc/agent/agent.conf.j2, mode: "0644"}
+      - {path: /etc/agent/start.sh, content: "exec agent\n", mode: "0755", validate: /bin/sh -n %s}
+      - {path: /etc/agent/token, content: "{{ agent_token }}", mode: "0600", secret: true}
+      - {path: /etc/agent/old.conf, state: absent}
+  vars:
+    agent_token: a secret from your vault
 """
 
 RETURN = r"""

@@ -45,10 +45,13 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Load the cluster's variables
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, public: true}
+
 - name: Describe the host
   plainkube.cluster.host_info:
     name: "{{ inventory_hostname }}"
-    address: 192.0.2.11
+    address: "{{ plainkube_address }}"
     cluster: "{{ cluster_traffic }}"
   register: host
 """

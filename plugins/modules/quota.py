@@ -112,6 +112,7 @@ EXAMPLES = r"""
           profile: web
           budget: {requests.memory: 16Gi}
           namespaces: [shop-web, shop-jobs]
+          create_namespaces: true
       profiles:
         web:
           quotas:

@@ -75,6 +75,14 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Read the Service of cluster DNS
+  plainkube.cluster.service_info:
+    kubeconfig: /home/operator/.plainkube/production/admin.conf
+    service: kube-system/kube-dns
+  delegate_to: localhost
+  vars: {ansible_become: false}
+  register: name_server
+
 - name: Trace packets to cluster DNS
   plainkube.cluster.service_path_info:
     service: kube-system/kube-dns

@@ -106,19 +106,23 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Run etcd, and restart one member at a time if its inputs have changed
-  plainkube.cluster.units:
+- name: Write a unit and its configuration
+  plainkube.cluster.files:
     items:
-      - name: etcd.service
-        inputs: [/usr/local/bin/etcd, /etc/etcd/pki]
-        ready: [etcd-member]
-        before_restart: [etcd-others-safe]
-    take_turns: etcd
+      - {path: /etc/agent.conf, content: "level=info\n", mode: "0644"}
+      - path: /etc/systemd/system/agent.service
+        mode: "0644"
+        content: |
+          [Service]
+          ExecStart=/usr/bin/tail --follow /etc/agent.conf
+          [Install]
+          WantedBy=multi-user.target
 
-- name: Run HAProxy, and reload it if its configuration has changed
+- name: Run it, and restart it on one host at a time if its inputs have changed
   plainkube.cluster.units:
     items:
-      - {name: haproxy.service, inputs: [/etc/haproxy/haproxy.cfg], reload: true}
+      - {name: agent.service, inputs: [/etc/agent.conf]}
+    take_turns: agent
 """
 
 RETURN = r"""

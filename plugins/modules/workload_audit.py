@@ -109,6 +109,14 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Accept the findings that exist today, once
+  plainkube.cluster.workload_audit:
+    kubeconfig: /home/operator/.plainkube/production/admin.conf
+    baseline: audit-baseline.json
+    write_baseline: true
+  delegate_to: localhost
+  vars: {ansible_become: false}
+
 - name: Audit the cluster
   plainkube.cluster.workload_audit:
     kubeconfig: /home/operator/.plainkube/production/admin.conf
@@ -133,7 +141,7 @@ EXAMPLES = r"""
       - rules: [rbac-cluster-admin]
         kinds: [ClusterRoleBinding]
         names: [break-glass]
-        until: "2026-12-31"
+        until: "2030-12-31"
         reason: Emergency access. Its use raises an alarm.
     reports:
       html: audit.html

@@ -49,6 +49,7 @@ files:
   test_etcd_migration.py: [etcd, playbooks/*migrat*, tests/faults/v2_writer.py]
   test_etcd_restore.py: [etcd, backups, versions, playbooks/defragment*, playbooks/replace*]
   test_evidence.py: [roles/evidence, playbooks/collect_evidence.yml, plugins/*evidence*]
+  test_examples.py: [plugins/*/units.py, plugins/*/files.py, tests/docs/plugin_examples.py]
   test_explain_node.py: [nodes, versions, roles/explain, playbooks/explain_node.yml, plugins/*/_explain, plugins/*/_steps/node_*]
   test_habits.py: [hosts, hardening, network, tests/faults/habits.py]
   test_host_python.py: [plugins/modules, plugins/module_utils, roles/*/files]

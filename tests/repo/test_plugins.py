@@ -51,6 +51,17 @@ def test_examples_run_as_the_operator_on_the_controller() -> None:
     assert [task["name"] for task in tasks if task.get("vars", {}).get("ansible_become") is not False] == []
 
 
+def test_a_test_runs_the_examples_of_each_public_plugin() -> None:
+    tests = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("tests/*/test_examples.py"))
+    public = {
+        f"{'modules' if kind == 'module' else kind}/{name.rpartition('.')[2]}"
+        for kind in DOCUMENTED_KINDS
+        for name, described in documentation()[kind].items()
+        if "[INTERNAL]" not in described["doc"]["short_description"]
+    }
+    assert set(re.findall(r'"((?:modules|filter|lookup|test)/\w+)"', tests)) == public
+
+
 @pytest.mark.parametrize("action", ACTIONS)
 def test_an_action_has_its_documentation_in_a_module_file(action: str) -> None:
     assert action in MODULES
