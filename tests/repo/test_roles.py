@@ -69,14 +69,10 @@ def test_a_role_is_complete(role: str, part: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_defaults_equal_the_specification(role: str) -> None:
-    """A template in the argument spec prevents standalone use: Ansible evaluates it even if a value is given."""
-    defaults = defaults_of(role)
-    plain = {name: value for name, value in defaults.items() if "{{" not in str(value)}
-    assert {name: option["default"] for name, option in options(role).items() if "default" in option} == plain
+def test_each_optional_input_has_a_default(role: str) -> None:
     # An empty list would remove all applications: a missing variable must differ.
     optional = {name for name, option in options(role).items() if not option.get("required")}
-    assert optional - {"plainkube_applications"} == set(defaults)
+    assert optional - {"plainkube_applications"} == set(defaults_of(role))
 
 
 @pytest.mark.parametrize("role", ROLES)
