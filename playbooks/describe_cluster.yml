@@ -35,7 +35,8 @@
           endpoints: "{{ cluster_facts.api_servers }}"
           shared_addresses: "{{ cluster_facts['_shares'] | items2dict(key_name='kind', value_name='addresses') }}"
           kubeconfig: "{{ cluster_admin_kubeconfig }}"
-          firewall: "{{ cluster_traffic | plainkube.cluster.firewall | combine(ansible_play_hosts | map('extract', hostvars, '__describe_firewall')) }}"
+          firewall: >-
+            {{ cluster_traffic | plainkube.cluster.firewall | combine(ansible_play_hosts | map('extract', hostvars, '__describe_firewall')) }}
           artifacts: "{{ installed | map(attribute='name') | zip(installed | map(attribute='version')) | map('join', '=') | sort }}"
       vars:
         installed: "{{ ansible_play_hosts | map('extract', hostvars, '__describe_artifacts') | flatten | unique }}"

@@ -46,7 +46,7 @@ removed_features:
          - The error names the successor
        * - Filter ``expected_on`` in a task of ``host_info``
          - Remove the option ``expected``
-       * - Filter ``image_reference`` in a default that you have copied
+       * - An internal plugin, such as ``image_reference``, in a default that you have copied
          - Copy the present default from ``docs/reference/variables.md``
        * - ``etcd_restore`` with ``state: known``, and its result ``kept_revision``
          - ``etcd_restore_info``

@@ -7,10 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils._artifacts.versions import component_versions
-from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._artifacts.versions import shipped_versions
 
 DOCUMENTATION = r"""
 name: component_versions
@@ -51,17 +48,9 @@ _value:
 """
 
 
-def component_versions_filter(version: Any, overrides: Any = None, checksums: Any = None) -> dict[str, str]:
-    """Return the version of each component for a Kubernetes version."""
-    try:
-        return component_versions(version, overrides, checksums=checksums)
-    except PlainkubeError as error:
-        raise AnsibleFilterError(f"component_versions: {error}") from error
-
-
 class FilterModule:
     """Registers the filter."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filter by name."""
-        return {"component_versions": component_versions_filter}
+        return {"component_versions": shipped_versions}

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable
 from typing import Any
 
-from ..module_utils._contract.edge import cluster_faults
+from ..module_utils._contract.edge import missing_in_cluster
 
 DOCUMENTATION = r"""
 name: edge_cluster_faults
@@ -44,13 +44,8 @@ _value:
 """
 
 
-def edge_cluster_faults(services: Sequence[Mapping[str, Any]], found: Sequence[Mapping[str, Any]]) -> list[str]:
-    named = {f"{item['metadata']['namespace']}/{item['metadata']['name']}": item for item in found}
-    return cluster_faults(services, named)
-
-
 class FilterModule:
     """Registers the filter."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"edge_cluster_faults": edge_cluster_faults}
+        return {"edge_cluster_faults": missing_in_cluster}

@@ -4,14 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils._artifacts.catalogue import image_reference
-from ..module_utils._artifacts.versions import shipped_catalogue
-from ..module_utils._base.errors import PlainkubeError
+from ..module_utils._artifacts.versions import shipped_image
 
 DOCUMENTATION = r"""
 name: image_reference
@@ -54,18 +50,9 @@ _value:
 """
 
 
-def image_reference_filter(name: str, version: Any, sources: Iterable[str]) -> str:
-    """Return the reference of an image, with its digest if all nodes pull it from a registry."""
-    try:
-        reference, digest = image_reference(shipped_catalogue(), name, str(version))
-    except PlainkubeError as error:
-        raise AnsibleFilterError(f"image_reference: {error}") from error
-    return f"{reference}@{digest}" if digest and "archive" not in sources else reference
-
-
 class FilterModule:
     """Registers the filter."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filter by name."""
-        return {"image_reference": image_reference_filter}
+        return {"image_reference": shipped_image}

@@ -4,13 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils._base.errors import PlainkubeError
-from ..module_utils._contract import registries as configuration
+from ..module_utils._contract.registries import registry_hosts_files
 
 DOCUMENTATION = r"""
 name: registry_hosts_files
@@ -49,15 +46,6 @@ _value:
   type: list
   elements: dict
 """
-
-
-def registry_hosts_files(
-    mirrors: Mapping[str, Sequence[str]], registries: Sequence[Mapping[str, Any]] = ()
-) -> list[dict[str, Any]]:
-    try:
-        return configuration.registry_hosts_files(mirrors, registries)
-    except PlainkubeError as error:
-        raise AnsibleFilterError(str(error)) from error
 
 
 class FilterModule:

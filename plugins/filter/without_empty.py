@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
+
+from ..plugin_utils._text.yaml_text import without_empty
 
 DOCUMENTATION = r"""
 name: without_empty
@@ -32,10 +34,6 @@ _value:
   description: The mapping without entries whose value is null or an empty string. Zero and false stay.
   type: dict
 """
-
-
-def without_empty(mapping: Mapping[str, Any]) -> dict[str, Any]:
-    return {key: value for key, value in mapping.items() if value is not None and value != ""}
 
 
 class FilterModule:

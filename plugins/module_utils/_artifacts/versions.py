@@ -7,11 +7,12 @@ Runs on the controller and in tools/artifacts.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from functools import lru_cache
 from typing import Any
 
 from .._base.errors import PlainkubeError
-from .catalogue import entries, load, with_checksums
+from .catalogue import entries, image_reference, load, with_checksums
 
 
 class VersionsError(PlainkubeError):
@@ -88,3 +89,15 @@ def component_versions(
         component: choices[0] for component, choices in catalogue["compatibility"][version.rpartition(".")[0]].items()
     }
     return {"kubernetes": version, **defaults, **(overrides or {})}
+
+
+def shipped_versions(version: Any, overrides: Any, checksums: Any) -> dict[str, str]:
+    """Return component_versions() for the collection's catalogue."""
+    return component_versions(version, overrides, checksums=checksums)
+
+
+def shipped_image(name: str, version: Any, sources: Iterable[str]) -> str:
+    """Return the reference of an image, with its digest if all nodes pull it from a registry. Raises CatalogueError."""
+    reference, digest = image_reference(shipped_catalogue(), name, str(version))
+    # An archive is imported by its tag, and an image that was built from source has another digest.
+    return f"{reference}@{digest}" if digest and "archive" not in sources else reference

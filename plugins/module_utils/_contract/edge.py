@@ -281,6 +281,11 @@ def _holds(networks: Sequence[str], address: str) -> bool:
 # Faults of the cluster
 
 
+def missing_in_cluster(complete: Sequence[Service], found: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return cluster_faults() for a list of the API's Services."""
+    return cluster_faults(complete, {f"{one['metadata']['namespace']}/{one['metadata']['name']}": one for one in found})
+
+
 def cluster_faults(complete: Sequence[Service], found: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return what the services need and the cluster does not have. found: Services of the API by namespace/name."""
     faults = []

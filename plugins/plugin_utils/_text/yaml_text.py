@@ -38,6 +38,11 @@ def text_values(mapping: Mapping[str, Any]) -> dict[str, Any]:
     return {key: str(value) if isinstance(value, (int, float)) else value for key, value in mapping.items()}
 
 
+def without_empty(mapping: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a mapping without the entries that a user has emptied to remove a default."""
+    return {key: value for key, value in mapping.items() if value is not None and value != ""}
+
+
 def document(data: Any) -> str:
     """Return plain data as YAML, with the keys in their order."""
     return yaml.dump(data, Dumper=_Dumper, sort_keys=False)

@@ -12,5 +12,6 @@
 - name: Use the versions that the cluster runs
   ansible.builtin.set_fact:
     cluster_versions: >-
-      {{ hostvars | plainkube.cluster.running_versions(cluster_facts.topology, '__cluster_links', plainkube_versions, plainkube_artifact_checksums) }}
+      {{ hostvars
+         | plainkube.cluster.running_versions(cluster_facts.topology, '__cluster_links', plainkube_versions, plainkube_artifact_checksums) }}
   run_once: true

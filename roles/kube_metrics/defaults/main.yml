@@ -1,7 +1,8 @@
 ---
 # The metrics of the cluster. Documented in meta/argument_specs.yml.
 kube_metrics_server: true
-kube_metrics_server_image: "{{ 'metrics-server' | plainkube.cluster.image_reference(cluster_versions['metrics-server'], cluster_facts.image_sources) }}"
+kube_metrics_server_image: >-
+  {{ 'metrics-server' | plainkube.cluster.image_reference(cluster_versions['metrics-server'], cluster_facts.image_sources) }}
 kube_metrics_state: true
 kube_metrics_state_image: >-
   {{ 'kube-state-metrics' | plainkube.cluster.image_reference(cluster_versions['kube-state-metrics'], cluster_facts.image_sources) }}

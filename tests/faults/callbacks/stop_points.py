@@ -8,7 +8,8 @@ A point is a moment and what a task does, such as "before node:component" or "ch
     after     a host has finished it
     changed   a host has finished it with a change
 
-The role comes first, then the step or else the action, and optionally the `state` of the arguments or of the result.
+The role comes first, then the step or else the action without its underscore,
+and optionally the `state` of the arguments or of the result.
 """
 
 import os
@@ -21,7 +22,7 @@ REACHED = "The run has reached its stop point."
 
 
 def names(role, action, arguments):
-    name = f"{role}:{arguments.get('do') or action.rpartition('.')[2]}"
+    name = f"{role}:{arguments.get('do') or action.rpartition('.')[2].lstrip('_')}"
     return {name, f"{name}:{arguments.get('state')}"}
 
 

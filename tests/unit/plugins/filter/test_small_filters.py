@@ -5,10 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.filter.registry_hosts_files import registry_hosts_files
-from ansible_collections.plainkube.cluster.plugins.filter.without_empty import without_empty
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.names import is_address
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import without_empty
 
 
 def test_only_what_somebody_emptied_is_left_out() -> None:
@@ -21,8 +19,3 @@ def test_only_what_somebody_emptied_is_left_out() -> None:
 )
 def test_addresses_are_told_from_names(text: str, expected: bool) -> None:
     assert is_address(text) is expected
-
-
-def test_wrong_input_fails_as_a_filter_does() -> None:
-    with pytest.raises(AnsibleFilterError, match="is not a URL"):
-        registry_hosts_files({"docker.io": ["nowhere"]})

@@ -10,8 +10,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.filter.image_reference import FilterModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (
     CatalogueError,
     describe,
@@ -20,6 +18,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     resolve,
     with_checksums,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_image
 
 CATALOGUE = load()
 EVERYTHING = [
@@ -130,17 +129,16 @@ def test_templates_know_the_parts_of_a_version() -> None:
 
 
 def test_every_image_is_named_by_its_digest_where_nodes_pull_it() -> None:
-    name = FilterModule().filters()["image_reference"]
     for image, entry in entries(CATALOGUE).items():
         if entry["kind"] == "image":
             reference = resolve(CATALOGUE, image, entry["versions"][0], "amd64").reference
-            pulled = name(image, entry["versions"][0], ["registry", "registry"])
+            pulled = shipped_image(image, entry["versions"][0], ["registry", "registry"])
             assert re.fullmatch(re.escape(reference) + "@sha256:[0-9a-f]{64}", pulled)
             # An archive is imported by tag, and a locally built one has a different digest.
-            assert name(image, entry["versions"][0], ["registry", "archive"]) == reference
-    assert name("pause", "3.10.99", ["registry"]) == "registry.k8s.io/pause:3.10.99"
-    with pytest.raises(AnsibleFilterError, match="'etcd' is not an image"):
-        name("etcd", "3.7.3", [])
+            assert shipped_image(image, entry["versions"][0], ["registry", "archive"]) == reference
+    assert shipped_image("pause", "3.10.99", ["registry"]) == "registry.k8s.io/pause:3.10.99"
+    with pytest.raises(CatalogueError, match="'etcd' is not an image"):
+        shipped_image("etcd", "3.7.3", [])
 
 
 def test_what_a_host_is_told_does_not_depend_on_its_architecture() -> None:

@@ -7,14 +7,13 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.plainkube.cluster.plugins.filter.component_versions import FilterModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import fault_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
     VersionsError,
     component_versions,
     kubernetes_versions,
     shipped_catalogue,
+    shipped_versions,
     version_faults,
 )
 
@@ -54,8 +53,7 @@ def test_each_minor_has_its_etcd(kubernetes: str, etcd: str) -> None:
 
 def test_a_security_patch_can_be_installed_on_the_day_it_appears() -> None:
     given = {"kubelet": {"1.37.4": {"amd64": "a" * 64}}, "containerd": {"2.3.9": {"amd64": "b" * 64}}}
-    ask = FilterModule().filters()["component_versions"]
-    assert ask("1.37.4", {"containerd": "2.3.9"}, given) == {
+    assert shipped_versions("1.37.4", {"containerd": "2.3.9"}, given) == {
         **component_versions("1.37.3"),
         "kubernetes": "1.37.4",
         "containerd": "2.3.9",
@@ -93,10 +91,3 @@ def test_every_fault_is_said_at_once(version: Any, overrides: Any, said: list[st
         assert part in fault
     with pytest.raises(VersionsError):
         component_versions(version, overrides)
-
-
-def test_the_filter_answers_and_fails_as_ansible_wants_it() -> None:
-    ask = FilterModule().filters()["component_versions"]
-    assert ask("1.37.3", {"etcd": "3.6.14"})["etcd"] == "3.6.14"
-    with pytest.raises(AnsibleFilterError, match="component_versions: Kubernetes version '2' is unknown"):
-        ask("2")
