@@ -63,7 +63,7 @@ files:
   test_log_shipping.py: [roles/log_shipping]
   # Its subjects reach from wrong inputs to restores.
   test_long_integration.py: [product, tests/integration]
-  test_machine_1_kernel.py: [roles/log_shipping, roles/host, roles/node_base]
+  test_machine_1_kernel.py: [roles/log_shipping, roles/host]
   test_machine_2_maintenance.py:
     [procedures, roles/maintain, playbooks/maintain_hosts.yml, plugins/*maintenance*, plugins/*/updates.py, plugins/*/packages*, plugins/*/_packages]
   test_machine_3_hardening.py: [hardening, roles/host]
