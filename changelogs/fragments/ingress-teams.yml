@@ -19,6 +19,5 @@ breaking_changes:
   - >-
     Ingress - Control-plane hosts run the unit ``plainkube-ingress-guard`` on port 10280 of loopback. Make the first run for all of them, without
     ``--limit``: an API server without it admits no new Ingress or route.
-deprecated_features:
   - >-
-    Ingress - ``ingress_traefik_reserved_hosts`` is now ``ingress_controller_reserved_hosts``, and also applies to NGINX.
+    Ingress - ``ingress_traefik_reserved_hosts`` is now ``ingress_controller_reserved_hosts``, and also applies to NGINX. Rename it.
