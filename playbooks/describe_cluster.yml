@@ -22,7 +22,7 @@
 
     - name: List what each host installs and opens
       ansible.builtin.set_fact:
-        __describe_artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
+        __describe_artifacts: "{{ query('plainkube.cluster._record_entries', 'artifacts', 'archives') }}"
         # With its own variables: only edge hosts have those of the edge.
         __describe_firewall: "{{ cluster_traffic | plainkube.cluster._compute('firewall_of_host', inventory_hostname) }}"
 
@@ -36,7 +36,7 @@
           shared_addresses: "{{ cluster_facts['_shares'] | items2dict(key_name='kind', value_name='addresses') }}"
           kubeconfig: "{{ cluster_admin_kubeconfig }}"
           firewall: >-
-            {{ cluster_traffic | plainkube.cluster.firewall | combine(ansible_play_hosts | map('extract', hostvars, '__describe_firewall')) }}
+            {{ cluster_traffic | plainkube.cluster._compute('firewall') | combine(ansible_play_hosts | map('extract', hostvars, '__describe_firewall')) }}
           artifacts: "{{ installed | map(attribute='name') | zip(installed | map(attribute='version')) | map('join', '=') | sort }}"
       vars:
         installed: "{{ ansible_play_hosts | map('extract', hostvars, '__describe_artifacts') | flatten | unique }}"

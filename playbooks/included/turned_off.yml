@@ -51,7 +51,7 @@
       plainkube.cluster._step: {do: without_kube_proxy}
       when: "'kube-proxy' in __leaving and inventory_hostname == groups['_plainkube_with_kube_proxy'] | max"
     - name: Remove the remaining components that were turned off
-      plainkube.cluster.component:
+      plainkube.cluster._component:
         name: "{{ __leaving | reject('in', ['monitoring-note'] if __note_stays else []) }}"
       when: __leaving | length > 0
     # Only now: two keepalived that cannot hear each other would both take the shared address.

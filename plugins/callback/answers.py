@@ -17,7 +17,7 @@ description:
   - AWX marks answers as unsafe text, which ansible-core reads as YAML. This would change C(0644), C(1.30) and passwords
     that consist of digits. They keep the value that was typed.
   - Does not change other variables. In a playbook that cannot run tasks of the collection, it only changes those that
-    start with C(plainkube_). M(plainkube.cluster.validate_contract) refuses values that cannot be converted.
+    start with C(plainkube_). The validation refuses values that cannot be converted.
 requirements:
   - Enabled in the configuration with C(callbacks_enabled = plainkube.cluster.answers), as in the C(ansible.cfg) of the
     checkout.

@@ -58,10 +58,10 @@ from ..plugin_utils._text.run_summary import (
     wrapped,
 )
 
-WITH_REASONS = ("plainkube.cluster.component", "harden")
+WITH_REASONS = ("plainkube.cluster._component", "harden")
 # These also run with any --tags.
 VALIDATION = (
-    "plainkube.cluster.validate_contract",
+    "plainkube.cluster._validate_contract",
     "ansible.builtin.add_host",
     "ansible.builtin.validate_argument_spec",
 )

@@ -13,7 +13,7 @@ description:
   - Internal. Reads certificates and their keys on the controller, and joins each pair into one file for HAProxy.
 options:
   _terms:
-    description: The services, as P(plainkube.cluster.edge_services#filter) returns them.
+    description: The services, as C(cluster_edge_services) has them.
     required: true
   there:
     description: Paths of the certificate files on the host. Those that are no longer used will be removed.

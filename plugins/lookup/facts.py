@@ -13,7 +13,7 @@ description:
   - Derives the facts that are the same on all hosts from the groups and the C(plainkube_*) variables. Requires the
     defaults of the role C(cluster).
   - Roles read them from the variable C(cluster_facts). In the collection's playbooks,
-    M(plainkube.cluster.validate_contract) computes it once for the whole run. A role that runs alone uses this lookup.
+    the validation computes it once for the whole run. A role that runs alone uses this lookup.
 options: {}
 """
 
@@ -97,7 +97,7 @@ ingress_instances:
   description: The instances of the ingress controller with all defaults, their C(hosts), and C(default).
   type: list
 all_edge_services:
-  description: The services of all edge hosts, as P(plainkube.cluster.edge_services#filter) returns them.
+  description: The services of all edge hosts, as C(cluster_edge_services) has them.
   type: list
 api_behind_edge:
   description: Whether an edge host forwards the API.

@@ -14,7 +14,7 @@ description:
   - Never replaces an existing CA or shared secret. If one is damaged or incomplete, the task fails. Restore it from a
     backup of the folder.
   - With O(hosts), creates nothing new for an existing cluster. CA certificates are recovered from the hosts. For
-    secrets, see M(plainkube.cluster.lost_secrets).
+    secrets, see the role C(authorities).
   - Replaces the signer when less than a third of its lifetime is left. C(pki/trusted-clients.crt) contains the CAs that
     API servers accept for clients, including previous signers as long as a kubelet can have a certificate from them.
   - With O(hosts), a folder that is older than the cluster's signer takes over the signers of the hosts. Each needs a
@@ -135,7 +135,7 @@ options:
     type: list
     elements: str
   facts:
-    description: Name of the variable in which each host has the result of M(plainkube.cluster.preflight_facts).
+    description: Name of the variable in which each host has the facts of the role C(preflight).
     type: str
 seealso:
   - module: plainkube.cluster.certificates

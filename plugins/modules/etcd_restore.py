@@ -9,8 +9,7 @@ module: etcd_restore
 short_description: Restore the data of one etcd member, step by step
 description:
   - Each call does one step on one host. To restore a cluster, do each step on all hosts before the next one, with the
-    same file, token and O(bump_revision). C(plainkube.cluster.restore_etcd) does this, and uses
-    M(plainkube.cluster.etcd_restore_step) to decide on the next step.
+    same file, token and O(bump_revision). C(plainkube.cluster.restore_etcd) does this.
   - Restores the data to a folder next to the live data, checks it there, and swaps the two with renames. The old data
     is kept and can be restored.
   - A journal next to the data folder records the progress. The next call finishes or undoes an interrupted step, and

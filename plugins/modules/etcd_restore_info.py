@@ -11,7 +11,7 @@ description:
   - Reads the journal that M(plainkube.cluster.etcd_restore) writes, the data of the member, and the state of the
     services.
   - RV(next) says how to continue an interrupted restore.
-  - M(plainkube.cluster.etcd_restore_step) decides on the next step from the results of all hosts.
+  - The role C(etcd_restore) decides on the next step from the results of all hosts.
 version_added: 1.0.0
 author: Plainkube contributors (@plainkube)
 options:
@@ -189,7 +189,7 @@ peers:
   elements: str
   sample: [192.0.2.12, 192.0.2.13]
 identity:
-  description: Which cluster the host belongs to, as in M(plainkube.cluster.preflight_facts).
+  description: Which cluster the host belongs to.
   returned: always
   type: dict
 """

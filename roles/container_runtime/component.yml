@@ -17,7 +17,7 @@ containerd:
   archives: "{{ container_runtime_images }}"
   files: >-
     {{ __container_runtime_files + (container_runtime_drop_ins | plainkube.cluster._compute('containerd_drop_ins'))
-       + (container_runtime_registry_mirrors | plainkube.cluster.registry_hosts_files(container_runtime_registries)) }}
+       + (container_runtime_registry_mirrors | plainkube.cluster._compute('registry_hosts_files', container_runtime_registries)) }}
   pruned:
     - {path: /etc/containerd/certs.d}
     - {path: /etc/containerd/conf.d}

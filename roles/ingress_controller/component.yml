@@ -29,7 +29,7 @@ ingress:
       type: http_all
       requests: >-
         {{ cluster_facts.ingress_instances
-           | plainkube.cluster.ingress_requests({'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
+           | plainkube.cluster._compute('ingress_requests', {'name': inventory_hostname, 'address': plainkube_address}, plainkube_ingress) }}
       own_address: "{{ plainkube_address }}"
       unit: kubelet.service
       hint: see kubectl -n plainkube-ingress get pods -o wide, and "Clients get errors from the ingress" in docs/ingress.md

@@ -5,7 +5,7 @@ groups:
   product: [playbooks, plugins, roles, meta, site.yml, ansible.cfg, requirements.txt, constraints.txt, .python-version]
   addresses: [roles/shared_addresses, roles/load_balancer, plugins/*addresses*]
   backups: [roles/etcd_backup, roles/etcd_restore, playbooks/backup*, playbooks/restore*]
-  checks: [roles/verify, playbooks/verify*, plugins/*/_checks, plugins/*/health.py, plugins/*/verify_*]
+  checks: [roles/verify, playbooks/verify*, plugins/*/_checks, plugins/*/health.py, plugins/*/_verify_*]
   control-plane: [roles/control_plane, roles/api_proxy]
   edge: [roles/edge, plugins/*/edge*]
   etcd: [roles/etcd, plugins/*etcd*, tests/faults/etcd_faults.py]
@@ -19,7 +19,7 @@ groups:
   nodes: [roles/node, roles/container_runtime]
   procedures: [plugins/*/_lifecycle, plugins/*/_steps/drain.py, plugins/*/_steps/interruption.py, tests/faults/procedures.py]
   rotation: [roles/rotate_keys, playbooks/rotate_keys.yml, plugins/*/rotation*, plugins/*/key_facts.py, plugins/*/presented_keys.py]
-  transaction: [plugins/*/_changes, plugins/*/_components, plugins/*/_run, plugins/*/component.py, plugins/module_utils/_host, plugins/*/_packages]
+  transaction: [plugins/*/_changes, plugins/*/_components, plugins/*/_run, plugins/*/_component.py, plugins/module_utils/_host, plugins/*/_packages]
   upgrade: [roles/upgrade, playbooks/upgrade_cluster.yml, plugins/*/upgrade*, plugins/*versions*]
   versions: [plugins/data/catalogue.yml]
 

@@ -39,7 +39,7 @@ def test_runs_killed_one_after_the_other_and_then_one_that_ends(single: Lab) -> 
 def test_runs_killed_in_each_play_and_then_one_that_ends(single: Lab) -> None:
     single.renew()
     for point in (
-        "after preflight:preflight_facts",
+        "after preflight:preflight_info",
         "changed authorities:authorities",
         "before host:component",
         "changed container_runtime:component",

@@ -266,7 +266,7 @@ def test_inputs_of_roles_are_checked_before_any_of_them_runs(site: Site) -> None
 def test_a_member_of_a_quorum_can_be_demanded(tmp_path: Path, limit: str, sound: bool) -> None:
     groups = {"etcd": hosts(11, 12, 13), "control_plane": hosts(11), "workers": hosts(11, 14)}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
-    task = {"name": "Check", "run_once": True, "plainkube.cluster.validate_contract": {"require_complete": True}}
+    task = {"name": "Check", "run_once": True, "plainkube.cluster._validate_contract": {"require_complete": True}}
     play = [{"name": "Check", "hosts": "all", "gather_facts": False, "tasks": [task]}]
     (tmp_path / "play.yml").write_text(yaml.safe_dump(play), encoding="utf-8")
     command = [str(PLAYBOOK), "-i", str(tmp_path / "hosts.yml"), str(tmp_path / "play.yml"), "--limit", limit]

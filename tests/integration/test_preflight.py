@@ -71,9 +71,9 @@ def run(folder: Path, *options: str, **host: Any) -> tuple[int, str, dict[str, A
     report = folder / "facts.json"
     keep = {"content": "{{ seen.facts | to_json }}", "dest": str(report), "mode": "0600"}
     tasks = [
-        {"name": "Read", "plainkube.cluster.preflight_facts": {"host": asked}, "register": "seen"},
+        {"name": "Read", "plainkube.cluster._preflight_info": {"host": asked}, "register": "seen"},
         {"name": "Keep", "ansible.builtin.copy": keep, "check_mode": False},
-        {"name": "Judge", "plainkube.cluster.preflight": {"facts": "seen"}, "run_once": True},
+        {"name": "Judge", "plainkube.cluster._preflight": {"facts": "seen"}, "run_once": True},
     ]
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": tasks}
     code, output = run_plays(folder, [play], "localhost,", *options)
@@ -103,12 +103,12 @@ def test_an_unreachable_worker_is_left_out_and_an_unreachable_member_of_etcd_end
     hosts = {"node-1": {"ansible_connection": "local"}, "node-2": silent, "node-3": silent}
     inventory.write_text(json.dumps({"all": {"hosts": hosts}}))
     # As in the role. This machine may fail unrelated preflight checks.
-    read = {"plainkube.cluster.preflight_facts": {"host": asked_of(tmp_path)}, "any_errors_fatal": False}
+    read = {"plainkube.cluster._preflight_info": {"host": asked_of(tmp_path)}, "any_errors_fatal": False}
     tasks = [
         {"name": "Read", **read, "register": "seen"},
         *(
             {
-                "plainkube.cluster.preflight": {"facts": "seen", "needed": needed},
+                "plainkube.cluster._preflight": {"facts": "seen", "needed": needed},
                 "run_once": True,
                 "ignore_errors": True,
             }
@@ -250,7 +250,7 @@ def test_later_tasks_know_what_is_installed(tmp_path: Path) -> None:
     looked_for = {"packages": [packages], "artifacts": [{"name": "runc", "version": "1.4.3"}]}
     keep = {"content": "{{ ansible_facts | to_json }}", "dest": str(tmp_path / "facts.json"), "mode": "0600"}
     tasks = [
-        {"plainkube.cluster.preflight_facts": {"host": asked_of(tmp_path), **looked_for}},
+        {"plainkube.cluster._preflight_info": {"host": asked_of(tmp_path), **looked_for}},
         {"ansible.builtin.copy": keep},
     ]
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": tasks}
@@ -264,8 +264,8 @@ def test_later_tasks_know_what_is_installed(tmp_path: Path) -> None:
 
 def test_the_role_leaves_the_user_s_variables_alone_and_trusts_no_cached_fact(tmp_path: Path) -> None:
     role = yaml.safe_load((CHECKOUT / "roles/preflight/tasks/main.yml").read_text())
-    (read,) = (task for task in role if "plainkube.cluster.preflight_facts" in task)
-    read["plainkube.cluster.preflight_facts"].update(host=asked_of(tmp_path), packages=[], artifacts=[])
+    (read,) = (task for task in role if "plainkube.cluster._preflight_info" in task)
+    read["plainkube.cluster._preflight_info"].update(host=asked_of(tmp_path), packages=[], artifacts=[])
     tasks = [
         {"ansible.builtin.import_role": {"name": "plainkube.cluster.cluster", "tasks_from": "contract"}},
         {"ansible.builtin.set_fact": {"resolver_file": "/of/an/earlier/run", "cacheable": True}},
@@ -302,8 +302,8 @@ def test_another_data_folder_is_refused_while_members_have_their_data_in_the_old
     hosts = {name: {"data_dir": str(new if name in changed else old)} for name in ("n1", "n2", "n3")}
     asked = {**asked_of(tmp_path), "etcd_data_dir": "{{ data_dir }}"}
     tasks = [
-        {"plainkube.cluster.preflight_facts": {"host": asked}, "register": "seen"},
-        {"plainkube.cluster.preflight": {"facts": "seen"}, "run_once": True},
+        {"plainkube.cluster._preflight_info": {"host": asked}, "register": "seen"},
+        {"plainkube.cluster._preflight": {"facts": "seen"}, "run_once": True},
     ]
     play = tmp_path / "play.yml"
     play.write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))

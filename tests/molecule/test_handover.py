@@ -96,7 +96,7 @@ def site(namespace: str, name: str, replaces: str = "", command: str = "netexec"
     play = {
         "hosts": "localhost",
         "gather_facts": False,
-        "tasks": [{"plainkube.cluster.objects": {**task, "kubeconfig": kubeconfig}}],
+        "tasks": [{"plainkube.cluster._objects": {**task, "kubeconfig": kubeconfig}}],
     }
     playbook = CHECKOUT / ".cache" / f"{namespace}.yml"
     playbook.write_text(json.dumps([play]))

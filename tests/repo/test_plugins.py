@@ -56,8 +56,8 @@ def test_a_test_runs_the_examples_of_each_public_plugin() -> None:
     public = {
         f"{'modules' if kind == 'module' else kind}/{name.rpartition('.')[2]}"
         for kind in DOCUMENTED_KINDS
-        for name, described in documentation()[kind].items()
-        if "[INTERNAL]" not in described["doc"]["short_description"]
+        for name in documentation()[kind]
+        if "._" not in name
     }
     assert set(re.findall(r'"((?:modules|filter|lookup|test)/\w+)"', tests)) == public
 

@@ -270,7 +270,9 @@ def test_images_are_named_as_in_the_catalogue() -> None:
     assert {image["name"] for record in records().values() for image in record.get("images", ())} == images
     defaults = {name: value for role in ROLES for name, value in defaults_of(role).items()}
     used = {value for name, value in defaults.items() if name.endswith("_image") and name not in FROM_A_REGISTRY}
-    reference = re.compile(r"\{\{ '([\w-]+)' \| plainkube\.cluster\.image_reference\(cluster_versions(\.\1|\['\1'\]), ")
+    reference = re.compile(
+        r"\{\{ '([\w-]+)' \| plainkube\.cluster\._compute\('image_reference', cluster_versions(\.\1|\['\1'\]), "
+    )
     assert {found[1] if (found := reference.match(value)) else value for value in used} == images
 
 

@@ -87,7 +87,7 @@ argument_specs:
 """,
     "tasks/main.yml": """
 - ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false}
-- plainkube.cluster.component: {name: greeter}
+- plainkube.cluster._component: {name: greeter}
 """,
     "tasks/_before_drain.yml": "- ansible.builtin.shell: echo Goodbye > /run/greetings",
     "tasks/_after_drain.yml": "- ansible.builtin.shell: echo {{ greeter_text | quote }} >> /run/greetings",

@@ -29,7 +29,7 @@ from unittest.mock import Mock
 from ansible.plugins.loader import init_plugin_loader
 init_plugin_loader()
 from ansible.template import Templar
-from ansible_collections.plainkube.cluster.plugins.action import preflight_facts
+from ansible_collections.plainkube.cluster.plugins.action import _preflight_info as preflight_facts
 from ansible_collections.plainkube.cluster.plugins.module_utils._preflight import preflight, preflight_io
 from ansible_collections.plainkube.cluster.plugins.modules import _call
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import packed

@@ -17,7 +17,7 @@ from .._run.task_arguments import validated
 from . import host_states, site_tasks
 from .comparing import ARGUMENTS, UNCHANGED, Comparer, is_wanted
 
-COMPONENT = "plainkube.cluster.component"
+COMPONENT = "plainkube.cluster._component"
 
 
 def reasons_by_play(comparer: Comparer, task: Renderer, found: host_states.Found) -> Iterator[tuple[str, str]]:

@@ -32,7 +32,7 @@ COLLECTION = "plainkube.cluster"
 # Those that every host uses, as templates name them: Ansible stores what it finds by that name.
 LOOKUPS = ("env", "ansible.builtin.file", *OWN_LOOKUPS)
 # To find one filter or test, Ansible imports all of its collection. It looks for those of Jinja in ansible.builtin.
-WITH_PLUGINS = f"({{}} | {COLLECTION}.without_empty | length) is number and '' is {COLLECTION}.ip_address"
+WITH_PLUGINS = f"({{}} | {COLLECTION}._compute('without_empty') | length) is number and '' is {COLLECTION}.ip_address"
 OF_EVERY_NODE = ("cluster", "preflight", "host", *NODE_ROLES)
 FILTER = re.compile(rf"(?:\||filter) ({COLLECTION}\.\w+)")
 # With what they import, these are the files of module_utils that every host is sent.

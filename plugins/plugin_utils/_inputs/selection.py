@@ -17,7 +17,7 @@ from ansible.vars.manager import VariableManager
 
 COLLECTION = "plainkube.cluster."
 PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
-VALIDATION = "validate_contract"
+VALIDATION = "_validate_contract"
 # These run with any --tags, and only prepare other tasks.
 PREPARATIONS = frozenset({VALIDATION, "add_host", "validate_argument_spec", "meta"})
 

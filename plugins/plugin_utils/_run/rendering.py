@@ -27,7 +27,8 @@ ONLY_IN_ANSIBLE = ("hostvars", "now", "omit", "vars")
 LOOKUP_FUNCTIONS = ("lookup", "q", "query")
 # Every host uses these, and they only need variables.
 OWN_LOOKUPS = tuple(
-    f"plainkube.cluster.{name}" for name in ("_components", "_keys", "_rendered", "components", "ports", "state_file")
+    f"plainkube.cluster.{name}"
+    for name in ("_components", "_keys", "_rendered", "_record_entries", "_ports", "state_file")
 )
 CALL_LOOKUP = trust_as_template("lookup(*__terms, **__options)")
 SCALARS = (str, int, float, type(None))

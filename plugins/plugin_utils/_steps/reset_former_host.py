@@ -48,4 +48,4 @@ def run(task: Task, *, state_dir: str, keep_settings: bool = False) -> Result:
         return {"changed": False, "removed": [], "warnings": [warning]}
     task.locked_call(*([partial(record_io.keep_settings)] if keep_settings and not task.check_mode else []))
     arguments = {"leavings": cleanups(with_data=False), "claim": task.run_id}
-    return task.action.on_host("reset", arguments, task.variables)
+    return task.action.on_host("_reset", arguments, task.variables)

@@ -37,4 +37,3 @@ argument_specs:
       api_proxy_maximum_connections:
         type: int
         description: Maximum number of concurrent connections.
-        default: 4000

@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Run the local proxy to the API servers
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: api-proxy
     take_turns: "nodes of {{ plainkube_cluster_name }}"
     at_once: growing

@@ -27,17 +27,14 @@ argument_specs:
         description:
           - Lifetime of a new root CA, in days.
         type: int
-        default: 3650
       authorities_signer_days:
         description:
           - Lifetime of a new signer, 300 days or more. Its key is on the control-plane hosts. A run replaces it when less than a third is left.
         type: int
-        default: 365
       authorities_host_facts:
         description:
           - Name of the variable in which each host has the facts that the role preflight read.
         type: str
-        default: __preflight_facts
       authorities_admin_kubeconfig:
         description: Path of the admin kubeconfig on the controller.
         type: str
@@ -51,13 +48,10 @@ argument_specs:
       authorities_admin_user:
         description: Name of the admin user.
         type: str
-        default: kubernetes-admin
       authorities_admin_organizations:
         description: Groups of the admin user.
         type: list
         elements: str
-        default: ["system:masters"]
       authorities_admin_days:
         description: Maximum lifetime of the admin's client certificate, in days. It is renewed when less than a third is left.
         type: int
-        default: 365

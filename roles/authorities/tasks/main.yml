@@ -26,7 +26,7 @@
     - cluster_preflight['_record'].founding is defined
 
 - name: Recover shared secrets that the state directory has lost
-  plainkube.cluster.lost_secrets:
+  plainkube.cluster._lost_secrets:
     state_dir: "{{ authorities_state_dir }}"
     cluster_name: "{{ authorities_cluster_name }}"
     hosts: "{{ __authorities_hosts }}"
@@ -44,7 +44,7 @@
     admin_kubeconfig:
       path: "{{ authorities_admin_kubeconfig }}"
       server: "{{ authorities_admin_server }}"
-      servers: "{{ cluster_facts.topology.control_plane | plainkube.cluster.https_urls(plainkube_api_port) }}"
+      servers: "{{ cluster_facts.topology.control_plane | plainkube.cluster._compute('https_urls', plainkube_api_port) }}"
       user: "{{ authorities_admin_user }}"
       organizations: "{{ authorities_admin_organizations }}"
       days: "{{ authorities_admin_days }}"

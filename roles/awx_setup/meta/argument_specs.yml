@@ -10,11 +10,9 @@ argument_specs:
       awx_setup_name:
         type: str
         description: Prefix for the names of all objects. Use a different one for each cluster.
-        default: plainkube
       awx_setup_organization:
         type: str
         description: The organization in AWX to which they belong. It must exist.
-        default: Default
       awx_setup_project_url:
         type: str
         required: true
@@ -22,11 +20,9 @@ argument_specs:
       awx_setup_project_branch:
         type: str
         description: Branch of the repository. If empty, its default branch.
-        default: ""
       awx_setup_playbooks:
         type: str
         description: Folder in the repository with the playbooks of the collection, or with files of the same names that import them.
-        default: playbooks
       awx_setup_inventory_path:
         type: str
         required: true
@@ -38,15 +34,12 @@ argument_specs:
       awx_setup_is_twin:
         type: bool
         description: Whether the cluster is a twin that waits for its activation. This enables the hourly refresh.
-        default: false
       awx_setup_update_secrets:
         type: bool
         description: Whether to overwrite the secrets of existing credentials. AWX does not show them, so they cannot be compared.
-        default: false
       awx_setup_update_project:
         type: bool
         description: Whether to update the project and its inventory to the head of the branch. Jobs then use that commit without an approval.
-        default: false
       awx_setup_credentials:
         type: list
         elements: dict
@@ -54,7 +47,6 @@ argument_specs:
           - The credentials, one for each type. Missing ones are created in the organization.
           - The project gets the one of type V(Source Control), the execution environment that of type V(Container Registry), and all templates the others.
           - If there are no others, templates keep the credentials that were selected in AWX.
-        default: []
         options:
           name:
             type: str

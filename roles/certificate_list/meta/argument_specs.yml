@@ -11,28 +11,22 @@ argument_specs:
         description:
           - The days that a certificate must have left.
           - One that the cluster renews only fails if its renewal is also due. Former signers, and what servers sign for themselves, never fail.
-        default: 14
       certificate_list_sources:
         type: list
         elements: str
         choices: [hosts, state, api, third_parties]
         description: Where to look.
-        default: [hosts, state, api, third_parties]
       certificate_list_endpoints:
         type: list
         elements: str
         description: Further TLS servers, as C(host:port) or as https URLs. Each is asked by the first host that has it in this variable.
-        default: []
       certificate_list_ignore:
         type: list
         elements: str
         description: Patterns of places that are listed but do not fail the run, such as C(Secret test-*/*). A place is written without its hosts.
-        default: []
       certificate_list_report_json:
         type: str
         description: File on the controller for a JSON report. Empty for none.
-        default: ""
       certificate_list_report_metrics:
         type: str
         description: File on the controller for metrics in the text format of Prometheus. Empty for none.
-        default: ""

@@ -18,7 +18,7 @@
 # A host that fails here or does not answer becomes a line of the list, which fails the run at its end.
 - name: Read the certificates of the host, and ask its ports
   plainkube.cluster.certificate_info:
-    paths: "{{ query('plainkube.cluster.components', 'certificates') if 'hosts' in certificate_list_sources else [] }}"
+    paths: "{{ query('plainkube.cluster._record_entries', 'certificates') if 'hosts' in certificate_list_sources else [] }}"
     endpoints: "{{ lookup('plainkube.cluster._certificate_sources', 'ports') if 'hosts' in certificate_list_sources else [] }}"
     texts: "{{ lookup('plainkube.cluster._certificate_sources', 'texts') if 'third_parties' in certificate_list_sources else {} }}"
   register: __certificate_list_own

@@ -1,7 +1,7 @@
 ---
 # For every play that needs the keys or the kubeconfig of the state folder.
 - name: Open the sealed state of the cluster
-  plainkube.cluster.sealed_state:
+  plainkube.cluster._sealed_state:
     state: opened
     folder: "{{ cluster_sealed_state }}"
     replace: "{{ __cluster_passphrase_is_lost }}"

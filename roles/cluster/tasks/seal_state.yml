@@ -1,7 +1,7 @@
 ---
 # Runs after the state folder may have changed, and before any host does: if the run is killed, no host has keys that are lost.
 - name: Seal the state of the cluster
-  plainkube.cluster.sealed_state:
+  plainkube.cluster._sealed_state:
     state: sealed
     folder: "{{ cluster_sealed_state }}"
     known: "{{ __cluster_opened_state.name | default('') }}"

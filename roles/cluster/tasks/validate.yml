@@ -1,6 +1,6 @@
 ---
 - name: Validate the inventory and variables
-  plainkube.cluster.validate_contract:
+  plainkube.cluster._validate_contract:
     # Only site.yml gives clients the certificates in the inventory. An expired one must not prevent a restore, a replacement or a reset.
     certificates: "{{ cluster_shows_certificates | default(false) }}"
   run_once: true

@@ -9,7 +9,7 @@ cluster_etcd_watch_seconds: 0
 cluster_versions: "{{ cluster_preflight.versions | default({}, true) or lookup('vars', '__cluster_inventory_versions') }}"
 # Read with a lookup: Jinja renders every variable that a template names, even if the result does not need it.
 __cluster_inventory_versions: >-
-  {{ plainkube_kubernetes_version | plainkube.cluster.component_versions(plainkube_versions, plainkube_artifact_checksums) }}
+  {{ plainkube_kubernetes_version | plainkube.cluster._compute('component_versions', plainkube_versions, plainkube_artifact_checksums) }}
 
 # The Kubernetes of this host. While an upgrade is paused, hosts differ, and each keeps its own: see _lifecycle/releases.py.
 __cluster_release: >-
@@ -21,7 +21,7 @@ __cluster_release: >-
 cluster_hosts_are_complete: "{{ ansible_play_hosts is subset(cluster_preflight.complete_hosts | default([])) }}"
 
 # The fixed ports in the components' records, for example cluster_ports.etcd.peer.
-cluster_ports: "{{ lookup('plainkube.cluster.ports') }}"
+cluster_ports: "{{ lookup('plainkube.cluster._ports') }}"
 
 # Hosts, addresses, endpoints and all else that is the same on every host: see the lookup's documentation.
 # tasks/validate.yml replaces this for the rest of a run, so only a role that runs alone calls the lookup.
@@ -40,7 +40,7 @@ cluster_is_edge: "{{ 'edge' in cluster_kinds }}"
 __cluster_is_outside: "{{ 'and_edge' in cluster_kinds and 'hosts' not in cluster_kinds }}"
 
 # What this edge host forwards, with all values derived from the inventory.
-cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster.edge_services(__cluster_peers, plainkube_api_port, plainkube_ingress) }}"
+cluster_edge_services: "{{ plainkube_edge_services | plainkube.cluster._compute('edge_services', __cluster_peers, plainkube_api_port, plainkube_ingress) }}"
 
 # The addresses for Services of the type LoadBalancer.
 __cluster_address_pool: "{{ plainkube_load_balancer_addresses | plainkube.cluster._compute('address_pool') }}"

@@ -11,13 +11,10 @@ argument_specs:
       compare_clusters_other_kubeconfig:
         type: path
         description: Kubeconfig of an administrator of the other cluster.
-        default: ""
       compare_clusters_ignore:
         type: list
         elements: str
         description: Patterns for what is not compared, such as V(Namespace ci), V(Secret */*-tls) or V(Version kernel).
-        default: []
       compare_clusters_strict:
         type: bool
         description: Fail if something differs or cannot be read.
-        default: false

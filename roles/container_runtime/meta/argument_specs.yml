@@ -10,7 +10,6 @@ argument_specs:
         choices: [systemd, cgroupfs]
         description:
           - Cgroup driver of containers. The kubelet gets it from containerd.
-        default: systemd
       container_runtime_pause_image:
         type: str
         description: Image that holds each pod's namespaces. The kubelet's garbage collection never removes it.
@@ -20,13 +19,11 @@ argument_specs:
           - >-
             Registry mirrors, as a mapping of registry names to lists of base URLs, in order. For example C(registry.k8s.io:
             [https://mirror.example.org/k8s]).
-        default: {}
         no_log: true
       container_runtime_registries:
         type: list
         elements: dict
         description: Credentials and certificates for private registries and mirrors. Every pod on the node can use them to pull images.
-        default: []
         no_log: true
         options:
           name:
@@ -65,32 +62,26 @@ argument_specs:
         type: bool
         description:
           - Never give a container a lower OOM score than containerd's own. Required if containerd does not have CAP_SYS_RESOURCE.
-        default: false
       container_runtime_raw_packets:
         type: bool
         description:
           - >-
             Give every container the capability C(NET_RAW), which is containerd's default. With it, a pod can impersonate other pods on its host. Without it,
             C(ping) works only in images whose C(ping) does not need the capability. Pods can request C(NET_RAW) if Pod Security allows it.
-        default: false
       container_runtime_open_files:
         type: int
         description: Limit of open files of containerd.
-        default: 1048576
       container_runtime_extra_config:
         type: str
         description: TOML to add at the end of the configuration. If it is set, C(--diff) does not show the file.
-        default: ""
         no_log: true
       container_runtime_drop_ins:
         type: dict
         description:
           - Files for C(/etc/containerd/conf.d), as a mapping of names to TOML, for example with further runtimes. See C(docs/runtimes.md).
           - C(--diff) does not show them. Files that other software has put there stay.
-        default: {}
         no_log: true
       container_runtime_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.
-        default: -999

@@ -4,12 +4,12 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Run containerd
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: containerd
 
 - name: Fetch programs and images in the background
   plainkube.cluster._step:
     do: packages.fetch_ahead
-    artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
-    pulls: "{{ [] if plainkube_image_source == 'archive' else query('plainkube.cluster.components', 'pulls') }}"
+    artifacts: "{{ query('plainkube.cluster._record_entries', 'artifacts', 'archives') }}"
+    pulls: "{{ [] if plainkube_image_source == 'archive' else query('plainkube.cluster._record_entries', 'pulls') }}"
     machine: "{{ __preflight_facts.facts.architecture }}"

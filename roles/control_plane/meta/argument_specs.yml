@@ -34,7 +34,6 @@ argument_specs:
         type: dict
         description:
           - Pod Security levels for namespaces without such labels.
-        default: {enforce: baseline, audit: restricted, warn: restricted}
         options:
           enforce:
             type: str
@@ -55,19 +54,16 @@ argument_specs:
         type: list
         elements: str
         description: Namespaces to which the Pod Security defaults do not apply.
-        default: [kube-system]
       control_plane_admission_plugins:
         type: list
         elements: str
         description:
           - Admission plugins in addition to the defaults of Kubernetes.
           - Without C(DenyServiceExternalIPs), anybody who can create Services can redirect all traffic for an address to themselves.
-        default: [NodeRestriction, EventRateLimit, DenyServiceExternalIPs]
       control_plane_event_rate:
         type: dict
         description:
           - Rate limit for events of each API server.
-        default: {qps: 1000, burst: 5000}
         options:
           qps:
             type: int
@@ -79,7 +75,6 @@ argument_specs:
       control_plane_audit_keep:
         type: dict
         description: How much of the audit log is kept on the host.
-        default: {days: 30, files: 100, megabytes: 100}
         options:
           days:
             type: int
@@ -97,7 +92,6 @@ argument_specs:
         elements: dict
         description:
           - Audit rules that take precedence over the built-in ones, in the format of an C(audit.k8s.io/v1) Policy.
-        default: []
       control_plane_shutdown_delay:
         type: str
         description:
@@ -109,7 +103,6 @@ argument_specs:
           - >-
             Seconds without a heartbeat after which a node counts as lost, and its pods stop getting traffic. Kubelets send a heartbeat every 5 seconds. With
             a low value, healthy nodes count as lost if the API is slow for that long.
-        default: 50
       control_plane_spread_constraints:
         type: list
         elements: dict
@@ -126,30 +119,24 @@ argument_specs:
             V(service-account-issuer), V(service-account-key-file), V(requestheader-allowed-names) and the three
             V(requestheader-*) arguments for the headers of user, group and extras.
           - V(authorization-config) replaces the role's authorizers, so the API then accepts the certificates of removed hosts.
-        default: {}
       control_plane_controller_manager_extra_arguments:
         type: dict
         description:
           - Further command-line arguments of the controller manager by name, without the dashes.
           - An argument replaces the role's own of the same name.
-        default: {}
       control_plane_scheduler_extra_arguments:
         type: dict
         description:
           - Further command-line arguments of the scheduler by name, without the dashes.
           - An argument replaces the role's own of the same name.
-        default: {}
       control_plane_deadline:
         type: int
         description:
           - Seconds until API server, controller manager and scheduler must be ready. The first start on a slow machine takes longest.
-        default: 300
       control_plane_open_files:
         type: int
         description: Limit of open files of each process. An API server can have a third as many connections to etcd.
-        default: 65536
       control_plane_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.
-        default: -900

@@ -25,16 +25,16 @@
   when: not ansible_check_mode and __control_plane_has_cut_off_kubelets
 
 - name: Run the control plane, one host at a time
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [ingress-guard, kube-apiserver, kube-controller-manager, kube-scheduler, kubectl]
     take_turns: "control plane of {{ plainkube_cluster_name }}"
     deadline: "{{ control_plane_deadline }}"
 
 - name: Apply the RBAC rules of API servers, nodes and the pod network
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: control-plane
     components: [kube-apiserver]
-    templates: "{{ query('plainkube.cluster.components', 'rights') }}"
+    templates: "{{ query('plainkube.cluster._record_entries', 'rights') }}"
   when: "'first_control_plane' in cluster_kinds"
   # Saves a process for each host after that one.
   run_once: "{{ 'first_control_plane' in cluster_kinds }}"

@@ -21,19 +21,16 @@ argument_specs:
         type: int
         description:
           - Number of nodes for each CoreDNS pod.
-        default: 16
       dns_upstreams:
         type: list
         elements: str
         description:
           - Upstream name servers for names outside of the cluster, as addresses or as a resolver file of the host.
           - If a node has no name server, the default stands for those of the other nodes. Without any, other names do not exist.
-        default: [/etc/resolv.conf]
       dns_cache_seconds:
         type: int
         description:
           - Maximum number of seconds for which an answer is cached.
-        default: 30
       dns_zones:
         type: dict
         description:
@@ -49,4 +46,3 @@ argument_specs:
       dns_memory_limit:
         type: str
         description: Memory that one CoreDNS pod may use.
-        default: 170Mi

@@ -4,7 +4,7 @@
 
 # Runs once per cluster, after all nodes have registered. Kubelets may not set all labels of their nodes themselves.
 - name: Label the nodes and run CoreDNS
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: dns
     components: [coredns]
     templates: [objects/node-labels.yml.j2]

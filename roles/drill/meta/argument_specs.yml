@@ -10,7 +10,6 @@ argument_specs:
         type: str
         description:
           - The name of a shipped experiment, such as V(etcd-leader-killed), or the path of your own on the controller.
-        default: ""
       drill_confirm:
         type: str
         description:
@@ -19,25 +18,21 @@ argument_specs:
         type: str
         description:
           - The host or zone to hit. By default the first that the cluster can spare, and for a drain the node with the most pods.
-        default: ""
       drill_seconds:
         type: int
         description:
           - Seconds that the fault lasts, from 10 to 900. With V(0), the experiment decides.
-        default: 0
       drill_urls:
         type: list
         elements: str
         description:
           - URLs of your applications. A control-plane host requests each once a second, and expects the status 200.
-        default: []
       drill_registries:
         type: list
         elements: str
         description:
           - The registries to make unreachable, as C(HOST), C(HOST:PORT) or URL. By default the mirrors and registries of the inventory.
           - If the nodes pull through an HTTP proxy, name the proxy.
-        default: []
       drill_report_dir:
         type: str
         description:
@@ -46,4 +41,3 @@ argument_specs:
         type: str
         description:
           - The folder to which the playbook C(export_drills) writes experiments for Chaos Toolkit.
-        default: ""

@@ -12,7 +12,7 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - Services with all defaults filled in, as the filter P(plainkube.cluster.edge_services#filter) returns them.
+          - Services with all defaults filled in, as C(cluster_edge_services) has them.
       edge_address:
         type: str
         description:
@@ -28,28 +28,20 @@ argument_specs:
       edge_packages:
         type: dict
         description: Distribution packages to install, by family of the distribution as Ansible names it.
-        default:
-          Debian: [haproxy, iproute2, openssl, socat]
-          RedHat: [haproxy, iproute, openssl, socat]
       edge_address_packages:
         type: dict
         description:
           - Additional packages for hosts that share O(edge_address).
-        default:
-          Debian: [keepalived]
-          RedHat: [keepalived]
       edge_maximum_connections:
         type: int
         description:
           - Maximum number of concurrent client connections. Each needs two file descriptors and about 34 KiB of memory.
-        default: 8000
       edge_hard_stop_after:
         type: str
         description:
           - >-
             How long the old process keeps its connections after a reload. Set it to the maximum duration of websockets. The old processes need memory until
             then.
-        default: 1h
       edge_timeouts:
         type: dict
         description:
@@ -57,51 +49,42 @@ argument_specs:
             Timeouts that differ from the defaults, by haproxy's names. The defaults are C(connect) 3s, C(client) 10m and C(server) 10m (without data, so
             uploads and downloads can take longer), C(http-request) 30s, C(http-keep-alive) 75s, C(queue) 30s, C(check) 3s (5s for API servers) and
             C(tunnel) 1h (websockets and TCP connections without data).
-        default: {}
       edge_check_interval:
         type: str
         description:
           - Interval between health checks of a backend.
           - An API server whose state is changing is checked twice a second instead.
           - For API servers, the default stands for C(2s), because the interval also limits the TLS handshake of a check.
-        default: 1s
       edge_check_fall:
         type: int
         description:
           - Number of consecutive failed health checks after which a backend is marked down.
-        default: 2
       edge_check_rise:
         type: int
         description:
           - Number of consecutive successful health checks after which a backend is marked up. This does not apply to API servers.
-        default: 2
       edge_slow_start:
         type: str
         description:
           - How long the traffic to a recovered backend increases gradually. API servers get their full share immediately.
-        default: 10s
       edge_retries:
         type: int
         description:
           - >-
             How often a failed connection to a backend is retried, each time with another backend. A request that may have reached a backend is repeated only
             if it is a GET or HEAD without any response.
-        default: 3
       edge_metrics_address:
         type: str
         description:
           - Address on which haproxy serves metrics for Prometheus, on port 8404 at C(/metrics).
-        default: 127.0.0.1
       edge_log_requests:
         type: bool
         description:
           - Log each request and connection, in addition to the log of the ingress controller. Otherwise, only errors are logged. Queries are never logged.
-        default: false
       edge_router_id:
         type: int
         description:
           - VRRP router ID of this group of hosts, from 1 to 255. It must be unique in the network segment.
-        default: 51
       edge_router_password:
         type: str
         no_log: true
@@ -109,4 +92,3 @@ argument_specs:
           - >-
             VRRP password of the group. VRRP uses 8 characters and sends them unencrypted, so it protects against mistakes, not against attackers. Empty for
             none. It cannot contain spaces, double quotes or braces.
-        default: ""

@@ -10,7 +10,7 @@
 
 - name: Read the target Services from the API
   ansible.builtin.set_fact:
-    __edge_found: "{{ query('plainkube.cluster.api_object', *__edge_titles) | select | list }}"
+    __edge_found: "{{ query('plainkube.cluster._api_object', *__edge_titles) | select | list }}"
   vars:
     __edge_titles: >-
       {{ __edge_cluster_services | map(attribute='namespace') | zip(__edge_cluster_services | map(attribute='service'))
@@ -24,11 +24,11 @@
     quiet: true
   vars:
     __edge_faults: >-
-      {{ edge_services | plainkube.cluster.edge_cluster_faults(__edge_found) }}
+      {{ edge_services | plainkube.cluster._compute('edge_cluster_faults', __edge_found) }}
   when: not ansible_check_mode or __edge_api.healthy
 
 - name: Apply the RBAC rules of edge-backends
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: edge
     components: [edge-backends]
   when: inventory_hostname == __edge_first_host
@@ -47,11 +47,11 @@
   failed_when: __edge_there.rc not in [0, 1]
 
 - name: Run HAProxy and edge-backends, one host at a time
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [edge-certificates, edge, edge-backends]
     take_turns: "edge of {{ plainkube_cluster_name }}"
 
 - name: Run or remove keepalived for the shared address, one host at a time
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: keepalived
     take_turns: "edge of {{ plainkube_cluster_name }}"

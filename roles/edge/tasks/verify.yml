@@ -4,4 +4,4 @@
 
 - name: Check the components of this host
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster.components', 'verify') }}"
+    checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"

@@ -43,32 +43,26 @@ argument_specs:
         type: path
         description:
           - Data folder, with mode 0700 and owned by the user etcd. Use a dedicated disk with a fast fsync.
-        default: /var/lib/etcd
       etcd_snapshot_dir:
         type: path
         description:
           - Folder for the verified snapshot that is taken before an upgrade. The newest five are kept.
-        default: /var/lib/etcd-snapshots
       etcd_allow_downgrade:
         type: bool
         description:
           - Allow a downgrade. etcd can go back one minor release, from 3.6 on.
-        default: false
       etcd_quota_bytes:
         type: int
         description:
           - Size in bytes at which the database refuses writes. etcd's authors recommend 8 GiB at most.
-        default: 8589934592
       etcd_heartbeat_milliseconds:
         type: int
         description:
           - Interval between heartbeats of the leader. Set it to about the round-trip time between members, and to the same value on all members.
-        default: 100
       etcd_election_milliseconds:
         type: int
         description:
           - Time without a heartbeat after which a member starts an election. Set it to at least ten round-trip times, and to the same value on all members.
-        default: 1000
       etcd_certificate_days:
         type: int
         description: Lifetime of the member's certificates, in days.
@@ -78,16 +72,13 @@ argument_specs:
           - Further command-line arguments by name, without the dashes.
           - An argument replaces the role's own of the same name. Only V(feature-gates) is added to the role's own.
           - Do not set V(wal-dir). A member whose log is not in its data folder can be neither restored nor replaced.
-        default: {}
       etcd_open_files:
         type: int
         description: Limit of open files of the process.
-        default: 65536
       etcd_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.
-        default: -900
       etcd_replace_member:
         type: str
         description: Name of the etcd host whose member is rebuilt from the others. C(plainkube.cluster.replace_etcd_member) takes it from C(-e member=HOST).

@@ -20,7 +20,7 @@
   when: etcd_members | length > 1
 
 - name: Restart the member at its new address
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [etcd-files, etcd]
     take_turns: "etcd of {{ plainkube_cluster_name }}"
   vars:

@@ -1,7 +1,7 @@
 ---
 # Only for a member without data, which is either new or has lost it.
 - name: Ask the other members whether this one may start without data
-  plainkube.cluster.etcd_first_start:
+  plainkube.cluster._etcd_first_start:
     cluster: "{{ plainkube_cluster_name }}"
     name: "{{ etcd_name }}"
     members: "{{ __etcd_peer_urls }}"
@@ -12,6 +12,6 @@
 
 # The first member is only ready together with the others, and with --forks 1 hosts start one after the other.
 - name: Start the member without waiting for the others
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd
     wait: false

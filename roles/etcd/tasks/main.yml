@@ -9,20 +9,20 @@
     or __etcd_may_have_expired or __etcd_has_expired_authority
 
 - name: Run etcd, followers first
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [etcd-files, etcd]
     take_turns: "etcd of {{ plainkube_cluster_name }}"
     defer: [etcd-leads]
   register: __etcd_member
 
 - name: Run the etcd leader
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [etcd-files, etcd]
     take_turns: "etcd of {{ plainkube_cluster_name }}"
   when: __etcd_member.deferred
 
 - name: Watch the member's peers
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd-watch
 
 - name: Allow writes again if a full database has room now
@@ -36,7 +36,7 @@
   when: __etcd_may_be_full
 
 - name: Prevent the member from starting without its data
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd
   vars:
     __etcd_start_wanted: {}

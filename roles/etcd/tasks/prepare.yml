@@ -11,7 +11,7 @@
 
 # Every check before a restart needs valid certificates on all members. etcd reloads them by itself.
 - name: Renew expired certificates
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd-files
     only: certificates
   when: __etcd_may_have_expired
@@ -25,7 +25,7 @@
   when: __etcd_changes_version
 
 - name: Install the etcd binaries, certificates and unit
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd-files
   when: not __etcd_found['etcd_has_data']
 

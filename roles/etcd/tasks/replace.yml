@@ -77,7 +77,7 @@
       when: not ansible_check_mode
 
 - name: Prevent the member from starting without its data
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd
   vars:
     __etcd_start_wanted: {}

@@ -20,7 +20,7 @@ __etcd_names: ["{{ etcd_name }}", localhost]
 __etcd_addresses: ["{{ etcd_address }}", 127.0.0.1]
 
 # The peer URL of each member, by name.
-__etcd_peer_urls: "{{ etcd_members | plainkube.cluster.https_urls(cluster_ports.etcd.peer) }}"
+__etcd_peer_urls: "{{ etcd_members | plainkube.cluster._compute('https_urls', cluster_ports.etcd.peer) }}"
 # How the member starts without data, empty if it must not.
 __etcd_start_wanted: "{{ __etcd_first_start | default({}) }}"
 

@@ -43,23 +43,19 @@ argument_specs:
         description:
           - Accept that the repository is missing or is not the same as before, and create it if there is none.
           - Use it for one run, after you replaced the repository on purpose. Without it, a run refuses, because a disk that is not mounted looks the same.
-        default: false
       etcd_backup_sftp_key:
         type: str
         description:
           - Contents of the private key for a repository at C(sftp:).
         no_log: true
-        default: ""
       etcd_backup_sftp_known_hosts:
         type: str
         description:
           - Lines of a known_hosts file for a repository at C(sftp:). Unknown servers are refused.
-        default: ""
       etcd_backup_limit_upload_kib:
         type: int
         description:
           - Maximum upload rate in KiB per second. 0 means no limit.
-        default: 0
       etcd_backup_include:
         type: list
         elements: path
@@ -67,7 +63,6 @@ argument_specs:
           - >-
             Files and folders of each host to store in addition to the snapshots, whenever they change. The last ten versions are kept. Useful are
             V(/etc/kubernetes/encryption.yml), because the Secrets in a restored database cannot be read without it, and V(/etc/etcd/pki).
-        default: []
       etcd_backup_keep:
         type: dict
         description:
@@ -93,21 +88,10 @@ argument_specs:
           yearly:
             type: int
             description: Number of years.
-        default:
-          last: 3
-          hourly: 24
-          daily: 7
-          weekly: 5
-          monthly: 12
-          yearly: 3
       etcd_backup_local_keep:
         type: dict
         description: Number of snapshots that each etcd host keeps if there is no repository, as in O(etcd_backup_keep).
         options: *keep_rules
-        default:
-          last: 3
-          hourly: 6
-          daily: 7
       etcd_backup_local_mib:
         type: int
         description:
@@ -115,7 +99,6 @@ argument_specs:
             Maximum disk space in MiB for these snapshots on each etcd host, V(0) for no limit. With V(-1), a fifth of the disk, and at most half of the
             space that is open to them. Beyond it, the snapshots are thinned out evenly.
           - No snapshot is taken if it would leave less than 5 % of the disk free.
-        default: -1
       etcd_backup_controller_folder:
         type: str
         description:
@@ -124,56 +107,44 @@ argument_specs:
       etcd_backup_calendar:
         type: str
         description: When to back up etcd, in the syntax of systemd's C(OnCalendar=).
-        default: hourly
       etcd_backup_fresh_minutes:
         type: int
         description: A host takes no snapshot if the newest one is younger than this number of minutes. Set it to about half of the time between two backups.
-        default: 30
       etcd_backup_check_calendar:
         type: str
         description: When to check the repository, in the syntax of systemd's C(OnCalendar=).
-        default: Sun *-*-* 02:00:00
       etcd_backup_rehearsal_calendar:
         type: str
         description: When to test a restore of the newest snapshot into a temporary server, in the syntax of systemd's C(OnCalendar=).
-        default: Wed *-*-* 02:00:00
       etcd_backup_delay_minutes:
         type: int
         description: Maximum random delay of the timers in minutes, so that not all hosts start at the same time.
-        default: 10
       etcd_backup_verify:
         type: str
         choices: [file, restore]
         description: >-
           How a snapshot is verified before it is stored. V(file) verifies the file. V(restore) also restores it into a temporary server, and compares HashKV
           with the cluster.
-        default: restore
       etcd_backup_read_data_subset:
         type: str
         description: Part of the repository's data that each check reads, such as V(10%) or V(5G).
-        default: 10%
       etcd_backup_folder:
         type: path
         description: Working folder. It needs space for two copies of the database.
-        default: /var/lib/etcd-backup
       etcd_backup_metrics_folder:
         type: path
         description: Folder of node_exporter's textfile collector. If empty, no metrics are written.
-        default: /var/lib/prometheus/node-exporter
       etcd_backup_alert_hours:
         type: int
         description: Age in hours of the last successful backup at which the alert rules fire. If it has also missed three runs, verification fails.
-        default: 3
       etcd_backup_fetch_snapshot:
         type: str
         description: >-
           The snapshot that C(tasks/fetch.yml) fetches. V(newest), the first 8 or more digits of an ID, or a time such as V(2026-11-21T17:00:00Z) for the
           last snapshot before it.
-        default: newest
       etcd_backup_fetch_cluster_id:
         type: str
         description: etcd's ID of the cluster whose snapshot C(tasks/fetch.yml) fetches, if it is not the running cluster.
-        default: ""
       etcd_backup_fetch_path:
         type: path
         description: File on each host that C(tasks/fetch.yml) writes. The manifest is next to it, with C(.json) at the end of its name.

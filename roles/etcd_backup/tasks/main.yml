@@ -8,5 +8,5 @@
   when: __etcd_backup_has_repository
 
 - name: Back up etcd regularly
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [etcd-backup-files, etcd-backup]

@@ -4,7 +4,7 @@
   ansible.builtin.import_tasks: restic.yml
 
 - name: Install etcd-backup
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: etcd-backup-files
 
 - name: Find or create the repository

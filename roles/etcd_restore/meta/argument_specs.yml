@@ -24,13 +24,11 @@ argument_specs:
         description:
           - The ID or time of a backup, V(newest), or the path of a snapshot on the controller or on each etcd host.
           - The manifest of a file (the same path with C(.json) at the end) is used if it exists.
-        default: ""
       etcd_restore_from_member:
         type: str
         description:
           - Name of the etcd host whose data is restored on all hosts, for a cluster that has lost its quorum.
           - If the member answers, it provides a snapshot. Otherwise, the snapshot is created from its database and its log.
-        default: ""
       etcd_restore_from:
         type: str
         choices: [controller, hosts, member, repository, kept]
@@ -43,17 +41,14 @@ argument_specs:
       etcd_restore_checked_id:
         type: str
         description: ID of the backup, or SHA-256 of the file, that a run with C(--check) has shown. Nothing else is restored. An AWX workflow passes it on.
-        default: ""
       etcd_restore_cluster_id:
         type: str
         description:
           - Hexadecimal ID of the cluster that the snapshot is from, if it is not the running cluster. A restore gives a cluster a new ID, so this is needed for
             snapshots from before an earlier restore, or from a cluster whose hosts are lost. The error message shows the ID.
-        default: ""
       etcd_restore_bump_revision:
         type: int
         description: How much the revision is raised above that of the snapshot and of the live data, so that it never decreases for clients.
-        default: 1000000000
       etcd_restore_again:
         type: str
         description:
@@ -61,36 +56,29 @@ argument_specs:
             Token of the latest finished restore, to restore the same snapshot, backup or member again. Without it, such a run keeps the data, starts what
             is stopped, and shows the token.
           - V(true) restores in every run, even in one that only repeats an interrupted run.
-        default: ""
       etcd_restore_undo:
         type: bool
         description:
           - Undo the latest restore instead, even if it has finished. Data that was written since then is no longer in the cluster, but is kept on the hosts.
           - If the latest restore was already undone, nothing changes.
-        default: false
       etcd_restore_lost_nodes:
         type: list
         elements: str
         description:
           - Names of hosts that are lost, whether the inventory still has them or not. The restore does without them, and deletes their Node objects.
           - If such a host returns, its etcd member stops and sets its data aside.
-        default: []
       etcd_restore_data_dir:
         type: path
         description: Data folder of the members. The playbook gets it from the role etcd.
-        default: /var/lib/etcd
       etcd_restore_quota_bytes:
         type: int
         description: Size in bytes at which the members refuse writes. The playbook gets it from the role etcd.
-        default: 8589934592
       etcd_restore_folder:
         type: path
         description: Folder on the etcd hosts to which the snapshot is copied. It is removed at the end.
-        default: /var/lib/etcd-restore
       etcd_restore_controller_folder:
         type: path
         description: Folder on the controller for a snapshot that one etcd host creates for all. It is removed at the end.
       etcd_restore_deadline:
         type: int
         description: Timeout in seconds for each long step, such as restoring the snapshot or starting the members.
-        default: 600

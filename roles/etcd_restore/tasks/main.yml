@@ -115,7 +115,7 @@
     do: restored_ingress.resume
     node: "{{ __etcd_restore_node.name }}"
     address: "{{ __etcd_restore_node.address }}"
-    requests: "{{ cluster_facts.ingress_instances | plainkube.cluster.ingress_requests(__etcd_restore_node, plainkube_ingress) }}"
+    requests: "{{ cluster_facts.ingress_instances | plainkube.cluster._compute('ingress_requests', __etcd_restore_node, plainkube_ingress) }}"
     state_dir: "{{ plainkube_state_dir }}"
   loop: "{{ __etcd_restore_ingress_hosts }}"
   loop_control: {loop_var: __etcd_restore_node, label: "{{ __etcd_restore_node.name }}"}

@@ -1,7 +1,7 @@
 ---
 __etcd_restore_names: "{{ cluster_facts.topology.etcd | map(attribute='name') | list }}"
 __etcd_restore_first: "{{ __etcd_restore_names[0] }}"
-__etcd_restore_members: "{{ cluster_facts.topology.etcd | plainkube.cluster.https_urls(cluster_ports.etcd.peer) }}"
+__etcd_restore_members: "{{ cluster_facts.topology.etcd | plainkube.cluster._compute('https_urls', cluster_ports.etcd.peer) }}"
 __etcd_restore_own_endpoint: "https://{{ plainkube_address }}:{{ cluster_ports.etcd.client }}"
 __etcd_restore_writers: [kube-controller-manager.service, kube-scheduler.service, kube-apiserver.service]
 __etcd_restore_own_writers: "{{ __etcd_restore_writers if cluster_is_control_plane else [] }}"

@@ -9,20 +9,15 @@ argument_specs:
       evidence_folder:
         type: str
         description: Folder on the controller for the archive. In AWX, the archive goes to a control-plane host unless this is on a volume.
-        default: ~/plainkube-evidence
       evidence_hours:
         type: int
         description: Hours of the journals to collect.
-        default: 24
       evidence_application_logs:
         type: bool
         description: Also collect requests, and the logs of applications that have failed, have restarted or are not ready. They can have secrets.
-        default: false
       evidence_command_seconds:
         type: int
         description: Time limit of each command on a host.
-        default: 20
       evidence_maximum_mib:
         type: int
         description: Size limit of the collected files before compression. Each host and the API get an equal share.
-        default: 100

@@ -11,13 +11,11 @@ argument_specs:
       explain_service:
         type: str
         description: Namespace and name of the Service to explain, as in V(kube-system/kube-dns).
-        default: ""
       explain_only_host:
         type: str
         description:
           - Name of the host to explain, or V(all).
           - With V(all), a Service is explained in full from the first control-plane host. For all other hosts, only differences are shown.
-        default: all
       explain_kubeconfig:
         type: path
         description: Kubeconfig file on the controller.

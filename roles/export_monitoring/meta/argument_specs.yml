@@ -15,7 +15,6 @@ argument_specs:
       export_monitoring_runbook:
         type: str
         description: The URL at which you will serve C(alerts.html), for the links in alerts.
-        default: alerts.html
       export_monitoring_certificate_days:
         type: int
         description: Lifetime of the collector's certificate. By default, C(plainkube_certificate_days).

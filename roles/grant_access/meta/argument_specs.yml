@@ -9,39 +9,31 @@ argument_specs:
       grant_access_person:
         type: str
         description: Login or mail address of the person who gets a kubeconfig.
-        default: ""
       grant_access_role:
         type: str
         description: The ClusterRole that the person gets, such as V(view), or V(plainkube:deployers) for the rights of a tenant's deployers.
-        default: ""
       grant_access_namespaces:
         type: list
         elements: str
         description: The namespaces in which the role applies.
-        default: []
       grant_access_whole_cluster:
         type: bool
         description: Grant the role in the whole cluster, instead of in O(grant_access_namespaces).
-        default: false
       grant_access_hours:
         type: int
         description: Hours until the kubeconfig expires, from 1 to 168.
-        default: 8
       grant_access_file:
         type: str
         description:
           - File on the controller for the new kubeconfig. If empty, C(PERSON.CLUSTER.kubeconfig) in your home directory.
           - An existing file is only replaced if this role wrote it for a grant that has ended.
-        default: ""
       grant_access_server:
         type: str
         description:
           - URL at which the person reaches the API. Its name must be in the API's certificate. If empty, the one in O(grant_access_kubeconfig).
-        default: ""
       grant_access_end:
         type: str
         description: Grants to end, or people whose grants all end, separated by commas. If empty, none is ended.
-        default: ""
       grant_access_kubeconfig:
         type: path
         description: Kubeconfig file of an administrator. It can be for any cluster.

@@ -13,13 +13,10 @@ argument_specs:
         type: str
         choices: [present, absent]
         description: Whether the cluster has guard rails. V(absent) removes all guard rails.
-        default: present
       guard_rails_rules:
         type: list
         elements: dict
         description: Changes to the built-in rules, and your own rules with a C(guard). Set it to C(workload_audit_rules) to use the same rules as the audit.
-        default: []
       guard_rails_force:
         type: bool
         description: Take over fields of the policies that other field managers own.
-        default: false

@@ -10,13 +10,9 @@ argument_specs:
         description:
           - Distribution packages to install, by family of the distribution as Ansible names it.
           - The role also installs the packages that the host's components need, such as C(ipset) for kube-router.
-        default:
-          Debian: [ca-certificates, conntrack, ethtool, haproxy, iproute2, kmod, nftables, openssl, procps, socat, util-linux]
-          RedHat: [ca-certificates, conntrack-tools, ethtool, haproxy, iproute, kmod, nftables, openssl, procps-ng, socat, util-linux]
       host_extra_packages:
         type: dict
         description: Packages to install in addition to O(host_packages), for example for your own pod network or a CSI driver.
-        default: {}
         options:
           Debian: {type: list, elements: str, description: Packages of Debian and Ubuntu.}
           RedHat: {type: list, elements: str, description: Packages of the RHEL family.}
@@ -30,13 +26,10 @@ argument_specs:
         description:
           - sysctl values, in addition to those that the role sets, or instead of them. To leave a key unchanged on the host, set it to an empty value.
           - The values that Kubernetes needs win over the host's other files. Every run restores them if something has changed them.
-        default: {}
       host_limits:
         type: dict
         description: Limits for login sessions, as a mapping of items in limits.conf(5) to values. Units have their own limits.
-        default: {}
       host_metrics_folder:
         type: path
         description:
           - Folder of node_exporter's textfile collector, for metrics about certificates. Hosts without this folder write none.
-        default: /var/lib/prometheus/node-exporter

@@ -1,4 +1,4 @@
 ---
 - name: Install the lock-out guard
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: rollback

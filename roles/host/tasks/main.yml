@@ -9,6 +9,6 @@
 
 # Hosts outside the cluster need no kernel settings for Kubernetes.
 - name: Configure kernel modules, sysctls and limits
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: "{{ ([] if __cluster_is_outside else ['host']) + ['rollback', 'base-hardening', 'certificate-metrics'] }}"
   register: __cluster_prepared # noqa: var-naming[no-role-prefix]

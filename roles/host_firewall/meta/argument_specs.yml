@@ -11,37 +11,31 @@ argument_specs:
         elements: str
         description:
           - Addresses and networks that may connect to SSH and to the API, such as those of the controller, a bastion and administrators.
-        default: [0.0.0.0/0, "::/0"]
       host_firewall_client_networks:
         type: list
         elements: str
         description:
           - Addresses and networks that may connect to the API, the ingress, node ports and the services of the edge.
-        default: [0.0.0.0/0, "::/0"]
       host_firewall_pod_clients:
         type: list
         elements: str
         description:
           - Addresses and networks outside the cluster that may connect to the addresses of pods, through your routers.
-        default: []
       host_firewall_routed_networks:
         type: list
         elements: str
         description:
           - Networks whose packets the host may route, such as those of Docker or of virtual machines. They reach no pods.
-        default: []
       host_firewall_link_local:
         type: list
         elements: str
         description:
           - Link-local addresses and networks that all pods may reach, such as the metadata service of a cloud.
-        default: []
       host_firewall_ports:
         type: list
         elements: dict
         description:
           - What else may enter, for programs on the host, pods with C(hostNetwork) or a C(hostPort), and Services with external addresses.
-        default: []
         options:
           port:
             type: str

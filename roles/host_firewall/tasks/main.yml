@@ -11,7 +11,7 @@
   when: plainkube_firewall | bool
 
 - name: Load or remove the firewall's rules, one host first
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: firewall
     take_turns: "firewall of {{ plainkube_cluster_name }}"
     at_once: growing

@@ -11,10 +11,8 @@ argument_specs:
         elements: str
         description:
           - Topics and controls to turn off, as C(docs/hardening-controls.md) names them, or V(all). Their settings are taken back.
-        default: []
       host_hardening_ssh_groups:
         type: list
         elements: str
         description:
           - The groups whose members may log in over SSH. Include one of Ansible's user. If empty, the host's own rules stay.
-        default: []

@@ -13,11 +13,9 @@ argument_specs:
         type: list
         elements: str
         description: Files and folders on the controller with manifests to audit instead of a cluster, such as the saved output of Helm or kustomize.
-        default: []
       ingress_audit_manifests_namespace:
         type: str
         description: Namespace of the objects in O(ingress_audit_manifests) that name none.
-        default: default
       ingress_audit_cluster_name:
         type: str
         description: Name of the cluster in reports.
@@ -25,26 +23,21 @@ argument_specs:
         type: list
         elements: str
         description: Patterns for the namespaces whose Ingresses are audited. By default, all.
-        default: []
       ingress_audit_secrets:
         type: str
         choices: [nothing, names, certificates]
         description: >-
           V(certificates) reads the certificates in TLS Secrets, V(names) only checks whether Secrets exist, V(nothing) skips them. Keys and certificates are
           never shown.
-        default: certificates
       ingress_audit_expiry_days:
         type: int
         description: A certificate that expires within this number of days is a finding.
-        default: 21
       ingress_audit_allow_snippets:
         type: bool
         description: Whether Traefik's provider for ingress-nginx will allow snippets.
-        default: false
       ingress_audit_allow_cross_namespace:
         type: bool
         description: Whether Traefik's provider for ingress-nginx will allow Secrets from other namespaces.
-        default: false
       ingress_audit_destination:
         type: str
         choices: [traefik, nginx]
@@ -53,7 +46,6 @@ argument_specs:
         type: bool
         description: >-
           Whether the other controller of O(ingress_audit_destination) is judged too. The reports then show both verdicts for each Ingress.
-        default: false
       ingress_audit_in_front:
         type: str
         choices: [unknown, nothing, proxy, proxy_protocol]
@@ -69,7 +61,6 @@ argument_specs:
         description: >-
           Options of ingress-nginx whose equivalent is configured in Traefik, or not needed, for example V(hsts). They are no longer findings. The names are in
           C(docs/ingress-annotations.md).
-        default: []
       ingress_audit_controllers:
         type: list
         elements: str
@@ -80,24 +71,18 @@ argument_specs:
         type: str
         choices: [critical, high, medium, low, never]
         description: The lowest severity of a finding with which the run fails.
-        default: never
       ingress_audit_report_html:
         type: str
         description: File for an HTML report, one self-contained page. Empty for none.
-        default: ""
       ingress_audit_report_json:
         type: str
         description: File for a JSON report. Empty for none.
-        default: ""
       ingress_audit_report_junit:
         type: str
         description: File for a JUnit XML report, for CI. Empty for none.
-        default: ""
       ingress_audit_report_sarif:
         type: str
         description: File for a SARIF report, for code scanning and editors. Empty for none.
-        default: ""
       ingress_audit_report_folder:
         type: str
         description: Folder for an HTML page about each namespace, for its team. Empty for none.
-        default: ""

@@ -25,12 +25,10 @@ argument_specs:
       ingress_controller_termination_seconds:
         type: int
         description: Termination grace period of the pods, in seconds.
-        default: 330
       ingress_controller_strict_instances:
         type: list
         elements: str
         description: Names of the Traefik instances that match paths strictly. Their IngressClasses get an annotation that says so.
-        default: []
       ingress_controller_reserved_hosts:
         type: list
         elements: dict
@@ -38,7 +36,6 @@ argument_specs:
           - >-
             Host names that only certain namespaces may use, and that these share, in Ingresses of any class and in routes of the Gateway API. Any other
             name belongs to the first namespace that uses it. See C(docs/ingress.md).
-        default: []
         options:
           host:
             type: str
@@ -54,8 +51,6 @@ argument_specs:
       ingress_controller_https_redirect:
         type: bool
         description: Redirect plain HTTP to HTTPS for the host names that an Ingress lists under C(tls).
-        default: true
       ingress_controller_log_queries:
         type: bool
         description: Write query strings to the access log. They often contain tokens.
-        default: false

@@ -14,7 +14,7 @@
   when: ingress_controller_instances | length > 0
 
 - name: Run or remove the ingress controller {{ ingress_controller_name }}
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: "ingress-{{ ingress_controller_name }}"
     components: "{{ ['ingress', ingress_controller_name] if ingress_controller_instances else [] }}"
     replaces: "{{ __ingress_controller_replaced }}"

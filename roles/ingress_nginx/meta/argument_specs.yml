@@ -22,53 +22,44 @@ argument_specs:
         type: int
         description:
           - Seconds for which a pod that is shutting down still accepts connections, while its ping port returns 503.
-        default: 15
       ingress_nginx_grace_seconds:
         type: int
         description:
           - Seconds after that in which requests and websockets can finish. Remaining ones are cut.
-        default: 300
       ingress_nginx_worker_connections:
         type: int
         description:
           - >-
             Maximum number of connections of each worker, including those to Services and those of idle clients. There is a worker for each CPU. If none is
             free, new clients get an error. The limit of open files is derived from this value.
-        default: 16384
       ingress_nginx_worker_shutdown_timeout:
         type: str
         description:
           - >-
             How long old workers keep their websockets and requests after a reload. Each reload leaves a set of workers for up to this time, and each set
             keeps the whole configuration in memory. With many changes an hour and many long connections, increase O(ingress_nginx_memory_limit).
-        default: 1h
       ingress_nginx_keepalive_min_timeout:
         type: str
         description:
           - >-
             How long a client connection stays open after its last request, even if its worker is shutting down. Otherwise, a client can send
             its next request on a closed connection. Such a worker only knows the former pods, so keep this below the C(preStop) delay of your applications.
-        default: 3s
       ingress_nginx_keepalive_timeout:
         type: str
         description:
           - Time after which an idle client connection is closed.
-        default: 75s
       ingress_nginx_read_timeout_seconds:
         type: int
         description:
           - Seconds without data from a backend after which a response is aborted.
-        default: 3600
       ingress_nginx_send_timeout_seconds:
         type: int
         description:
           - Seconds in which a backend accepts no data after which a request is aborted.
-        default: 3600
       ingress_nginx_body_size:
         type: str
         description:
           - Maximum size of a request body, such as V(8m). V(0) means no limit, as with Traefik.
-        default: "0"
       ingress_nginx_cluster_ip:
         type: bool
         description:
@@ -78,53 +69,41 @@ argument_specs:
           - >-
             Ingresses that were there before get it with their next change. It does not work for a headless Service, and a pod that stops can lose
             requests. If this is off, the role removes the annotations that the policy has written.
-        default: false
       ingress_nginx_custom_resources:
         type: bool
         description:
           - Install F5's CRDs (VirtualServer, TransportServer, Policy) and serve these resources too.
-        default: false
       ingress_nginx_snippets:
         type: bool
         description:
           - Allow snippets of NGINX configuration in Ingresses. Anybody who may write an Ingress can then read all Secrets that the controller can read.
-        default: false
       ingress_nginx_config_safety:
         type: bool
         description:
           - >-
             Test the whole configuration for each Ingress, and skip faulty Ingresses. Without it, one faulty Ingress can stop all others. With 500
             Ingresses, a pod needs more than a minute to start instead of two seconds.
-        default: true
       ingress_nginx_access_log:
         type: bool
         description:
           - Write a line of JSON with a request ID for each request.
-        default: true
       ingress_nginx_config:
         type: dict
         description: Further entries of the controller's ConfigMap, or others than those that the role sets. Snippets are added to those of the role.
-        default: {}
       ingress_nginx_tolerations:
         type: list
         elements: dict
         description:
           - Taints that the pods tolerate.
-        default:
-          - {key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule}
-          - {key: node-role.kubernetes.io/ingress, operator: Exists, effect: NoSchedule}
       ingress_nginx_cpu_request:
         type: str
         description:
           - CPU request of a pod.
-        default: 200m
       ingress_nginx_memory_request:
         type: str
         description:
           - Memory request of a pod.
-        default: 256Mi
       ingress_nginx_memory_limit:
         type: str
         description:
           - Memory limit of a pod, including old workers.
-        default: 2Gi

@@ -10,5 +10,5 @@
   register: __ingress_nginx_read
 
 - name: Apply the CRDs of NGINX Ingress Controller
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     definitions: ["{{ __ingress_nginx_read.content | b64decode }}"]

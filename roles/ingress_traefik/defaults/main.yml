@@ -1,7 +1,7 @@
 ---
 # Traefik as the ingress controller. Documented in meta/argument_specs.yml.
 ingress_traefik_instances: "{{ cluster_facts.ingress_instances if plainkube_ingress == 'traefik' else [] }}"
-ingress_traefik_image: "{{ 'traefik' | plainkube.cluster.image_reference(cluster_versions.traefik, cluster_facts.image_sources) }}"
+ingress_traefik_image: "{{ 'traefik' | plainkube.cluster._compute('image_reference', cluster_versions.traefik, cluster_facts.image_sources) }}"
 ingress_traefik_gateway_api_version: "{{ cluster_versions['gateway-api'] }}"
 ingress_traefik_path_matching: auto
 ingress_traefik_accept_seconds: 15

@@ -29,34 +29,28 @@ argument_specs:
             How the prefixes of Ingresses are matched. V(strict) compares whole path elements, as Kubernetes specifies. With V(legacy), the Prefix C(/api) also
             matches C(/apiary).
           - With V(auto), new instances are strict, and existing ones keep their matching. A change replaces the pods. See C(docs/ingress.md).
-        default: auto
       ingress_traefik_accept_seconds:
         type: int
         description:
           - Seconds for which a pod that is shutting down still accepts requests, while its ping port returns 503, so that load balancers can stop using it.
-        default: 15
       ingress_traefik_grace_seconds:
         type: int
         description:
           - Seconds after that in which requests and websockets can finish.
-        default: 300
       ingress_traefik_read_timeout_seconds:
         type: int
         description:
           - Seconds until a request with its body must have arrived. 0 means no limit. Longer uploads are cut.
-        default: 3600
       ingress_traefik_write_timeout_seconds:
         type: int
         description:
           - Seconds until a response must have been sent. 0 means no limit.
-        default: 0
       ingress_traefik_idle_timeout_seconds:
         type: int
         description:
           - >-
             Seconds for which an idle client connection is kept. It must be longer than load balancers in front keep theirs. Otherwise, a request can meet a
             connection that is closing.
-        default: 620
       ingress_traefik_keep_alive_seconds:
         type: int
         description:
@@ -68,27 +62,22 @@ argument_specs:
         type: int
         description:
           - Seconds until a connection to a pod must be established before another pod is tried.
-        default: 1
       ingress_traefik_backend_idle_timeout_seconds:
         type: int
         description: Seconds for which an idle connection to a pod is kept.
-        default: 90
       ingress_traefik_attempts:
         type: int
         description:
           - Maximum number of attempts for a request of which nothing could be sent, each with another pod if possible. V(1) disables retries.
-        default: 5
       ingress_traefik_throttle_milliseconds:
         type: int
         description:
           - Minimum time between two configuration changes. Requests can be sent to a deleted pod for this long.
-        default: 500
       ingress_traefik_tls_minimum_version:
         type: str
         choices: ["1.2", "1.3"]
         description:
           - Minimum TLS version.
-        default: "1.2"
       ingress_traefik_tls_cipher_suites:
         type: list
         elements: str
@@ -96,36 +85,30 @@ argument_specs:
       ingress_traefik_access_log:
         type: bool
         description: Write one line of JSON for each request.
-        default: true
       ingress_traefik_access_log_headers:
         type: list
         elements: str
         description:
           - Request headers in the access log. All others are left out, because some contain secrets.
-        default: [X-Request-Id, User-Agent]
       ingress_traefik_tracing_endpoint:
         type: str
         description:
           - URL of an OpenTelemetry collector (OTLP over HTTP) for traces. Trace IDs are created without it too.
-        default: ""
       ingress_traefik_tracing_sample_rate:
         type: float
         description:
           - Fraction of the requests, from 0 to 1, whose traces are sent.
-        default: 0.0
       ingress_traefik_log_level:
         type: str
         choices: [DEBUG, INFO, WARN, ERROR]
         description:
           - Log level.
-        default: INFO
       ingress_traefik_middlewares:
         type: dict
         description:
           - >-
             Middlewares by name, in the syntax of Traefik. To use one, set the annotation C(traefik.ingress.kubernetes.io/router.middlewares) of an Ingress to
             C(name@file).
-        default: {}
       ingress_traefik_every_request:
         type: list
         elements: str
@@ -133,43 +116,33 @@ argument_specs:
           - >-
             Names from O(ingress_traefik_middlewares) that apply to every HTTP and HTTPS request. They also apply to the health checks on ports 80 and 443, so
             an address list must include the hosts of the cluster.
-        default: []
       ingress_traefik_ingress_nginx_options:
         type: dict
         description:
           - Further options of Traefik's provider C(kubernetesIngressNGINX), for instances with C(ingress_nginx). They override those that the role sets.
           - C(docs/ingress-migration.md) explains when you need them.
-        default: {}
       ingress_traefik_extra_config:
         type: dict
         description: Further top-level keys of Traefik's static configuration.
-        default: {}
       ingress_traefik_tolerations:
         type: list
         elements: dict
         description: Taints that Traefik's pods tolerate.
-        default:
-          - {key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule}
-          - {key: node-role.kubernetes.io/ingress, operator: Exists, effect: NoSchedule}
       ingress_traefik_cpu_request:
         type: str
         description:
           - CPU request of a pod.
-        default: 200m
       ingress_traefik_memory_request:
         type: str
         description:
           - Memory request of a pod.
-        default: 128Mi
       ingress_traefik_memory_limit:
         type: str
         description:
           - Memory limit of a pod.
-        default: 1Gi
       ingress_traefik_buffers_size:
         type: str
         description:
           - >-
             Maximum disk space for buffered requests and responses on a host. The kubelet replaces a pod that uses more. Traefik buffers only if a middleware
             or an annotation of ingress-nginx requires it.
-        default: 4Gi

@@ -9,5 +9,5 @@
   register: __ingress_traefik_gateway_definitions
 
 - name: Install the Gateway API CRDs
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     definitions: ["{{ __ingress_traefik_gateway_definitions.content | b64decode }}"]

@@ -10,31 +10,26 @@ argument_specs:
       kube_metrics_server:
         type: bool
         description: Whether to run metrics-server, for C(kubectl top) and autoscaling.
-        default: true
       kube_metrics_server_image:
         type: str
         description: Image of metrics-server. By default, the one in the catalogue.
       kube_metrics_state:
         type: bool
         description: Whether to run kube-state-metrics. The alerts about pods, Services, nodes and quotas need it.
-        default: true
       kube_metrics_state_image:
         type: str
         description: Image of kube-state-metrics. By default, the one in the catalogue.
       kube_metrics_node_exporter:
         type: bool
         description: Whether to run the distribution's node exporter on every host. The alerts about backups and certificates need it.
-        default: true
       kube_metrics_textfile_directory:
         type: str
         description: Directory of node exporter's textfile collector. It must be the same as C(host_metrics_folder) and C(etcd_backup_metrics_folder).
-        default: /var/lib/prometheus/node-exporter
       kube_metrics_close_pod_ports:
         type: bool
         description:
           - Whether NetworkPolicies keep other pods from reading the metrics of CoreDNS, the ingress controller and kube-state-metrics.
           - They allow all other ports. Turn this off if you have your own policies for these pods, or scrape them from inside the cluster.
-        default: true
       kube_metrics_certificate_days:
         type: int
         description: Lifetime of the proxy's certificate. By default, C(plainkube_certificate_days).

@@ -7,14 +7,14 @@
   when: plainkube_metrics | bool and __cluster_prepared is undefined
 
 - name: Apply or remove the collector's rights, metrics-server and kube-state-metrics
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: metrics
     from_records: true
     deadline: 300
   when: "'first_control_plane' in cluster_kinds"
 
 - name: Run or remove the metrics proxy and node exporter
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [metrics-proxy, pod-targets, node-exporter, unit-metrics]
     take_turns: "metrics of {{ plainkube_cluster_name }}"
     at_once: growing

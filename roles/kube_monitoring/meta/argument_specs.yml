@@ -13,7 +13,6 @@ argument_specs:
         description:
           - Alertmanager's C(receivers), in its own format. Without any, nobody is notified.
           - Mark texts that contain Alertmanager's templates with C(!unsafe).
-        default: []
         no_log: true
       kube_monitoring_routes:
         type: list
@@ -21,17 +20,14 @@ argument_specs:
         description:
           - Alertmanager's C(routes), in its own format. Without any, every receiver gets every alert.
           - An alert that no route matches goes to the first receiver.
-        default: []
       kube_monitoring_heartbeat_url:
         type: str
         description: A URL of an outside service that gets a POST request each minute, for as long as Prometheus and Alertmanager work.
-        default: ""
         no_log: true
       kube_monitoring_probes:
         type: list
         elements: str
         description: URLs that must answer with a status of 2xx, such as the health checks of your applications.
-        default: []
       kube_monitoring_registries:
         type: list
         elements: str
@@ -40,18 +36,15 @@ argument_specs:
         type: list
         elements: dict
         description: Your own groups of rules, in Prometheus' format. Mark texts that contain its templates with C(!unsafe).
-        default: []
       kube_monitoring_url:
         type: str
         description: The URL at which people reach Prometheus, for the links in alerts. By default, that of an SSH tunnel.
       kube_monitoring_retention_days:
         type: int
         description: How long Prometheus keeps metrics.
-        default: 15
       kube_monitoring_retention_gib:
         type: int
         description: Disk space in GiB above which Prometheus deletes the oldest metrics earlier.
-        default: 10
       kube_monitoring_certificate_days:
         type: int
         description: Lifetime of the collector's certificate. By default, C(plainkube_certificate_days).

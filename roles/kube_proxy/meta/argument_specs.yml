@@ -10,27 +10,22 @@ argument_specs:
         choices: [nftables, iptables]
         description:
           - Proxy mode. V(iptables) is for kernels older than 5.13.
-        default: nftables
       kube_proxy_node_port_addresses:
         type: list
         elements: str
         description:
           - Addresses on which node ports are open, as CIDRs or V(primary).
-        default: [primary]
       kube_proxy_conntrack:
         type: dict
         description:
           - Section conntrack of the configuration. If empty, the defaults of Kubernetes apply.
-        default: {}
       kube_proxy_extra_config:
         type: dict
         description: Further top-level fields of the KubeProxyConfiguration.
-        default: {}
       kube_proxy_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.
-        default: -998
       kube_proxy_certificate_days:
         type: int
         description: Lifetime of its certificates, in days.

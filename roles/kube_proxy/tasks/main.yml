@@ -4,7 +4,7 @@
 
 # If it is turned off, the end of site.yml removes it. By then, the early applications have brought its successor.
 - name: Run kube-proxy
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: >-
       {{ ['packet-rules', 'pod-routes'] + (['kube-proxy'] if plainkube_kube_proxy | bool else [])
          + (['source-ranges'] if plainkube_kube_proxy | bool and plainkube_load_balancer_addresses | length > 0 else []) }}

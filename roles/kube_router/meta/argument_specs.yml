@@ -38,12 +38,10 @@ argument_specs:
           - >-
             Start the containers of a pod only when its NetworkPolicies are enforced. With V(false), a new pod is unrestricted for about a second, or for as
             long as kube-router is down.
-        default: true
       kube_router_sync_seconds:
         type: int
         description:
           - Interval in seconds at which deleted rules are restored. Changes of pods and policies are applied immediately.
-        default: 60
       kube_router_start_commands:
         type: list
         elements: str
@@ -54,24 +52,20 @@ argument_specs:
         type: list
         elements: path
         description: Files that those commands read.
-        default: []
       kube_router_memory_limit:
         type: str
         description:
           - Memory limit, in the syntax of systemd. kube-router stores all pods, namespaces, Services and policies of the cluster.
-        default: 512M
       kube_router_cpu_limit:
         type: str
         description:
           - CPU limit, in percent of one CPU.
-        default: 100%
       kube_router_extra_arguments:
         type: dict
         description:
           - Further arguments of kube-router, as name to value.
           - An argument replaces the role's own of the same name.
           - V(peer-router-ips), V(peer-router-asns) and V(service-cluster-ip-range) are added to the role's own instead.
-        default: {}
       kube_router_certificate_days:
         type: int
         description: Lifetime of its certificates, in days.

@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Run kube-router
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: kube-router
     state: present
     take_turns: "nodes of {{ plainkube_cluster_name }}"

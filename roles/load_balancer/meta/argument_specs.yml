@@ -13,27 +13,21 @@ argument_specs:
           - V(nodes) forwards to the node ports of nodes with endpoints.
           - V(pods) forwards to the pods, and sets routes to them. The edge hosts must be in the nodes' network.
         choices: [nodes, pods]
-        default: nodes
       load_balancer_reserved:
         type: dict
         description: Addresses of the pool, each with the only namespace whose Services may ask for it with C(loadBalancerIP).
-        default: {}
       load_balancer_hold_hours:
         type: int
         description: For this long, an address that a Service has given up goes to no other namespace. V(0) frees it at once.
-        default: 24
       load_balancer_slots:
         type: int
         description: How many nodes or pods one port of a Service can have.
-        default: 32
       load_balancer_maximum_connections:
         type: int
         description: Connections of all Services together, on one edge host.
-        default: 6000
       load_balancer_idle_seconds:
         type: int
         description: A connection without data is closed after this time.
-        default: 3600
       load_balancer_certificate_days:
         type: int
         description: Lifetime of its client certificate. By default, C(plainkube_certificate_days).

@@ -1,7 +1,7 @@
 ---
 # For the role shared_addresses, in a cluster without edge hosts.
 - name: Apply or remove the rights of node-pool
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: load-balancer
     from_records: true
   when: "'first_control_plane' in cluster_kinds"
@@ -12,6 +12,6 @@
   when: "'first_control_plane' in cluster_kinds and not __cluster_pool_is_on_nodes"
 
 - name: Run or remove node-pool, which gives Services an address
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: node-pool
     take_turns: "nodes of {{ plainkube_cluster_name }}"

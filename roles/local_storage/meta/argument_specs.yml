@@ -8,16 +8,13 @@ argument_specs:
       local_storage_directory:
         type: str
         description: Directory for new volumes, the same on all nodes. Existing volumes stay where they are.
-        default: /var/lib/plainkube-volumes
       local_storage_reclaim_policy:
         type: str
         description: What happens to a volume's data when its claim is deleted. V(DeleteLater) keeps it for seven days, and V(Retain) for ever.
         choices: [DeleteLater, Delete, Retain]
-        default: DeleteLater
       local_storage_is_default:
         type: bool
         description: Whether claims without a class get this one.
-        default: true
       local_storage_image:
         type: str
         description: Image of the provisioner. By default, the one in the catalogue.

@@ -9,7 +9,7 @@
   when: plainkube_storage | bool
 
 - name: Run or remove local-path-provisioner
-  plainkube.cluster.objects:
+  plainkube.cluster._objects:
     name: storage
     from_records: true
     deadline: 300
@@ -21,5 +21,5 @@
   when: plainkube_storage | bool and local_storage_reclaim_policy != 'Delete'
 
 - name: Schedule the deletion of expired volumes
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: [volume-expiry]

@@ -9,24 +9,18 @@ argument_specs:
       log_shipping_queue_mib:
         type: int
         description: Disk space in MiB for lines that the server has not taken yet, at least 16. The queue can exceed it by 128 MiB.
-        default: 1024
       log_shipping_audit:
         type: bool
         description: Whether control-plane hosts also send the audit log of the API. Requires TLS.
-        default: false
       log_shipping_ca:
         type: str
         description: Absolute path on the controller of the CA that signed the server's certificate. By default, the CAs that the host trusts.
-        default: ""
       log_shipping_server_name:
         type: str
         description: The DNS name in the server's certificate. By default the host in C(plainkube_log_server).
-        default: ""
       log_shipping_certificate:
         type: str
         description: Absolute path on the controller of a client certificate, for a server that requires one.
-        default: ""
       log_shipping_certificate_key:
         type: str
         description: Absolute path on the controller of the client certificate's key.
-        default: ""

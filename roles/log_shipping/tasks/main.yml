@@ -7,5 +7,5 @@
   when: plainkube_log_server | length > 0 and __cluster_prepared is undefined
 
 - name: Run or remove the sender of logs
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: log-shipping

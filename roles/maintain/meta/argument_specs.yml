@@ -11,9 +11,7 @@ argument_specs:
         description:
           - When to reboot a host. V(due) reboots it if it has a newer kernel than it runs, or if the distribution asks for it.
         choices: [due, always, never]
-        default: due
       maintain_reboot_seconds:
         type: int
         description:
           - Seconds to wait for a host to come back, and then for its components to become healthy.
-        default: 900

@@ -23,12 +23,10 @@ argument_specs:
         type: bool
         description:
           - With flannel's V(vxlan), use plain routes to hosts in the same segment, and the tunnel only to other segments.
-        default: false
       network_manifests:
         type: list
         elements: path
         description: Files on the controller with the manifests of your own network, applied together with O(network_kind=none).
-        default: []
       network_own_deadline:
         type: int
         description:
@@ -50,11 +48,9 @@ argument_specs:
         type: bool
         description:
           - Masquerade packets that leave the pod network with the address of their host. Switch it off if your routers know the pod network.
-        default: true
       network_bridge_name:
         type: str
         description: Name of the bridge on each host.
-        default: cni0
       network_certificate_days:
         type: int
         description: Lifetime of its certificates, in days.

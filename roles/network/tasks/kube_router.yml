@@ -1,6 +1,6 @@
 ---
 - name: Write the CNI configuration and the masquerading rules
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: kube-router-network
 
 # Its start commands load and copy these files; kube-router then adds this node's addresses and MTU to the copy.

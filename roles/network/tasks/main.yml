@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Run the pod network
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: "{{ __network_components[network_kind] }}"
     take_turns: "nodes of {{ plainkube_cluster_name }}"
     at_once: growing

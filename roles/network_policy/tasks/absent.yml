@@ -9,13 +9,13 @@
 
 # The rules contain pod addresses, and must not apply to the next pods that get these addresses.
 - name: Remove its rules from the kernel
-  plainkube.cluster.network_policy_rules:
+  plainkube.cluster._network_policy_rules:
     state: absent
   when: not __cluster_inspected or 'kube-router' in __cluster_found
 
 # Last, because its files tell the next run that a killed one may have left rules.
 - name: Remove kube-router, unless it is the pod network too
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: kube-router
     state: absent
   when: plainkube_network != 'kube_router'

@@ -40,7 +40,6 @@ argument_specs:
         choices: [systemd, cgroupfs]
         description:
           - Cgroup driver of pods. Must be the same as containerd's.
-        default: systemd
       node_fail_cgroup_v1:
         type: bool
         description:
@@ -49,17 +48,14 @@ argument_specs:
         type: bool
         description:
           - Refuse to start if sysctl values differ from those that the role host sets.
-        default: true
       node_maximum_pods:
         type: int
         description:
           - Maximum number of pods on the node. It must fit into the node's part of the pod network.
-        default: 110
       node_pod_pids_limit:
         type: int
         description:
           - Maximum number of processes in a pod.
-        default: 4096
       node_resolv_conf:
         type: path
         description:
@@ -72,12 +68,10 @@ argument_specs:
         elements: str
         description:
           - Search domains of pods, after those of the cluster, if C(plainkube_dns_servers) is set.
-        default: []
       node_system_reserved:
         type: dict
         description:
           - Resources that are reserved for services of the host.
-        default: {cpu: 200m, memory: 512Mi, ephemeral-storage: 1Gi}
       node_kube_reserved:
         type: dict
         description:
@@ -88,7 +82,6 @@ argument_specs:
         type: dict
         description:
           - Thresholds at which the kubelet evicts pods immediately.
-        default: {memory.available: 200Mi, nodefs.available: 10%, nodefs.inodesFree: 5%, imagefs.available: 15%}
       node_shutdown_grace_period:
         type: str
         description:
@@ -97,27 +90,22 @@ argument_specs:
           - >-
             Unless it is C(0s), the package C(dbus) is installed. A period of more than 30 s becomes C(InhibitDelayMaxSec) in
             C(/etc/systemd/logind.conf.d/zz-plainkube.conf).
-        default: 60s
       node_shutdown_grace_period_critical_pods:
         type: str
         description:
           - Part of O(node_shutdown_grace_period) that is reserved for critical pods.
-        default: 20s
       node_extra_config:
         type: dict
         description: Further top-level fields of the KubeletConfiguration. With C(preflight_allow_swap), C(failSwapOn) is false unless you set it here.
-        default: {}
       node_extra_arguments:
         type: dict
         description:
           - Further command-line arguments by name, without the dashes.
           - An argument replaces the role's own of the same name. Only V(node-labels) is added to the role's own.
-        default: {}
       node_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.
-        default: -999
       node_certificate_days:
         type: int
         description: Lifetime of its certificates, in days. The kubelet's bootstrap certificate is valid for 90 days at most.

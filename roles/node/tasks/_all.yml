@@ -13,7 +13,7 @@
 
 # These conditions are the same on all hosts. Skipping a task once saves a process for each of the others.
 - name: Run the kubelet and the other services of the node
-  plainkube.cluster.component: &node
+  plainkube.cluster._component: &node
     name: "{{ lookup('plainkube.cluster._components', 'of_node') }}"
     state: present
     take_turns: "nodes of {{ plainkube_cluster_name }}"
@@ -22,7 +22,7 @@
   run_once: "{{ plainkube_network == 'kube_router' }}"
 
 - name: Run the kubelet and the other services of the node, with BGP
-  plainkube.cluster.component: *node
+  plainkube.cluster._component: *node
   vars:
     kube_router_routes: true
     kube_router_start_commands: "{{ __network_kube_router_commands }}"

@@ -7,7 +7,7 @@
   when: __node_is_locked_out
 
 - name: Run the kubelet
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: kubelet
     take_turns: "nodes of {{ plainkube_cluster_name }}"
     at_once: growing

@@ -2,7 +2,7 @@
 # The control plane's needs grow with the cluster; other hosts do not have them.
 __node_kube_memory: >-
   {{ cluster_host_facts['memtotal_mb']
-     | plainkube.cluster.kube_reserved(node_maximum_pods, __cluster_peers.nodes | length if cluster_is_control_plane else 0) }}Mi
+     | plainkube.cluster._compute('kube_reserved', node_maximum_pods, __cluster_peers.nodes | length if cluster_is_control_plane else 0) }}Mi
 
 # Unused images are removed well before a full disk taints the node (evictionHard). Five log files are kept for each container, and older
 # ones are compressed. Kubernetes' default of 10 MiB is enough for eight minutes of an ingress controller with 100 requests a second.

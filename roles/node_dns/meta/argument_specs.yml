@@ -32,39 +32,31 @@ argument_specs:
         type: int
         description:
           - Maximum number of cached answers for each zone, separately for names that exist and names that do not.
-        default: 9984
       node_dns_cluster_seconds:
         type: int
         description:
           - Maximum number of seconds for which names of the cluster are cached.
-        default: 30
       node_dns_outside_seconds:
         type: int
         description:
           - Maximum number of seconds for which other names are cached. Never longer than their TTL.
-        default: 300
       node_dns_denial_seconds:
         type: int
         description:
           - Seconds for which the cache remembers that a name does not exist.
-        default: 5
       node_dns_stale:
         type: str
         description:
           - How long expired answers are still used if the upstream server does not answer.
-        default: 1h
       node_dns_stale_wait:
         type: str
         description:
           - How long the cache waits for a fresh answer before it returns an expired one.
-        default: 200ms
       node_dns_concurrent:
         type: int
         description:
           - Maximum number of concurrent queries to the upstream name servers. More are refused.
-        default: 1000
       node_dns_oom_score_adjust:
         type: int
         description:
           - OOM score adjustment of the process, from -1000 to 1000. Negative values need CAP_SYS_RESOURCE.
-        default: -900

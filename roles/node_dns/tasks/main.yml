@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Run the node-local DNS cache
-  plainkube.cluster.component:
+  plainkube.cluster._component:
     name: node-dns
     state: present
     take_turns: "nodes of {{ plainkube_cluster_name }}"

@@ -10,23 +10,15 @@ argument_specs:
         type: dict
         description:
           - Minimum memory in MiB for each kind of host. If a host is of several kinds, the largest value applies.
-        default: {etcd: 900, control_plane: 1700, worker: 900, edge: 200, monitoring: 900}
       preflight_minimum_disk_mib:
         type: dict
         description:
           - >-
             Minimum free space in MiB for each folder. Values of folders on the same file system are added. For a folder with existing data, a tenth is
             sufficient. Folders that a host does not use are ignored.
-        default:
-          /etc: 16
-          /opt: 1024
-          /var/lib/containerd: 4096
-          /var/lib/kubelet: 1024
-          /var/lib/etcd: 2048
       preflight_minimum_kernel:
         type: str
         description: Oldest kernel release.
-        default: "5.13"
       preflight_kernel_modules:
         type: list
         elements: str
@@ -37,13 +29,11 @@ argument_specs:
         elements: str
         description:
           - Programs from packages of the distribution. If one is missing, the host must be able to resolve its package sources.
-        default: [conntrack, ethtool, haproxy, ip, mount, modprobe, nft, openssl, socat, sysctl]
       preflight_edge_programs:
         type: list
         elements: str
         description:
           - The same for edge hosts.
-        default: [haproxy, openssl]
       preflight_ports:
         type: list
         elements: dict
@@ -66,47 +56,37 @@ argument_specs:
       preflight_etcd_data_dir:
         type: path
         description: Folder of the etcd member's data, as in the role etcd.
-        default: /var/lib/etcd
       preflight_resolv_conf:
         type: path
         description: The host's resolver file. If it lists only the stub of systemd-resolved, the file with the upstream servers is used instead.
-        default: /etc/resolv.conf
       preflight_allow_cgroup_v1:
         type: bool
         description:
           - Accept cgroup v1. The kubelet is configured for it too.
-        default: false
       preflight_allow_selinux:
         type: bool
         description:
           - Accept new hosts on which SELinux is enforcing, because you have a policy of your own for the cluster.
-        default: false
       preflight_allow_swap:
         type: bool
         description:
           - Accept swap on nodes, and let the kubelet start with it.
-        default: false
       preflight_try_network:
         type: bool
         description: Whether C(site.yml) tries the connections to a new host before it changes anything. Set it for all hosts.
-        default: true
       preflight_allow_network_overlap:
         type: bool
         description:
           - Accept pod and Service networks that overlap an interface, a route or a name server of a node. The cluster cannot reach those addresses.
-        default: false
       preflight_maximum_clock_offset_seconds:
         type: float
         description:
           - Maximum difference between the clock of a host, or of the controller, and the median of all. The inaccuracy of the measurement is subtracted.
-        default: 2
       preflight_expect_time_service:
         type: bool
         description:
           - Warn if no time service synchronises the clock of a host. Set it to false if the host of a virtual machine or container does that.
-        default: true
       preflight_fsync_p99_warning_milliseconds:
         type: float
         description:
           - Warn if synchronous writes to the disk of etcd take longer than this (99th percentile).
-        default: 10

@@ -3,10 +3,10 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Inspect the host
-  plainkube.cluster.preflight_facts:
+  plainkube.cluster._preflight_info:
     host: "{{ lookup('plainkube.cluster._rendered', '__preflight_host') }}"
-    packages: "{{ query('plainkube.cluster.components', 'packages') }}"
-    artifacts: "{{ query('plainkube.cluster.components', 'artifacts', 'archives') }}"
+    packages: "{{ query('plainkube.cluster._record_entries', 'packages') }}"
+    artifacts: "{{ query('plainkube.cluster._record_entries', 'artifacts', 'archives') }}"
     set_facts: false
   register: __preflight_facts
   # Ansible skips a host that does not answer for the rest of the run. The next task ends the run if the cluster needs the host.
@@ -25,7 +25,7 @@
   register: __preflight_left_out
 
 - name: Check the host's requirements
-  plainkube.cluster.preflight:
+  plainkube.cluster._preflight:
     facts: __preflight_facts
     needed: "{{ cluster_facts.needed_hosts }}"
     hosts: "{{ cluster_facts.topology.kinds | list }}"
@@ -55,7 +55,7 @@
 # Detects a mirror without one of them before anything is changed.
 - name: Check that every artifact is available
   plainkube.cluster.artifacts:
-    items: "{{ query('plainkube.cluster.components', 'artifacts') }}"
+    items: "{{ query('plainkube.cluster._record_entries', 'artifacts') }}"
     state: available
   when: __preflight_artifacts_missing | length > 0
   run_once: "{{ cluster_hosts_are_complete and __preflight_artifacts_missing | length == 0 }}"

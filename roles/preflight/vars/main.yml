@@ -13,10 +13,10 @@ __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
      + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) + (['monitoring'] if 'monitoring' in cluster_kinds else []) }}
 
-__preflight_ports: "{{ lookup('plainkube.cluster._rendered', 'cluster_traffic') | plainkube.cluster.listeners(inventory_hostname) }}"
+__preflight_ports: "{{ lookup('plainkube.cluster._rendered', 'cluster_traffic') | plainkube.cluster._compute('listeners', inventory_hostname) }}"
 
 __preflight_artifacts_missing: >-
-  {{ query('plainkube.cluster.components', 'artifacts') | difference(__cluster_inspected['installed_artifacts'] | default([])) }}
+  {{ query('plainkube.cluster._record_entries', 'artifacts') | difference(__cluster_inspected['installed_artifacts'] | default([])) }}
 
 # Folders that only some groups of hosts fill.
 __preflight_unused_folders: >-
@@ -33,7 +33,7 @@ __preflight_reserved_memory:
   nodes: "{{ cluster_facts.topology.nodes | length if cluster_is_control_plane else 0 }}"
 
 __preflight_sysctls: >-
-  {{ __cluster_sysctls | combine(host_sysctls | default({})) | plainkube.cluster.without_empty
+  {{ __cluster_sysctls | combine(host_sysctls | default({})) | plainkube.cluster._compute('without_empty')
      | dict2items | selectattr('key', 'in', __cluster_sysctls) | items2dict }}
 
 __preflight_host:
@@ -64,7 +64,7 @@ __preflight_host:
   kernel_modules: "{{ preflight_kernel_modules }}"
   programs: >-
     {{ (preflight_programs if __preflight_is_node else preflight_edge_programs if cluster_is_edge else [])
-       + query('plainkube.cluster.components', 'programs') }}
+       + query('plainkube.cluster._record_entries', 'programs') }}
   resolv_conf: "{{ preflight_resolv_conf }}"
   dns_servers: "{{ plainkube_dns_servers }}"
   node_dns_address: "{{ plainkube_node_dns_address if plainkube_node_dns | bool and __preflight_is_node else '' }}"

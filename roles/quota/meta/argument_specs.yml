@@ -13,7 +13,6 @@ argument_specs:
       quota_file:
         type: str
         description: The tenants document as a YAML or JSON file on the controller.
-        default: ""
       quota_kubeconfig:
         type: path
         description:
@@ -23,35 +22,28 @@ argument_specs:
         choices: [fail, report, force]
         description:
           - What to do if a quota would allow less than is already used. V(fail) writes nothing, V(report) skips such quotas, V(force) writes them.
-        default: fail
       quota_force:
         type: bool
         description:
           - Take over objects in which other field managers have set other values. Otherwise, the run reports them and writes nothing.
-        default: false
       quota_delete_namespaces:
         type: bool
         description:
           - Delete namespaces that were created for a tenant and are no longer in the document, unless they still have workloads or data.
-        default: false
       quota_confinement:
         type: str
         description:
           - What the API does with a tenant's pod that has a system priority, or could run on a dedicated control-plane host.
         choices: [deny, warn]
-        default: deny
       quota_deadline:
         type: int
         description:
           - Seconds to wait until Kubernetes has calculated the usage and enforces new quotas.
-        default: 30
       quota_report_csv:
         type: str
         description:
           - File on the controller for a CSV report with the result for each object.
-        default: ""
       quota_report_junit:
         type: str
         description:
           - File on the controller for the same report as JUnit XML.
-        default: ""

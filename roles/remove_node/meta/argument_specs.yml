@@ -19,4 +19,3 @@ argument_specs:
         type: bool
         description:
           - The host is powered off for good. Without this, a host that does not answer is not removed.
-        default: false

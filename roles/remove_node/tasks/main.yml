@@ -11,7 +11,7 @@
   run_once: true
 
 - name: Read which cluster the host belongs to
-  plainkube.cluster.reset_facts:
+  plainkube.cluster._reset_info:
     ask_etcd: false
   register: __remove_node_facts
   when: __remove_node_leaves

@@ -22,13 +22,11 @@ argument_specs:
             useless. If the folder is kept, the next cluster has the same CAs.
           - Also removes the sealed copies of the folder on etcd hosts.
           - Only possible if all hosts of the cluster are reset.
-        default: false
       reset_remove_snapshots:
         type: bool
         description:
           - Take no last backup, and remove the local snapshots of etcd and the audit log too.
           - By default, they are moved to folders below C(/var/lib), which the run shows, because they may be the only copies.
-        default: false
       reset_state_dir:
         type: path
         description:
@@ -40,4 +38,3 @@ argument_specs:
           - >-
             Names of hosts to reset although it is unknown whether they belong to this cluster (the state directory was lost) or whether etcd keeps its quorum
             without them. Hosts of a cluster with another name are refused anyway.
-        default: []

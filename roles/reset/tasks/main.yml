@@ -3,7 +3,7 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Read which cluster each host belongs to
-  plainkube.cluster.reset_facts:
+  plainkube.cluster._reset_info:
     ask_etcd: "{{ cluster_is_etcd }}"
     endpoints: "{{ cluster_facts.etcd_endpoints }}"
     ca_cert: /etc/etcd/pki/ca.crt
@@ -14,7 +14,7 @@
   register: __reset_facts
 
 - name: Check that the hosts belong to this cluster and that etcd keeps its quorum
-  plainkube.cluster.confirm_reset:
+  plainkube.cluster._confirm_reset:
     facts: __reset_facts
     confirm: "{{ reset_confirm }}"
     cluster_name: "{{ plainkube_cluster_name }}"
@@ -54,12 +54,12 @@
   when: __reset_kept.kept | default([]) | length > 0
 
 - name: Remove everything that was installed
-  plainkube.cluster.reset:
+  plainkube.cluster._reset:
     claim: "{{ __reset_claim.claim }}"
 
 # A host that leaves the cluster must not keep its copy, except for the last one: the state would be lost.
 - name: Remove the sealed state
-  plainkube.cluster.sealed_state:
+  plainkube.cluster._sealed_state:
     state: absent
     folder: "{{ cluster_sealed_state }}"
   when:
@@ -83,7 +83,7 @@
 
 # Another controller, or a job of AWX, only learns from it that the next cluster needs new keys.
 - name: Note the reset in the sealed state that stays
-  plainkube.cluster.sealed_state:
+  plainkube.cluster._sealed_state:
     state: sealed
     folder: "{{ cluster_sealed_state }}"
     known: "{{ __cluster_opened_state.name }}"

@@ -14,38 +14,29 @@ argument_specs:
         elements: str
         description: The keys to replace. If empty, all of them.
         choices: [cluster, etcd, front-proxy, signer, service-account, encryption]
-        default: []
       rotate_keys_stop_after:
         type: str
         description: The stage after which to pause. Until the V(end), the rotation can be taken back.
         choices: [trust, issue, drop, end]
-        default: end
       rotate_keys_roll_back:
         type: bool
         description: Whether to take back a rotation that has not ended.
-        default: false
       rotate_keys_lost_hosts:
         type: list
         elements: str
         description: Hosts that are lost together with the state directory. The playbook removes them from etcd and the API first.
-        default: []
       rotate_keys_lost:
         type: bool
         description: Whether the keys of the CAs are lost. The rotation then starts from what the hosts have, and replaces all keys.
-        default: false
       rotate_keys_accept_dependents:
         type: bool
         description: Whether to go on although pods, tokens or kubeconfigs may depend on the old keys. They are named in any case.
-        default: false
       rotate_keys_settle_seconds:
         type: int
         description: Seconds that running pods get to read the new CA. Traefik, and other programs with client-go 0.36, need five minutes.
-        default: 330
       rotate_keys_deadline:
         type: int
         description: Seconds to wait for each proof of a stage.
-        default: 180
       rotate_keys_minimum_age_hours:
         type: float
         description: If all chosen keys were replaced within this time, no rotation begins. So the command can be repeated safely.
-        default: 1

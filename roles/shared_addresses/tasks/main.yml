@@ -13,13 +13,13 @@
 
 # These first: a new host that hears no announcements would take the addresses too.
 - name: Update or remove keepalived for the shared addresses, one host at a time
-  plainkube.cluster.component: &keepalived
+  plainkube.cluster._component: &keepalived
     name: shared-addresses
     take_turns: "nodes of {{ plainkube_cluster_name }}"
   when: "'shared-addresses' in __cluster_found"
 
 - name: Start keepalived for the shared addresses
-  plainkube.cluster.component: *keepalived
+  plainkube.cluster._component: *keepalived
   when: "'shared-addresses' not in __cluster_found"
 
 - name: Stop giving Services the addresses of the former pool

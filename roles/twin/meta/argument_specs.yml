@@ -13,45 +13,36 @@ argument_specs:
         type: dict
         description: These keys by name, as in its C(/etc/kubernetes/encryption.yml), instead of O(twin_state_dir). Keep them in a vault.
         no_log: true
-        default: {}
       twin_sftp_key:
         type: str
         description: Contents of the private key for a repository at C(sftp:).
         no_log: true
-        default: ""
       twin_sftp_known_hosts:
         type: str
         description: Lines of a known_hosts file for a repository at C(sftp:). Unknown servers are refused.
-        default: ""
       twin_snapshot:
         type: str
         description: The backup to copy. V(newest), the first 8 or more digits of an ID, or a time for the last backup before it.
-        default: newest
       twin_exclude:
         type: list
         elements: str
         description: Patterns for objects that are not copied, such as V(Namespace ci), V(Secret shop/test-*) or V(CiliumNode *).
-        default: []
       twin_running_namespaces:
         type: list
         elements: str
         description: Namespaces in which the twin may run pods that you install yourself, such as those of its pod network.
-        default: []
       twin_directory:
         type: path
         description: Working directory on the host that reads the backup. It needs space for two copies of the database.
-        default: /var/lib/etcd-backup
       twin_confirm: &confirm
         type: str
         description: Name of the twin, to confirm its activation.
       twin_accept_incomplete: &accept_incomplete
         type: bool
         description: Activate the twin although its last refresh has not copied everything.
-        default: false
       twin_deadline: &deadline
         type: int
         description: Seconds for which the activation waits until the workloads are ready.
-        default: 600
   activate:
     short_description: Start the workloads that the twin has held
     description:

@@ -11,24 +11,19 @@ argument_specs:
         description:
           - Last stage of this run. The next run goes on from there.
         choices: [snapshot, control_plane, soak, finalize, canary, nodes]
-        default: nodes
       upgrade_soak_seconds:
         type: int
         description:
           - Seconds for which the new control plane must run without a fault. They count from its start, so a pause counts too.
-        default: 300
       upgrade_batch_size:
         type: int
         description:
           - Number of nodes that are drained and upgraded together, after the canary. One node always stays available for pods.
-        default: 1
       upgrade_roll_back:
         type: bool
         description:
           - Take the control plane back to the former minor release. This is possible until the stage C(finalize).
-        default: false
       upgrade_ignore_removed_apis:
         type: bool
         description:
           - Upgrade although clients have used an API that the new release no longer serves.
-        default: false

@@ -5,7 +5,7 @@ verify_deadline: 120
 verify_ways_deadline: "{{ 30 if cluster_facts.topology.control_plane | length > 1 else 150 }}"
 verify_workload: true
 verify_maximum_age_hours: 24
-verify_image: "{{ 'agnhost' | plainkube.cluster.image_reference(cluster_versions.agnhost, cluster_facts.image_sources) }}"
+verify_image: "{{ 'agnhost' | plainkube.cluster._compute('image_reference', cluster_versions.agnhost, cluster_facts.image_sources) }}"
 verify_namespace: plainkube-verify
 verify_host_port: "{{ 0 if plainkube_network == 'none' else 29999 }}"
 verify_outside: "{{ cluster_facts.topology.control_plane | map(attribute='address') | map('regex_replace', '$', ':' ~ plainkube_api_port) | list }}"

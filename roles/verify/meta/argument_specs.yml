@@ -15,7 +15,6 @@ argument_specs:
         type: int
         description:
           - Seconds until all health checks must pass.
-        default: 120
       verify_ways_deadline:
         type: int
         description:
@@ -25,14 +24,12 @@ argument_specs:
         type: bool
         description:
           - Run the smoke test. It is skipped in check mode, because it creates objects.
-        default: true
       verify_maximum_age_hours:
         type: int
         description:
           - >-
             Hours for which the result of the smoke test stays valid, as long as nodes and versions do not change, no host reboots and the run
             restarts no service. With V(0), it always runs. The health checks always run.
-        default: 24
       verify_image:
         type: str
         description:
@@ -41,7 +38,6 @@ argument_specs:
         type: str
         description:
           - Namespace of the smoke test. It is created and deleted again. An existing namespace is refused.
-        default: plainkube-verify
       verify_host_port:
         type: int
         description:

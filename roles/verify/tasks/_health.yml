@@ -4,6 +4,6 @@
 
 - name: Check every component of the host
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster.components', 'verify') }}"
+    checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"
     deadline: "{{ verify_deadline }}"
   register: __verify_health

@@ -8,7 +8,7 @@
   when: cluster_is_control_plane or cluster_is_worker
 
 - name: Check NetworkPolicies, logs and exec, and remove the workload
-  plainkube.cluster.verify_workload:
+  plainkube.cluster._verify_workload:
     kubeconfig: "{{ cluster_admin_kubeconfig }}"
     namespace: "{{ verify_namespace }}"
     uid: "{{ __verify_pods.uid }}"

@@ -2,7 +2,7 @@
 - name: Run the smoke test workload on every node
   block:
     - name: Start two pods on every node, a Service and Ingresses
-      plainkube.cluster.verify_workload:
+      plainkube.cluster._verify_workload:
         kubeconfig: "{{ cluster_admin_kubeconfig }}"
         namespace: "{{ verify_namespace }}"
         image: "{{ verify_image }}"
@@ -28,7 +28,7 @@
       run_once: "{{ ansible_check_mode or __verify_pods.proven | default(false) }}"
   always:
     - name: Remove the workload of a failed smoke test
-      plainkube.cluster.verify_workload:
+      plainkube.cluster._verify_workload:
         kubeconfig: "{{ cluster_admin_kubeconfig }}"
         namespace: "{{ verify_namespace }}"
         uid: "{{ __verify_pods.uid | default('') }}"

@@ -5,7 +5,7 @@ __verify_left_out: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }
 __verify_nodes: "{{ cluster_facts.topology.nodes | map(attribute='name') | difference(__verify_left_out) }}"
 
 # The expected answers of the workload's pods and Service from every host, as health checks.
-__verify_workload_checks: "{{ __verify_pods | plainkube.cluster.workload_checks(__verify_view) }}"
+__verify_workload_checks: "{{ __verify_pods | plainkube.cluster._compute('workload_checks', __verify_view) }}"
 __verify_view:
   node: "{{ inventory_hostname }}"
   nodes: "{{ cluster_facts.topology.nodes }}"

@@ -13,11 +13,9 @@ argument_specs:
         type: list
         elements: str
         description: Files and folders on the controller with manifests to audit instead of a cluster, such as the saved output of Helm or kustomize.
-        default: []
       workload_audit_manifests_namespace:
         type: str
         description: Namespace of the objects in O(workload_audit_manifests) that name none.
-        default: default
       workload_audit_cluster_name:
         type: str
         description: Name of the cluster in reports.
@@ -25,48 +23,37 @@ argument_specs:
         type: list
         elements: dict
         description: Changes to the built-in rules, and your own rules, as for the module C(workload_audit).
-        default: []
       workload_audit_exemptions:
         type: list
         elements: dict
         description: Exemptions for objects that cannot be annotated, each with C(rules), C(until) and C(reason).
-        default: []
       workload_audit_namespaces:
         type: list
         elements: str
         description: Patterns for the namespaces to audit. By default, all.
-        default: []
       workload_audit_exclude_namespaces:
         type: list
         elements: str
         description: Patterns for namespaces to exclude.
-        default: []
       workload_audit_fail_on:
         type: str
         choices: [critical, high, medium, low, never]
         description: The lowest severity of a new finding with which the run fails.
-        default: high
       workload_audit_baseline:
         type: str
         description: File with known findings, which do not make the run fail. Empty for none.
-        default: ""
       workload_audit_write_baseline:
         type: bool
         description: Write the current findings to O(workload_audit_baseline).
-        default: false
       workload_audit_report_html:
         type: str
         description: File for an HTML report, one self-contained page. Empty for none.
-        default: ""
       workload_audit_report_json:
         type: str
         description: File for a JSON report. Empty for none.
-        default: ""
       workload_audit_report_junit:
         type: str
         description: File for a JUnit XML report, for CI. Empty for none.
-        default: ""
       workload_audit_report_sarif:
         type: str
         description: File for a SARIF report, for code scanning and editors. Empty for none.
-        default: ""

@@ -105,7 +105,7 @@ def controller(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) 
 def applying(namespace: str, **keywords: object) -> dict:
     metadata = {"name": "large", "namespace": namespace}
     thing = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"text": "x" * 200_000}}
-    return {"plainkube.cluster.objects": {"definitions": [thing]}, **keywords}
+    return {"plainkube.cluster._objects": {"definitions": [thing]}, **keywords}
 
 
 def relays() -> list[str]:
@@ -135,7 +135,7 @@ def test_actions_lookups_and_modules_reach_the_api(
     api_server.apply(node)
     dropped = {"command": "nft list table ip t", **HERE}
     own = {"kubeconfig": str(api_server.kubeconfig)}
-    lookup = f"lookup('plainkube.cluster.api_object', 'ConfigMap {namespace}/large')"
+    lookup = f"lookup('plainkube.cluster._api_object', 'ConfigMap {namespace}/large')"
     made, before, same, read, service, quotas, smoke, deleted, grants, after = controller.run(
         applying(namespace),
         dropped,
@@ -143,7 +143,7 @@ def test_actions_lookups_and_modules_reach_the_api(
         {"debug": {"msg": f"{{{{ {lookup}.data.text | length }}}}"}},
         {"plainkube.cluster.service_info": {**own, "service": f"{namespace}/none"}, **HERE},
         {"plainkube.cluster.quota_info": own, **HERE},
-        {"plainkube.cluster.verify_workload": {**own, "state": "absent"}, **HERE},
+        {"plainkube.cluster._verify_workload": {**own, "state": "absent"}, **HERE},
         {"plainkube.cluster._step": {"do": "delete_nodes", "names": ["lost", "unknown"]}},
         {"plainkube.cluster._step": {"do": "grants", **own, "cluster_name": "tests"}},
         dropped,
@@ -169,7 +169,7 @@ def test_a_killed_run_leaves_no_relay(controller: Controller, api_server: ApiSer
         "metadata": {"name": "web", "namespace": namespace},
         "spec": spec,
     }
-    with controller.start({"plainkube.cluster.objects": {"definitions": [never_ready], "deadline": 300}}) as run:
+    with controller.start({"plainkube.cluster._objects": {"definitions": [never_ready], "deadline": 300}}) as run:
         try:
             until(lambda: api_server.api().get(f"/apis/apps/v1/namespaces/{namespace}/deployments/web"), "not applied")
             assert relays()

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""plainkube.cluster.objects through real ansible-playbook runs against a real API server."""
+"""plainkube.cluster._objects through real ansible-playbook runs against a real API server."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ def step(
 ) -> Object:
     """Return a task. `keywords` are task keywords, such as check_mode."""
     options = {"name": name, "definitions": [*things], "replaces": replaces, "deadline": deadline}
-    return {"plainkube.cluster.objects": {**options, **({"kubeconfig": kubeconfig} if kubeconfig else {})}, **keywords}
+    return {"plainkube.cluster._objects": {**options, **({"kubeconfig": kubeconfig} if kubeconfig else {})}, **keywords}
 
 
 CHECK = {"check_mode": True, "diff": True}

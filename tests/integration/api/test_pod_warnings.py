@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
-from ansible_collections.plainkube.cluster.plugins.modules.verify_workload import Workload
+from ansible_collections.plainkube.cluster.plugins.modules._verify_workload import Workload
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import handover
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.object_set import ObjectSet
 from api_servers import ApiServer

@@ -69,7 +69,7 @@ def test_whoever_reaches_the_workload_learns_its_name_and_no_more(port: int, pat
 def start(server: ApiServer, **more: object) -> Answer:
     arguments = {"kubeconfig": str(server.kubeconfig), "image": "image", "deadline": PATIENCE}
     classes = [{"class": "public", "namespaces": [], "hosts": [{"name": "a"}]}]
-    return run_module("verify_workload", {**arguments, "ingress": classes, **more})
+    return run_module("_verify_workload", {**arguments, "ingress": classes, **more})
 
 
 def left(server: ApiServer) -> list[str]:
@@ -96,7 +96,7 @@ def controlled(api_server: ApiServer, tmp_path_factory: pytest.TempPathFactory) 
     with (folder / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
         try:
             yield api_server
-            run_module("verify_workload", {"kubeconfig": str(api_server.kubeconfig), "state": "absent"})
+            run_module("_verify_workload", {"kubeconfig": str(api_server.kubeconfig), "state": "absent"})
             until(lambda: not api_server.api().get(RESOURCES["Namespace"].path(name=NAMESPACE)), "it stays")
         finally:
             process.kill()
@@ -124,13 +124,13 @@ def test_the_next_run_removes_what_a_killed_one_left(controlled: ApiServer) -> N
 def test_an_older_run_gives_way_to_a_newer_one(controlled: ApiServer) -> None:
     older, newer = start(controlled), start(controlled)
     of_older = {"kubeconfig": str(controlled.kubeconfig), "uid": older.result["uid"]}
-    proven = run_module("verify_workload", {**of_older, "state": "proven"})
+    proven = run_module("_verify_workload", {**of_older, "state": "proven"})
     assert f"namespace {NAMESPACE} was deleted during the smoke test, probably by a newer run" in proven.message
-    assert run_module("verify_workload", {**of_older, "state": "absent"}).code == 0
+    assert run_module("_verify_workload", {**of_older, "state": "absent"}).code == 0
     found = controlled.api().get(RESOURCES["Namespace"].path(name=NAMESPACE))
     assert found and found["metadata"]["uid"] == newer.result["uid"] and "deletionTimestamp" not in found["metadata"]
     assert left(controlled) == [*KINDS]
-    run_module("verify_workload", {**of_older, "uid": newer.result["uid"], "state": "absent"})
+    run_module("_verify_workload", {**of_older, "uid": newer.result["uid"], "state": "absent"})
     until(lambda: not left(controlled), "the newer run cannot remove its own workload")
 
 
@@ -157,8 +157,8 @@ def test_an_aggregated_api_that_is_down_does_not_stop_later_runs(controlled: Api
         older, newer = start(controlled, namespace="stuck"), start(controlled, namespace="stuck")
         assert (older.result["namespace"], newer.result["namespace"]) == ("stuck", "stuck-next-1"), newer.message
         later = {"kubeconfig": str(controlled.kubeconfig), "namespace": "stuck", "uid": older.result["uid"]}
-        assert "probably by a newer run" in run_module("verify_workload", {**later, "state": "proven"}).message
-        proven = run_module("verify_workload", {**later, "uid": newer.result["uid"], "state": "proven"})
+        assert "probably by a newer run" in run_module("_verify_workload", {**later, "state": "proven"}).message
+        proven = run_module("_verify_workload", {**later, "uid": newer.result["uid"], "state": "proven"})
         assert proven.result["proven"], proven.message
         assert "Terminating" in controlled.kubectl("get", "namespace", "stuck-next-1")
     finally:
@@ -168,7 +168,7 @@ def test_an_aggregated_api_that_is_down_does_not_stop_later_runs(controlled: Api
 def prove(server: ApiServer, namespace: str) -> Answer:
     arguments = {"kubeconfig": str(server.kubeconfig), "namespace": namespace, "state": "proven"}
     # There are no kubelets here, so do not wait for the pods of any node.
-    return run_module("verify_workload", {**arguments, "nodes": ["none"]})
+    return run_module("_verify_workload", {**arguments, "nodes": ["none"]})
 
 
 def test_a_workload_that_was_removed_during_the_test_is_reported(api_server: ApiServer, namespace: str) -> None:

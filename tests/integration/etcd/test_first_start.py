@@ -48,9 +48,9 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
             member.wipe()
 
         # Run the module while the survivor is down, and again while it starts up without a quorum.
-        deaf = run_module("etcd_first_start", question(servers, lost[0], deadline=0))
+        deaf = run_module("_etcd_first_start", question(servers, lost[0], deadline=0))
         assert "m0 has data, but etcd does not answer there" in deaf["msg"]
-        asking = start_module("etcd_first_start", question(servers, lost[0], deadline=10))
+        asking = start_module("_etcd_first_start", question(servers, lost[0], deadline=10))
         survivor.start(wait=False)
         said, _errors = asking.communicate(timeout=60)
         assert "plainkube.cluster.restore_etcd -e confirm=tests -e etcd_restore_from_member=m0" in said, said
@@ -66,7 +66,7 @@ def test_a_cluster_is_founded_and_its_members_restart(tmp_path: Path) -> None:
     with cluster(V3_7, folder=tmp_path, start=False) as servers:
         # Simulate a run that was killed after it started the first member.
         for number, member in enumerate(servers.members):
-            start = run_module("etcd_first_start", question(servers, member, deadline=30))
+            start = run_module("_etcd_first_start", question(servers, member, deadline=30))
             assert (start.get("state"), start.get("initial_cluster")) == ("new", servers.initial_cluster), start
             if number == 0:
                 member.start(wait=False)
@@ -88,17 +88,17 @@ def test_a_member_that_lost_its_data_is_rebuilt_and_joins(tmp_path: Path) -> Non
         never_without_data(lost)
         lost.kill()
         lost.wipe()
-        refused = run_module("etcd_first_start", question(servers, lost))
+        refused = run_module("_etcd_first_start", question(servers, lost))
         assert f"plainkube.cluster.replace_etcd_member -e confirm=tests -e member={lost.name}" in refused["msg"]
-        looked = run_module("etcd_first_start", question(servers, lost), check=True)
+        looked = run_module("_etcd_first_start", question(servers, lost), check=True)
         assert not looked.get("failed") and looked["warnings"]
 
         wish = {"name": lost.name, "wait": 30}
         assert run_module("etcd_member", servers.arguments(state="absent", **wish))["changed"]
-        missing = run_module("etcd_first_start", question(servers, lost))
+        missing = run_module("_etcd_first_start", question(servers, lost))
         assert f"{lost.name} is not in etcd's member list" in missing["msg"]
         assert run_module("etcd_member", servers.arguments(peer_urls=[lost.peer_url], **wish))["changed"]
-        start = run_module("etcd_first_start", question(servers, lost))
+        start = run_module("_etcd_first_start", question(servers, lost))
         assert start["state"] == "existing", start
         lost.flags = {"initial-cluster-state": start["state"], "initial-cluster": start["initial_cluster"]}
         lost.start(wait=False)

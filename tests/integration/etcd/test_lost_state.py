@@ -26,7 +26,7 @@ CONTRACT = {"ansible.builtin.import_role": {"name": "plainkube.cluster.cluster",
 AUTHORITIES = [
     CONTRACT,
     # reset_facts reports the host facts needed here like preflight_facts does, but takes fewer inputs.
-    {"plainkube.cluster.reset_facts": {}, "register": "__preflight_facts"},
+    {"plainkube.cluster._reset_info": {}, "register": "__preflight_facts"},
     {"ansible.builtin.import_role": {"name": "plainkube.cluster.authorities"}},
 ]
 TEMPLATE = CONTROL_PLANE / "templates/etc/kubernetes/encryption.yml.j2"

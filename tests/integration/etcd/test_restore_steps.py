@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step import ARGUMENTS as DECISION_ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step import Decision
+from ansible_collections.plainkube.cluster.plugins.action._etcd_restore_step import ARGUMENTS as DECISION_ARGUMENTS
+from ansible_collections.plainkube.cluster.plugins.action._etcd_restore_step import Decision
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import member_data

@@ -160,7 +160,7 @@ def test_the_smoke_test_has_one_report_for_all_nodes(tmp_path):
 
 def test_each_fault_is_listed_once():
     for result in (Faults("Two errors.", ["a1", "b2"]).result, {"msg": "Two errors.\n- a1", "faults": ["a1", "b2"]}):
-        assert error_of(result, "plainkube.cluster.preflight") == ("Two errors.\n- a1\n- b2", {})
+        assert error_of(result, "plainkube.cluster._preflight") == ("Two errors.\n- a1\n- b2", {})
 
 
 def test_a_long_task_is_named_after_a_silence_and_then_each_minute():

@@ -23,7 +23,7 @@ def test_one_kubelet_setting_on_83_hosts(monkeypatch, tmp_path):
     lines, summary, path = [], CallbackModule(), "/var/lib/kubelet/config.yaml"
     monkeypatch.setattr(summary, "_display", SimpleNamespace(display=lines.append, banner=lines.append))
     monkeypatch.setattr(summary, "get_option", lambda _name: tmp_path / "summary.json")
-    task = named("node : Run the kubelet", action="component", resolved_action="plainkube.cluster.component")
+    task = named("node : Run the kubelet", action="_component", resolved_action="plainkube.cluster._component")
     changes = [{"what": path, "reasons": ["content"]}]
     units = [{"name": "kubelet.service", "action": "restart", "reasons": [f"{path} changes"]}]
     summary.v2_playbook_on_play_start(named("Run the nodes", check_mode=False))

@@ -15,7 +15,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action import etcd_restore_step
+from ansible_collections.plainkube.cluster.plugins.action import _etcd_restore_step as etcd_restore_step
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     FINISHED,
     OPEN,

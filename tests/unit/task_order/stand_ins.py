@@ -22,7 +22,7 @@ REAL_ROLES = {
     "shared_addresses",
 }
 # It only computes, from variables.
-REAL_ACTIONS = {"etcd_restore_step"}
+REAL_ACTIONS = {"_etcd_restore_step"}
 # A task with a module of Ansible, unless that only directs the run.
 BUILTIN = re.compile(r"ansible\.builtin\.(?!include_|import_|(?:add_host|group_by|assert|fail|meta|set_fact):)(\w+):")
 ACTION = "from ansible_collections.plainkube.cluster.plugins.action.stand_in import ActionModule\n"

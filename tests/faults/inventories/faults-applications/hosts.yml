@@ -11,7 +11,7 @@ all:
         namespace: shop
         chart: tests/faults/charts/shop
         values:
-          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          image: "{{ 'agnhost' | plainkube.cluster._compute('image_reference', '2.66.1', ['archive']) }}"
           password: correct-horse-battery-staple
   children:
     etcd:

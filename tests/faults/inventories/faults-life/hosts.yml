@@ -25,7 +25,7 @@ all:
         namespace: till
         chart: tests/faults/charts/till
         values:
-          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          image: "{{ 'agnhost' | plainkube.cluster._compute('image_reference', '2.66.1', ['archive']) }}"
           edition: "{{ till_edition | default(2) }}"
   children:
     etcd:

@@ -11,13 +11,13 @@ all:
         namespace: shop
         chart: tests/faults/charts/shop
         values:
-          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          image: "{{ 'agnhost' | plainkube.cluster._compute('image_reference', '2.66.1', ['archive']) }}"
           password: correct-horse-battery-staple
       - name: till
         namespace: till
         chart: tests/faults/charts/till
         values:
-          image: "{{ 'agnhost' | plainkube.cluster.image_reference('2.66.1', ['archive']) }}"
+          image: "{{ 'agnhost' | plainkube.cluster._compute('image_reference', '2.66.1', ['archive']) }}"
           edition: 2
   children:
     etcd:

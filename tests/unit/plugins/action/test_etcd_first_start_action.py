@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
-from ansible_collections.plainkube.cluster.plugins.action.etcd_first_start import ActionModule
+from ansible_collections.plainkube.cluster.plugins.action._etcd_first_start import ActionModule
 
 
 def found(has_data, folder="/var/lib/etcd"):

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action.etcd_restore_step import ARGUMENTS, Decision
+from ansible_collections.plainkube.cluster.plugins.action._etcd_restore_step import ARGUMENTS, Decision
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     SWAPPING,
     Journal,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action import preflight
+from ansible_collections.plainkube.cluster.plugins.action import _preflight as preflight
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
 

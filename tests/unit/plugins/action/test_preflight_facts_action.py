@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action.preflight_facts import is_complete
+from ansible_collections.plainkube.cluster.plugins.action._preflight_info import is_complete
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import users
 
 ASKED: dict[str, Any] = {

@@ -8,7 +8,7 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action.reset import ActionModule
+from ansible_collections.plainkube.cluster.plugins.action._reset import ActionModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.plainkube.cluster.plugins.action.validate_contract import (
+from ansible_collections.plainkube.cluster.plugins.action._validate_contract import (
     refuse_strategy,
     tag_warnings,
 )

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from ansible.utils.display import Display
-from ansible_collections.plainkube.cluster.plugins.filter.running_versions import running_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.linked_versions import running_versions
 
 OLD = {"kubernetes": "1.36.4", "etcd": "3.6.14", "containerd": "2.3.4"}
 TOPOLOGY = {"etcd": [{"name": "alpha"}, {"name": "beta"}], "control_plane": [{"name": "alpha"}]}

@@ -9,7 +9,7 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import ResetError
-from ansible_collections.plainkube.cluster.plugins.modules import network_policy_rules
+from ansible_collections.plainkube.cluster.plugins.modules import _network_policy_rules as network_policy_rules
 
 SAVED = """\
 *filter

@@ -10,7 +10,7 @@ from ansible.module_utils.testing import patch_module_args
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import DirectoryFact, Facts, UnitFact
-from ansible_collections.plainkube.cluster.plugins.modules import reset
+from ansible_collections.plainkube.cluster.plugins.modules import _reset as reset
 
 INSTALLED = Facts(
     units=[UnitFact("etcd.service", running=True)],

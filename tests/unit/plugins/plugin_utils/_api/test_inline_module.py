@@ -76,7 +76,7 @@ def test_no_key_stays_on_disk_and_the_process_is_as_before(tmp_path, monkeypatch
     monkeypatch.setenv("https_proxy", "http://127.0.0.1:1")
     before = dict(os.environ), Path.cwd()
     module = InlineModule({"kubeconfig": "admin.conf", "state": "absent"}, False, False)
-    assert module.run("verify_workload", str(tmp_path), {}) == {"failed": True, "msg": "3 files, None"}
+    assert module.run("_verify_workload", str(tmp_path), {}) == {"failed": True, "msg": "3 files, None"}
     assert [path.name for path in tmp_path.iterdir()] == ["admin.conf"]
     assert (dict(os.environ), Path.cwd()) == before
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action import validate_contract
+from ansible_collections.plainkube.cluster.plugins.action import _validate_contract as validate_contract
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import shipped_catalogue
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import own_units, records
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.records import of_all_roles
@@ -40,10 +40,10 @@ from ansible.plugins.loader import init_plugin_loader
 init_plugin_loader([{collections!r}])
 
 from ansible.template import Templar, trust_as_template
-from ansible_collections.plainkube.cluster.plugins.action import validate_contract
+from ansible_collections.plainkube.cluster.plugins.action import _validate_contract as validate_contract
 
 before = set(sys.modules)
-text = "{{{{ (dict(a='192.0.2.1') | plainkube.cluster.without_empty).a is plainkube.cluster.ip_address }}}}"
+text = "{{{{ (dict(a='192.0.2.1') | plainkube.cluster._compute('without_empty')).a is plainkube.cluster.ip_address }}}}"
 assert Templar(variables={{}}).template(trust_as_template(text)) is True
 assert Templar(variables={{}}).template(trust_as_template("{{{{ [1, 2] | select('equalto', 2) | length }}}}")) == 1
 print([name for name in set(sys.modules) - before if name.startswith("ansible_collections.")])
