@@ -9,12 +9,12 @@ A file for each address tells keepalived whether this node can serve it.
 from __future__ import annotations
 
 import json
-import socket
-import struct
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
+
+from ansible_collections.plainkube.cluster.plugins.module_utils._host.firewall_table import rules_generation
 
 # All are installed next to this program.
 from api_watch import Objects
@@ -36,8 +36,6 @@ insert rule {HOST_PORTS} ct mark & {MARK} != 0 return
 # Calico's portmap uses iptables instead, and so does the standard one unless its configuration says otherwise.
 IPTABLES_HOST_PORTS = "CNI-HOSTPORT-DNAT"
 SKIP_IN_IPTABLES = "-m connmark --mark {0:#x}/{0:#x} -j RETURN".format(int(MARK, 16))
-# From linux/netlink.h and linux/netfilter/nf_tables.h.
-NETLINK_NETFILTER, REQUEST, NEW_GENERATION, GET_GENERATION = 12, 1, 0x0A0F, 0x0A10
 
 
 def packet_rules(pool: Sequence[str]) -> str:
@@ -68,16 +66,6 @@ def unserved(services: Sequence[Service], slices: Mapping[str, Objects], node: s
     """Return the addresses whose packets kube-proxy would drop on a node. slices: by the name of their Service."""
     local = filter(is_local, services)
     return {address_of(service) for service in local if node not in serving_nodes(slices.get(name_of(service), {}))}
-
-
-def rules_generation() -> bytes:
-    """Return the kernel's counter of changes in nftables, or nothing if it is unknown."""
-    with suppress(OSError), socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:
-        kernel.settimeout(1)
-        kernel.send(struct.pack("=IHH12x", 20, GET_GENERATION, REQUEST))
-        kind, counter = struct.unpack_from("=4xH18x4s", kernel.recv(4096))
-        return bytes(counter) if kind == NEW_GENERATION else b""
-    return b""
 
 
 def _has_mark(thing: str) -> bool:
