@@ -70,6 +70,9 @@ def test_the_cluster_works_behind_the_documented_firewall(cluster: dict[str, Any
         return [host.run("python3 -c %s %s %s", CONNECT, address, str(UNLISTED)).rc == 0 for address in addresses]
 
     with ExitStack() as stack:
+        for name in description():
+            connect(name).check_output("systemctl stop plainkube-firewall")
+            stack.callback(connect(name).check_output, "systemctl start plainkube-firewall")
         stack.enter_context(listening(server["name"]))
         assert reached() == [True, True]
         for name in description():
@@ -78,7 +81,7 @@ def test_the_cluster_works_behind_the_documented_firewall(cluster: dict[str, Any
             load(name, firewall_of(name, cluster))
         assert reached() == [False, False]
         # A new SSH connection for each host, because established ones pass any such firewall.
-        fresh = '{"ansible_ssh_args": "-o ControlPath=none", "verify_workload": true}'
+        fresh = '{"ansible_ssh_args": "-o ControlPath=none", "verify_workload": true, "plainkube_firewall": false}'
         command = ["ansible-playbook", "-i", str(inventory()), "playbooks/verify_cluster.yml", "-e", fresh]
         done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
         assert done.returncode == 0, done.stdout[done.stdout.find("[ERROR]") :][:6000] + done.stderr[-2000:]

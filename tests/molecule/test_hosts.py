@@ -103,7 +103,7 @@ def test_only_the_api_and_the_metrics_proxy_listen_to_the_network(host: Host, fa
             "127.0.0.1:2378",
             "127.0.0.1:6443",
             *(f"{address}:6443" for address in [facts["traffic"]["_api_address"]] if address),
-            *([f"{facts['address']}:9900"] if facts["traffic"]["metrics"] else []),
+            *([f"{facts['address']}:9900"] if "metrics-proxy" in facts["traffic"]["_states"] else []),
         },
     }.items():
         found = {line.split()[3] for line in listening.splitlines() if f'"{process}' in line}
