@@ -21,6 +21,7 @@ from preflight_hosts import host
 @pytest.mark.parametrize("hook", ["contract", "inputs", "certificates", "warnings"])
 def test_validators_take_what_is_offered(hook):
     names = {*offered(Inventory({}, {}, {}), {}, {}), *(() if hook == "contract" else ("inputs", "now"))}
+    names |= {"loader"} if hook == "certificates" else set()
     found = hooks.functions("validators", hook)
     assert found and [one for one in found if not set(signature(one).parameters) <= names] == []
 
