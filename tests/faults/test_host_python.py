@@ -17,6 +17,7 @@ OF_CONTROLLER = [
     *(f"{UTILS}/_base/test_{name}.py" for name in ("pem", "served")),
     *(f"{UTILS}/_host/test_{name}.py" for name in ("certificate_metrics", "guard", "run_lock")),
     f"{UTILS}/_components/test_hooks.py",
+    f"{UTILS}/_reset/test_places.py",
     f"{UTILS}/_explain/test_service_paths.py",
     f"{UTILS}/_kubernetes/test_selectors.py",
     "tests/unit/plugins/modules/test_explaining_modules.py",
