@@ -12,7 +12,7 @@ from faults_lab import api_at, wait_for
 from kubernetes import utils
 
 HOST_NAME, LISTENER, HOST_PORT = "shared.example.org", 9100, 8099
-LINE = re.compile(r"For all hosts, set (\w+): (.*)")
+LINE = re.compile(r"(?m)^- For all hosts, set (\w+): (.*)")
 
 
 def objects(name, image, node, **port):

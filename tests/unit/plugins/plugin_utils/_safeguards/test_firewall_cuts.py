@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.firewall_rules import firewall_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.topology import topology
-from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.in_use import connections
+from ansible_collections.plainkube.cluster.plugins.module_utils._preflight.in_use import connections, is_reversed
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._procedures.in_use import Cut, lines
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._safeguards.firewall import SITE, cuts_of
 
@@ -85,6 +85,11 @@ ipv6 10 icmpv6 58 9 src=2001:0db8::0001 dst=2001:0db8::0002 type=128 src=2001:0d
         ("icmpv6", "2001:db8::1", "2001:db8::2", 0, "2001:db8::2", 0),
         ("tcp", OUTSIDE, OWN, 80, POD, 8080),
     ]
+
+
+def test_a_connection_to_a_port_without_a_listener_is_one_of_the_host_s_own():
+    seen = [("tcp", NODE, OWN, port, server, port) for server, port in ((OWN, 33854), (OWN, 2380), (POD, 33854))]
+    assert [is_reversed(one, [OWN], {("tcp", 2380)}) for one in seen] == [True, False, False]
 
 
 def test_the_lines_keep_everything_at_once():
