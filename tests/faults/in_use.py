@@ -5,6 +5,7 @@
 import json
 import re
 import threading
+import time
 from contextlib import contextmanager
 
 import urllib3
@@ -32,12 +33,15 @@ def objects(name, image, node, **port):
 
 
 def answers(url, words):
+    """Ask over a new connection: an open one cannot follow a shared address."""
     try:
-        return (
-            words in urllib3.request("GET", url, headers={"Host": HOST_NAME}, timeout=10, retries=False).data.decode()
+        answer = urllib3.request(
+            "GET", url, headers={"Host": HOST_NAME, "Connection": "close"}, timeout=10, retries=False
         )
-    except urllib3.exceptions.HTTPError:
+    except urllib3.exceptions.HTTPError as error:
+        print(time.strftime("%T"), url, error)
         return False
+    return words in answer.data.decode()
 
 
 def create(lab, ingress):
@@ -79,4 +83,5 @@ def no_request_is_lost(urls):
         ended.set()
         thread.join()
     print(f"{len(results)} requests from outside")
-    assert [url for url, answered in results if not answered] == []
+    lost = [url for url, answered in results if not answered]
+    assert lost == [], lost

@@ -212,8 +212,8 @@ def keeps_secrets_containers_and_backups(
     assert "after-the-backup" not in names(lab)
     assert len(hashes(lab)) == 1
     if release == PREVIOUS:
-        # The changelog names these: authorization and the audit policy have changed, and so have client certificates.
-        assert {unit for _host, unit in again} <= {
-            f"kube-{name}.service" for name in ("apiserver", "controller-manager", "scheduler", "proxy", "router")
-        }
+        # The authorizers, the audit policy, client certificates and the rules of the pool have changed.
+        control_plane = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
+        expected = {*control_plane, "node-routes", "plainkube-node-pool"}
+        assert {unit.removesuffix(".service") for _host, unit in again} == expected, again
         assert {namespace for namespace, _uid in started.keys() - running.keys()} <= {"plainkube-ingress"}
