@@ -59,95 +59,37 @@
   when: not __remove_node_leaves
   register: __remove_node_claim
 
+- name: Check that the cluster can do without this host
+  plainkube.cluster._step:
+    do: interruption.before
+    hosts: "{{ __remove_node_hosts }}"
+    for_good: true
+    preflight: __preflight_facts
+    accept_risks: "{{ plainkube_accept_risks }}"
+    drain_seconds: "{{ plainkube_drain_seconds }}"
+    discard: "{{ plainkube_drain_discard }}"
+  run_once: true
+  when: __remove_node_drains
+
+# Preflight has only seen the hosts that remain.
+- name: Find the optional components of the host
+  plainkube.cluster._step: {do: find_components}
+  when: __remove_node_drains and __remove_node_leaves
+  register: __remove_node_search
+
+# The playbook ends the silence when Prometheus has forgotten the host.
 - name: Take the host out of the cluster
-  block:
-    - name: Move the pods to other nodes
-      when: "'drain' in __remove_node_plan.stages"
-      block:
-        - name: Check that the cluster can do without this host
-          plainkube.cluster._step:
-            do: interruption.before
-            hosts: "{{ __remove_node_hosts }}"
-            for_good: true
-            preflight: __preflight_facts
-            accept_risks: "{{ plainkube_accept_risks }}"
-            drain_seconds: "{{ plainkube_drain_seconds }}"
-            discard: "{{ plainkube_drain_discard }}"
-          run_once: true
-
-        # Preflight has only seen the hosts that remain.
-        - name: Find the optional components of the host
-          plainkube.cluster._step: {do: find_components}
-          when: __remove_node_leaves
-          register: __remove_node_search
-
-        - name: Prepare the host's components for the drain
-          ansible.builtin.include_role:
-            name: "plainkube.cluster.{{ __remove_node_hook.role }}"
-            tasks_from: "{{ __remove_node_hook.before }}"
-            rolespec_validate: false
-          vars: {__cluster_host_stops: true}
-          loop: "{{ __remove_node_search.components | default({}) | plainkube.cluster._compute('drain_tasks') }}"
-          loop_control: {loop_var: __remove_node_hook}
-
-        - name: Drain the node
-          plainkube.cluster._step:
-            do: drain
-            nodes: "{{ __remove_node_hosts }}"
-            state: drained
-            reason: removal
-            discard: "{{ plainkube_drain_discard }}"
-            seconds: "{{ plainkube_drain_seconds }}"
-          run_once: true
-
-        - name: Wait until every workload has its ready pods again
-          plainkube.cluster._step:
-            do: interruption.after
-            accept_risks: "{{ plainkube_accept_risks }}"
-            drain_seconds: "{{ plainkube_drain_seconds }}"
-          run_once: true
-
-    - name: Silence the host's alerts until Prometheus has forgotten it
-      ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _silence, rolespec_validate: false, public: true}
-      vars: {__cluster_silence: removal, __cluster_silenced: "{{ __remove_node_hosts }}"}
-      when: "'first_control_plane' in cluster_kinds"
-
-    - name: Hand the shared addresses over to the other edge hosts
-      plainkube.cluster._step: {do: services.hand_over}
-      when: "'addresses' in __remove_node_plan.stages and __remove_node_leaves"
-
-    - name: Revoke the certificates of the lost host
-      ansible.builtin.include_role: {name: plainkube.cluster.control_plane, tasks_from: _members, rolespec_validate: false}
-      when: "'revoke' in __remove_node_plan.stages and cluster_is_control_plane"
-
-    - name: Remove the member from etcd's member list
-      plainkube.cluster.etcd_member:
-        peer_urls: "{{ __remove_node_peer_urls }}"
-        state: absent
-        claim: "{{ __remove_node_claim.claim }}"
-      module_defaults: {plainkube.cluster.etcd_member: "{{ __cluster_etcd_connection }}"}
-      loop: "{{ __remove_node_plan.members }}"
-      loop_control: {loop_var: __remove_node_peer_urls}
-      when: "'member' in __remove_node_plan.stages and inventory_hostname == cluster_facts.topology.etcd[0].name"
-
-    - name: Stop the kubelet
-      plainkube.cluster.units:
-        items:
-          - {name: kubelet.service, state: stopped}
-      when: "'kubelet' in __remove_node_plan.stages and __remove_node_leaves"
-
-    - name: Delete the Node object
-      plainkube.cluster._step:
-        do: delete_nodes
-        names: "{{ __remove_node_hosts }}"
-        lost: "{{ 'drain' not in __remove_node_plan.stages }}"
-      run_once: true
-      when: "'node' in __remove_node_plan.stages"
-  always:
-    - name: Uncordon the node if it is still there
-      plainkube.cluster._step:
-        do: drain
-        nodes: "{{ __remove_node_hosts }}"
-        state: uncordoned
-      run_once: true
-      when: "'drain' in __remove_node_plan.stages"
+  ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _out_of_service, rolespec_validate: false, public: true}
+  vars:
+    __cluster_outage:
+      role: remove_node
+      work: _leave
+      reason: removal
+      cordon: removal
+      nodes: "{{ __remove_node_hosts if __remove_node_drains else [] }}"
+      drained: "{{ __remove_node_hosts }}"
+      leader: "{{ cluster_facts.topology.control_plane[0].name }}"
+      silenced: "{{ __remove_node_hosts if __remove_node_leads else [] }}"
+      hooks: "{{ __remove_node_search.components | default({}) | plainkube.cluster._compute('drain_tasks') }}"
+      stops: true
+      for_good: true

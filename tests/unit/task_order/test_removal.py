@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle import host_removal
 from simulation.frame import Simulation
 from simulation.lifecycle_world import Removal
@@ -24,7 +25,7 @@ STAGES = {
 }
 
 
-def remove(play, faults=None, lost=False):
+def remove(play, faults=None, lost=False, components=()):
     host = host_removal.HostToRemove("a", not lost, lost, True, not lost, {"name": "a"})
     plan = {
         "lines": [],
@@ -34,6 +35,7 @@ def remove(play, faults=None, lost=False):
     }
     answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_info": SILENT if lost else {}}
     answers["validate_contract"] = validation("abc", leaving="a")
+    answers["find_components"] = {"components": {name: {} for name in components}}
     return play("remove_node", "abc", answers, faults, fails=bool(faults), host="a", confirm="lab")
 
 
@@ -95,3 +97,10 @@ def test_a_host_that_stays_in_etcd_keeps_its_data_and_is_uncordoned(play):
     run = remove(play, {"etcd_member:absent": FAILED})
     assert stages(run.afterwards) == ["uncordon a"]
     assert stages(run.calls) == simulated(failure="member")
+
+
+@pytest.mark.parametrize("step", ["drain a", "interruption:after", "delete_nodes", ""])
+def test_a_node_gets_its_shared_addresses_back_unless_it_has_left(play, step):
+    run = remove(play, {step: FAILED} if step else None, components=["shared-addresses"])
+    steps = ["addresses:move_away a", "drain a", "uncordon a", "addresses:come_back a"]
+    assert run.calls.steps(*steps) == (steps if step else steps[:-1])
