@@ -165,7 +165,7 @@ def test_the_nodes_follow_and_a_cordon_of_the_user_stays(lab):
         assert "paused before the stage nodes" in said(upgrade(lab, upgrade_stop_after="canary"))
         assert (installed(lab), cordoned(lab)) == ({OLD, NEW}, {"beta": False})
         holds(lab)
-        killed(lab, "after upgrade:drain:drained")
+        killed(lab, "after cluster:drain:drained")
         assert f"The cluster runs Kubernetes {NEW} on all hosts" in said(upgrade(lab))
     assert cordoned(lab) == {"beta": False}
     any_api(lab).patch_node("beta", {"spec": {"unschedulable": None}})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Suspends a run at the stop point in STOP_AT. Only killed_run.py loads this, so a user's run has no such points.
 
-A point is a moment and what a task does, such as "before node:component" or "changed upgrade:drain:drained":
+A point is a moment and what a task does, such as "before node:component" or "changed cluster:drain:drained":
 
     before    no host has begun the task
     after     a host has finished it
