@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from datetime import UTC, datetime
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -23,9 +23,9 @@ from ..module_utils._artifacts.versions import shipped_catalogue, version_faults
 from ..module_utils._base.plain_text import number_of
 from ..module_utils._components import hooks
 from ..module_utils._components.records import ROLES, role_names
-from ..module_utils._contract import foreign
+from ..module_utils._contract import foreign, placement
 from ..module_utils._contract.booleans import with_booleans
-from ..module_utils._contract.contract import contract_faults, offered
+from ..module_utils._contract.contract import HOST_VARIABLES, contract_faults, offered
 from ..module_utils._contract.facts import derived_facts
 from ..module_utils._contract.faults import INVENTORY, PREFIX, Fault
 from ..module_utils._contract.groups import (
@@ -39,7 +39,9 @@ from ..module_utils._contract.groups import (
 )
 from ..module_utils._contract.leaving import facts_without, hosts_in, leaving_faults, lost_faults, lost_in
 from ..module_utils._contract.specification import role_input_faults, unknown_inputs
+from ..module_utils._contract.topology import topology
 from ..module_utils._record import sources
+from ..plugin_utils._components import readers
 from ..plugin_utils._components.preloading import preload
 from ..plugin_utils._components.read_inputs import ReadInputs
 from ..plugin_utils._inputs import old_names, selection, unrendered
@@ -137,6 +139,7 @@ class ActionModule(ActionBase):
         of_roles = self._values([*names, *foreign.KUBESPRAY], task_vars, hosts, given)
         input_faults, warnings = self._check_other_variables(task_vars, own, inventory, given, of_roles, certificates)
         faults += [*input_faults, *self._limit_faults(task_vars, members)]
+        faults += self._misplaced(task_vars, own, inventory, given, of_roles)
         if faults:
             for warning in warnings:
                 self._display.warning(warning)
@@ -179,8 +182,7 @@ class ActionModule(ActionBase):
         self, task_vars: Mapping[str, Any], inventory: Inventory, given: Mapping[str, dict[str, Any]], of_roles: Values
     ) -> dict[str, Any]:
         """Return what the sources set and what they omit, for the comparison with the cluster's record."""
-        every = {name: value for role in role_names() for name, value in self._defaults(role).items()}
-        specification = {name: option for role in role_names() for name, option in self._inputs(role).items()}
+        specification, every = self._of_all_roles
         defaults = {name: _in_one_line(every.get(name)) for name in protected(specification)}
         # A variable of the play that has the default value is not among the inventory's names.
         of_play = {*self._task.get_play().vars, *self._task.get_vars()}
@@ -209,6 +211,13 @@ class ActionModule(ActionBase):
                 return False
 
         return sources.given(inventory, inputs, defaults, gives_default)
+
+    @cached_property
+    def _of_all_roles(self) -> tuple[dict[str, Any], dict[str, Any]]:
+        """The specification and the default of each input, with those of the contract."""
+        roles = role_names()
+        specification = {name: option for role in roles for name, option in self._inputs(role).items()}
+        return specification, {name: value for role in roles for name, value in self._defaults(role).items()}
 
     def _role_file(self, role: str, path: str) -> dict[str, Any]:
         """Return a YAML file of a role, which must not be changed: to copy it takes longer than all checks."""
@@ -278,6 +287,42 @@ class ActionModule(ActionBase):
             *foreign.mirror_warnings(unasked, values, hosts),
             *foreign.unread_warnings(unread, inputs, foreign.mirrors(defaults), self._inputs("cluster")),
         ]
+
+    def _misplaced(
+        self,
+        task_vars: Mapping[str, Any],
+        own: Mapping[str, Any],
+        inventory: Inventory,
+        given: Mapping[str, dict[str, Any]],
+        of_roles: Values,
+    ) -> Iterator[Fault]:
+        """Return the faults of inputs that are set for other hosts than those that read them."""
+        specification, defaults = self._of_all_roles
+        inputs = {host: with_booleans(found, specification) for host, found in of_roles[0].items()}
+        for host, name in of_roles[1]:
+            inputs[host][name] = UNKNOWN
+        values: dict[str, dict[str, Any]] = {}
+        for host, found in inputs.items():
+            contract = inventory.hosts[host]
+            found |= {name: contract.get(name) for name in HOST_VARIABLES if name in inventory.set_names[host]}
+            for name in found.keys() & specification.keys():
+                default = defaults.get(name)
+                is_copy = "{{" in str(default) and _is_written_as(default, name, given[host], task_vars)
+                values.setdefault(name, {})[host] = None if is_copy or found[name] == default else found[name]
+
+        @cache
+        def of_all() -> Mapping[str, Any]:
+            """Return the variables of the group all. Ansible gives them to its implicit host."""
+            with contextlib.suppress(AnsibleError):
+                return {} if "localhost" in given else dict(task_vars["hostvars"].raw_get("localhost"))
+            return {}
+
+        def is_general(host: str, name: str) -> bool:
+            return name in of_all() and _is_written_as(of_all()[name], name, given[host], task_vars)
+
+        names = (str(own.get(variable)) for variable in group_variables(own).values())
+        kinds = topology(inventory.hosts, inventory.groups, *names)["kinds"]
+        return placement.faults(values, kinds, readers.of, is_general)
 
     def _unrendered(
         self, errors: unrendered.Errors, known: set[str], task_vars: Mapping[str, Any], own: Mapping[str, Any]

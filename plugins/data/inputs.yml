@@ -5,7 +5,7 @@
 #   name[]  each item      name.key  the value of a key      name{}  each key      *  any text      name?  may be empty
 # The first entry that matches a part decides. A role can declare its own inputs in roles/<role>/inputs.yml, which comes first.
 #
-# The last three headings are not syntaxes. They name the inputs that deletion protection does not cover.
+# The last five headings are not syntaxes. They say which hosts read an input, and which inputs deletion protection does not cover.
 
 # Durations and schedules
 go_duration:
@@ -276,6 +276,7 @@ word:
   - preflight_*programs[]
 # Any text without line breaks and invisible characters, or a number.
 line:
+  - "*_audit_manifests[]"
   - "*_extra_arguments.*"
   - "*_packages.*[]"
   - authorities_admin_organizations[]
@@ -283,13 +284,30 @@ line:
   - authorities_cluster_name
   - certificate_list_ignore[]
   - etcd_backup_cluster
-  - etcd_backup_environment.*
   - etcd_backup_repository
   - etcd_cluster_token
   - export_monitoring_runbook
   - host_firewall_ports[].purpose
   - host_sysctls.*
+
+# Secrets of one line. The passwords of repositories are not here: restic ignores their line ends.
+secret:
+  - container_runtime_registries[].password
+  - container_runtime_registries[].username
+  - etcd_backup_environment.*
+  - kube_monitoring_receivers[].*_configs[].*_key
+  - kube_monitoring_receivers[].*_configs[].*password
+  - kube_monitoring_receivers[].*_configs[].*secret
+  - kube_monitoring_receivers[].*_configs[].*token
+  - kube_monitoring_receivers[].*_configs[].api_url
+  - kube_monitoring_receivers[].*_configs[].webhook_url
+  - kube_monitoring_receivers[].webhook_configs[].url
+  - kube_router_peers[].password
+  - plainkube_applications[].password
+  - plainkube_applications[].username
   - plainkube_backup_environment.*
+  - plainkube_bgp_peers[].password
+  - plainkube_state_former_passphrase
   - plainkube_twin_environment.*
 
 # By the rules in plugins/module_utils/_contract, or by the playbook that uses the input, before it changes anything.
@@ -340,6 +358,39 @@ free:
   - twin_encryption_keys
   - twin_sftp_*
   - verify_ingress
+
+# Hosts can have their own value of an input that the record of their component names. Of any other input, such as one in the
+# cluster's API objects or only in tasks, one host's value counts for all. These are the exceptions.
+per_cluster:
+  - ingress_controller_*
+  - network_kind
+  - preflight_try_network
+per_host:
+  - certificate_list_endpoints
+  - certificate_list_sources
+  - control_plane_*_extra_arguments
+  - control_plane_deadline
+  - edge_services
+  - etcd_allow_downgrade
+  - etcd_backup_fetch_path
+  - etcd_restore_data_dir
+  - etcd_restore_deadline
+  - etcd_restore_folder
+  - etcd_restore_quota_bytes
+  - etcd_snapshot_dir
+  - evidence_command_seconds
+  - explain_dns_servers
+  - host_hardening_*
+  - kube_monitoring_heartbeat_url
+  - kube_monitoring_receivers
+  - kube_monitoring_routes
+  - maintain_reboot_seconds
+  - network_own_deadline
+  - preflight_*
+  - reset_remove_snapshots
+  - verify_*deadline
+  - verify_ingress
+  - verify_outside
 
 # Deletion protection stops a run if an input disappears, unless the input is below. Give whole names: a pattern would also
 # take in inputs that nobody has thought about. Only a role that site.yml does not run has one.

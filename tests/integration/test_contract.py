@@ -392,6 +392,14 @@ def test_an_input_of_a_role_that_cannot_be_rendered_is_named(site):
     assert "node_system_reserved" not in said
 
 
+def test_an_allow_list_that_the_ingress_would_not_get_is_refused(site: Site) -> None:
+    ingress = {**hosts(21), "vars": {"ingress_traefik_every_request": ["office-only"]}}
+    control_plane = {**hosts(11), "vars": {"dns_cache_seconds": 20}}
+    groups = {"etcd": hosts(11), "control_plane": control_plane, "workers": hosts(21), "ingress": ingress}
+    [fault] = faults_in(site.run(groups, {"dns_cache_seconds": 10}))
+    assert fault.startswith("node-21: ingress_traefik_every_request: is not the same as on node-11")
+
+
 def test_braces_for_helm_are_one_error_whose_advice_works(site: Site) -> None:
     groups = {"etcd": hosts(11), "control_plane": hosts(11), "workers": hosts(21)}
     text = (

@@ -20,26 +20,25 @@ from .booleans import is_true
 from .faults import INVENTORY, Fault, Variables, each, shown
 from .groups import GROUP_VARIABLES, Inventory, group_faults, members_of, name_faults
 from .load_balancer import POOL
+from .placement import EVERY_HOST
 from .specification import agreement_faults, checked_by_type, spelling_faults, without_secret
 from .twin import twin_faults
 from .values import VALUE_CHECKS, split_port
 
-# Variables that may differ between hosts. All others describe the whole cluster.
-HOST_VARIABLES = frozenset(
-    {
-        "plainkube_address",
-        "plainkube_address_ipv6",
-        "plainkube_artifact_source",
-        "plainkube_dns_servers",
-        "plainkube_edge_address",
-        "plainkube_edge_interface",
-        "plainkube_edge_services",
-        "plainkube_image_source",
-        "plainkube_node_labels",
-        "plainkube_node_taints",
-        "plainkube_zone",
-    }
-)
+# Variables that may differ between hosts, each with the kind of hosts that read it. All others describe the cluster.
+HOST_VARIABLES = {
+    "plainkube_address": EVERY_HOST,
+    "plainkube_address_ipv6": EVERY_HOST,
+    "plainkube_artifact_source": EVERY_HOST,
+    "plainkube_dns_servers": "nodes",
+    "plainkube_edge_address": "edge",
+    "plainkube_edge_interface": "edge",
+    "plainkube_edge_services": "edge",
+    "plainkube_image_source": "nodes",
+    "plainkube_node_labels": "nodes",
+    "plainkube_node_taints": "nodes",
+    "plainkube_zone": EVERY_HOST,
+}
 # Bytes that IP-in-IP adds to a packet (RFC 2003).
 IPIP_OVERHEAD = 20
 # The minor release of Kubernetes in which mutating admission policies became generally available.

@@ -74,4 +74,4 @@ def rename_advice(key: object, known: Collection[str], given: Collection[object]
     stems = tuple(word for word in re.findall(r"[a-z]{4,}", str(key)) if word not in known)
     longer = [name for name in known if name.startswith(stems) and name not in given]
     meant = nearest(str(key), known) or (longer[0] if len(longer) == 1 else "")
-    return f"Rename it to {meant}." if meant else ""
+    return f"Rename it to {meant}." if meant and meant not in given else ""

@@ -29,8 +29,6 @@ SECRET_VARIABLES = frozenset(
         "plainkube_twin_password",
     }
 )
-# Roles decide on one host what all nodes do with these inputs.
-SHARED_INPUTS = ("network_kind", "network_policy_enabled")
 TYPES: dict[str, tuple[tuple[type, ...], str]] = {
     "str": ((str, int), "text"),
     "path": ((str,), "a path"),
@@ -48,15 +46,13 @@ EXTRA_VARIABLES = (
 
 
 def role_input_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variables]) -> list[Fault]:
-    """Return the role inputs that have a wrong type or choice, or that must not differ between hosts.
+    """Return the role inputs that have a wrong type or choice, and the faults of the registries.
 
     specification: the options of all roles; their names are unique. hosts: the inputs that are set for each host.
     """
     secret = secret_variables(specification)
     good, wrong = checked_by_type(specification, hosts)
-    faults = [without_secret(fault, secret) for fault in wrong] + list(registries.inventory_faults(good))
-    with_defaults = {host: {**dict.fromkeys(SHARED_INPUTS, "default"), **inputs} for host, inputs in hosts.items()}
-    return [*faults, *agreement_faults(with_defaults, SHARED_INPUTS)]
+    return [without_secret(fault, secret) for fault in wrong] + list(registries.inventory_faults(good))
 
 
 def agreement_faults(hosts: Mapping[str, Variables], variables: Iterable[str]) -> Iterator[Fault]:
@@ -120,9 +116,9 @@ def spelling_faults(specification: Mapping[str, Any], set_names: Mapping[str, It
             continue
         near = nearest(name[len(PREFIX) :], [known[len(PREFIX) :] for known in specification])
         near = near and PREFIX + near
-        remedy = (
-            f"Rename it to {near}." if near else "Remove it, or use a variable from the README of the role cluster."
-        )
+        remedy = "Remove it, or use a variable from the README of the role cluster."
+        if near and not all(near in set_names[host] for host in hosts):
+            remedy = f"Rename it to {near}."
         yield Fault(together(hosts, set_names), name, "", "unknown variable", remedy)
 
 
@@ -187,7 +183,10 @@ def type_faults(path: str, value: Any, option: Mapping[str, Any]) -> Iterator[tu
                 yield f"{path}.{key}", "", "missing", f"Add it: {about if isinstance(about, str) else about[0]}"
         for key in value:
             if key not in option["options"]:
-                remedy = rename_advice(key, option["options"], value) or "Use one of them, or remove it."
+                # A switch such as create_namespace is not meant as a name.
+                is_switch = isinstance(value[key], bool)
+                known = [name for name, one in option["options"].items() if not is_switch or one.get("type") == "bool"]
+                remedy = rename_advice(key, known, value) or "Use one of them, or remove it."
                 yield f"{path}.{key}", "", f"unknown key, not one of {', '.join(option['options'])}", remedy
 
 

@@ -148,7 +148,7 @@ def path_of_template(template: str) -> str:
 def _item_faults(item: Mapping[str, Any]) -> Iterator[str]:
     for key, value in item.items():
         if key not in KEYS:
-            near = difflib.get_close_matches(key, KEYS, n=1)
+            near = difflib.get_close_matches(key, KEYS.keys() - item.keys(), n=1)
             yield f"unknown key {key}. " + (f"Rename it to {near[0]}." if near else f"Use one of {', '.join(KEYS)}.")
         elif not isinstance(value, KEYS[key]):
             yield _wrong_type(key, value)

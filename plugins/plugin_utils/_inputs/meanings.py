@@ -22,8 +22,11 @@ from .syntaxes import RANGE, syntax
 DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
 # The inputs under these headings have no syntax.
 UNCHECKED = ("free", "checked_elsewhere")
+WITH_SPACES = ("line", "object_pattern", "absolute_path", "controller_path", "free")
 # The inputs under these headings may disappear. Deletion protection covers all others.
 UNPROTECTED = ("tuning", "one_run", "not_installed")
+# These headings say whether hosts can have different values, if the records do not show it.
+PLACES = ("per_host", "per_cluster")
 # Takes the path of a number, the number, and whether its place allows numbers.
 # Returns the file and line that spell it in another way, such as 010.
 type Spelling = Callable[[str, int, bool], str | None]
@@ -51,6 +54,11 @@ def marks() -> list[str]:
     return [place for name, place in _entries() if name in UNPROTECTED]
 
 
+def declared(variable: str, heading: str) -> bool:
+    """Return whether an input is under this heading."""
+    return any(name == heading and fnmatchcase(variable, place) for name, place in _entries())
+
+
 def protected(names: Iterable[str]) -> list[str]:
     """Return those of the inputs whose disappearance stops a run: all that have no mark."""
     marked = re.compile("|".join(map(translate, marks())))
@@ -62,7 +70,7 @@ def rules() -> list[Rule]:
     """Return all declarations of a syntax."""
     found = []
     for name, place in _entries():
-        if name not in UNPROTECTED:
+        if name not in (*UNPROTECTED, *PLACES):
             variable, part = re.split(r"(?=[.\[{]|$)", place.removesuffix("?"), maxsplit=1)
             found.append(Rule(variable, part, place.endswith("?"), name))
     return found
@@ -75,6 +83,11 @@ def rules_of(variable: str) -> list[Rule]:
     """
     own = [rule for rule in rules() if rule.variable.startswith(PREFIX) == variable.startswith(PREFIX)]
     return [rule for rule in own if fnmatchcase(variable, rule.variable)]
+
+
+def items_have_spaces(variable: str) -> bool:
+    """Return whether the items of a list of text can have spaces. Otherwise, a space separates two of them."""
+    return any(rule.syntax in WITH_SPACES for rule in rules_of(variable))
 
 
 def meaning_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variables], spelling: Spelling) -> list[Fault]:

@@ -17,6 +17,7 @@ from ...module_utils._contract.values import WRONG_LABEL_KEY, WRONG_LABEL_VALUE
 from ...module_utils._hardening.controls import switches
 from ...module_utils._kubernetes.quantities import QuantityError, parse_quantity
 from .._text.systemd_text import FLAG_NAME
+from .._text.unwritable import NOT_IN_A_LINE
 from .calendars import is_calendar
 from .hardening_data import shipped
 
@@ -108,6 +109,12 @@ def _is_toml(text: str) -> bool:
 
 SYNTAXES = {
     "line": Syntax(lambda _text: True, ""),
+    "secret": Syntax(
+        lambda text: not NOT_IN_A_LINE.search(text),
+        "has a line break or an invisible character, which would become a part of the secret",
+        "Remove it. Give ansible-vault a secret with printf %s instead of echo. In YAML, write >- instead of > or |.",
+        has_lines=True,
+    ),
     "word": Syntax(_like(r"""[^\s"'\\#]+"""), "is not one word without quotes"),
     "go_duration": Syntax(
         _like(rf"({DECIMAL}(ns|us|µs|ms|s|m|h))+|0"),

@@ -86,13 +86,6 @@ def test_inputs_of_roles_are_numbers_and_not_text_of_them(rate: Any, sound: bool
     assert [fault.variable for fault in faults] == ([] if sound else ["node_rate"])
 
 
-def test_network_policies_cannot_be_disabled_on_a_single_host() -> None:
-    options, disabled = {"network_policy_enabled": {"type": "bool"}}, {"network_policy_enabled": False}
-    (fault,) = specification.role_input_faults(options, {"a": disabled, "b": {}})
-    assert 'false on a and "default" on b must be the same value on all hosts' in str(fault)
-    assert specification.role_input_faults(options, {"a": disabled, "b": disabled}) == []
-
-
 @pytest.mark.parametrize(
     ("name", "value", "advice"),
     [
@@ -131,3 +124,22 @@ def test_an_unknown_key_names_the_right_one(key: str, remedy: str) -> None:
     item = {"name": "shop", "chart": "shop", key: "x"}
     [found] = specification.type_faults("list", [item], SPECIFICATION["plainkube_applications"])
     assert (found[0], found[3]) == (f"list[0].{key}", remedy)
+
+
+@pytest.mark.parametrize(
+    ("given", "advice"),
+    [
+        ({"namespace": "a", "create_namespace": True}, "Use one of them, or remove it."),
+        ({"create_namespace": True}, "Use one of them, or remove it."),
+        ({"namespace": "a", "target_namespace": "b"}, "Use one of them, or remove it."),
+        ({"target_namespace": "b"}, "Rename it to namespace."),
+    ],
+)
+def test_advice_names_no_key_that_is_already_there(given: dict[str, Any], advice: str) -> None:
+    option = {"type": "dict", "options": {"namespace": {"type": "str"}, "early": {"type": "bool"}}}
+    assert [words[3] for words in specification.type_faults("application", given, option)] == [advice]
+
+
+def test_advice_names_no_variable_that_is_already_set() -> None:
+    (fault,) = specification.spelling_faults({"plainkube_zone": {}}, {"a": ["plainkube_zone", "plainkube_zones"]})
+    assert fault.remedy.startswith("Remove it")

@@ -121,7 +121,7 @@ def test_registries_come_from_mirrors_and_accounts():
 @pytest.mark.parametrize(
     ("change", "words"),
     [
-        ({"titel": "a"}, r"line \d+: titel: unknown key. Rename it to title"),
+        ({"titel": "a"}, r"line \d+: titel: unknown key. The known keys are title"),
         ({"action": {"hosts": "node", "seconds": 60, "stop": ["sshd"]}}, r"action.stop\[0\]: must be one of"),
         ({"action": {"hosts": "node", "seconds": 60}}, "action: must have exactly one of"),
         ({"action": {"hosts": "node", "seconds": "1m", "drain": True}}, "whole number of seconds from 10 to 900"),

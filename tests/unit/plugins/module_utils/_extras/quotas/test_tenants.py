@@ -78,7 +78,7 @@ def test_what_is_no_mapping_is_no_document(value: Any) -> None:
 @pytest.mark.parametrize(
     ("changes", "words"),
     [
-        ({"tenants__shop__profil": "web"}, "tenants.shop.profil: unknown key. Rename it to profile."),
+        ({"tenants__shop__profil": "web"}, "tenants.shop.profil: unknown key. The known keys are "),
         ({"tenants__Shop": {"namespaces": ["x"]}}, "tenants.Shop: must be at most 63 letters a-z"),
         ({"tenants__shop__namespaces__0": 3}, "tenants.shop.namespaces[0]: must be a namespace's name"),
         ({"tenants__shop__namespaces": []}, "tenants.shop.namespaces: must not be empty"),
