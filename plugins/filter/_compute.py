@@ -82,6 +82,7 @@ FUNCTIONS = {
     "running_versions": "plugin_utils._components.linked_versions.running_versions",
     "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
     "text_values": "plugin_utils._text.yaml_text.text_values",
+    "unix_lines": "module_utils._base.plain_text.unix_lines",
     "way_out": "module_utils._etcd_members.split.way_out",
     "with_checksum": "module_utils._host.firewall_table.with_checksum",
     "without_empty": "plugin_utils._text.yaml_text.without_empty",

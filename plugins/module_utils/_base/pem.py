@@ -24,7 +24,10 @@ MARKER = re.compile(r"-----(BEGIN|END)\s(?:([A-Z0-9 ]{1,40})-----)?")
 STRICT = re.compile(rb"^-----BEGIN ([A-Z0-9 ]{1,40})-----[ \t]*\r?\n[^-\\]*\n-----END \1-----[ \t]*\r?$", re.MULTILINE)
 WIDTH = 64
 AGAIN = "Get the complete file again."
-USE_PEM = "Use the text that begins with -----BEGIN. `openssl {}` converts DER, and `openssl pkcs12` a .pfx file."
+USE_PEM = (
+    "Use the text that begins with -----BEGIN. `openssl {}` converts DER, `openssl pkcs12` a .pfx file, and "
+    "`openssl pkcs7 -print_certs` a .p7b file."
+)
 
 
 @dataclass(frozen=True, repr=False)

@@ -25,6 +25,11 @@ def paragraph(text: str, indent: int = INDENT, first: str = "") -> list[str]:
     )
 
 
+def unix_lines(text: str) -> str:
+    """Return pasted text as OpenSSH needs it in a file: not indented, and with a line feed after each line."""
+    return "\n".join(line.strip() for line in text.strip().splitlines()) + "\n"
+
+
 def at(address: str, port: int) -> str:
     """Return address:port, with brackets around IPv6 addresses."""
     return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from .._base.errors import PlainkubeError
+from .._base.plain_text import unix_lines
 from .._etcd import secret_keys
 from .._etcd_backup import stored as etcd_stored
 from .._etcd_backup.backup import SNAPSHOT_NAME, Configuration
@@ -96,8 +97,8 @@ def _restic(source: Source, file: Callable[[str], str]) -> Restic:
         folder=source["directory"],
         environment_file=file("".join(f"{name}={shlex.quote(str(value))}\n" for name, value in variables.items())),
         password_file=file(source["password"]),
-        sftp_key=source["sftp_key"] and file(source["sftp_key"].strip() + "\n"),
-        sftp_known_hosts=file(source["sftp_known_hosts"].strip() + "\n"),
+        sftp_key=source["sftp_key"] and file(unix_lines(source["sftp_key"])),
+        sftp_known_hosts=file(unix_lines(source["sftp_known_hosts"])),
     )
     return Restic(configuration, read_only=True)
 

@@ -35,8 +35,13 @@ __etcd_backup_metrics_files: "{{ [{'path': etcd_backup_metrics_folder, 'state': 
 __etcd_backup_has_repository: "{{ etcd_backup_repository | length > 0 }}"
 __etcd_backup_sftp: "{{ etcd_backup_repository is match('sftp:') }}"
 __etcd_backup_sftp_files:
-  - {path: "{{ __etcd_backup_configuration_folder }}/ssh-key", content: "{{ etcd_backup_sftp_key | trim }}\n", mode: "0600", secret: true}
-  - {path: "{{ __etcd_backup_configuration_folder }}/known-hosts", content: "{{ etcd_backup_sftp_known_hosts | trim }}\n", mode: "0600"}
+  - path: "{{ __etcd_backup_configuration_folder }}/ssh-key"
+    content: "{{ etcd_backup_sftp_key | string | plainkube.cluster._compute('unix_lines') }}"
+    mode: "0600"
+    secret: true
+  - path: "{{ __etcd_backup_configuration_folder }}/known-hosts"
+    content: "{{ etcd_backup_sftp_known_hosts | string | plainkube.cluster._compute('unix_lines') }}"
+    mode: "0600"
 __etcd_backup_no_sftp_files:
   - {path: "{{ __etcd_backup_configuration_folder }}/ssh-key", state: absent}
   - {path: "{{ __etcd_backup_configuration_folder }}/known-hosts", state: absent}

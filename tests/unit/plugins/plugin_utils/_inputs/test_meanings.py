@@ -4,21 +4,29 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Callable
 from pathlib import Path
+from textwrap import indent
 from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.filter._compute import compute
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import checksum_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import (
     shipped_catalogue,
     version_faults,
 )
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import router_password_faults
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import meanings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import changes
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import SYNTAXES
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 
 def of_roles(path: str) -> list[dict[str, Any]]:
@@ -151,6 +159,72 @@ def test_no_free_form_input_changes_a_password_of_digits(name: str) -> None:
     assert str(0o1234567) not in str(found)
 
 
-def test_lists_of_objects_are_not_split_at_their_spaces() -> None:
-    for name in (rule.variable for rule in meanings.rules() if rule.syntax == "object_pattern"):
-        assert changes({name: "Namespace ci, Secret a/b"}, {}, INPUTS.get) == {name: ["Namespace ci", "Secret a/b"]}
+LISTS = [name for name, option in INPUTS.items() if option.get("elements") in ("str", "path")]
+
+
+def test_a_list_is_split_at_spaces_unless_its_items_can_have_them() -> None:
+    """If the items of a new list can have spaces, give them a syntax such as line in plugins/data/inputs.yml."""
+    split = {name: changes({name: "My Project/a, b\nc"}, {}, INPUTS.get)[name] for name in LISTS}
+    whole = {name for name in LISTS if split[name] == ["My Project/a", "b", "c"]}
+    assert all(split[name] == ["My", "Project/a", "b", "c"] for name in split.keys() - whole)
+    paths = {name for name in LISTS if re.search(r"\b(files|paths|directories)\b", str(INPUTS[name]).lower())}
+    assert {"workload_audit_manifests", "ingress_audit_manifests"} <= paths
+    assert {"compare_clusters_ignore", "twin_exclude", "authorities_admin_organizations"} <= whole
+    assert paths - whole <= {"preflight_kernel_modules"}
+    assert not whole & {"workload_audit_namespaces", "plainkube_api_names", "rotate_keys_only"}
+
+
+def texts_in(path: str, option: dict[str, Any]) -> list[str]:
+    """Return the path of each text in the specification of an input."""
+    inner = [found for key, one in option.get("options", {}).items() for found in texts_in(f"{path}.{key}", one)]
+    return [path] if option.get("type", "str") == "str" else inner
+
+
+# Their readers ignore line ends.
+TRIMMED = {
+    "container_runtime_registries.client_key",
+    "etcd_backup_password",
+    "etcd_backup_sftp_key",
+    "plainkube_backup_password",
+    "plainkube_twin_password",
+    "twin_sftp_key",
+}
+SECRETS = [
+    path
+    for name, option in INPUTS.items()
+    for path in texts_in(name, option)
+    if re.search(r"(password|passphrase|token|secret|(sftp|client|api|private)_key|heartbeat_url|_proxy)$", path)
+]
+
+
+@pytest.mark.parametrize("end", ["\n", "\r\n"])
+@pytest.mark.parametrize("path", sorted(set(SECRETS) - TRIMMED))
+def test_a_secret_with_a_line_end_is_refused(path: str, end: str) -> None:
+    """For a new secret, add a line below secret in plugins/data/inputs.yml."""
+    name, _dot, key = path.partition(".")
+    secret = {"heartbeat_url": "https://hush", "http_proxy": "http://hush:1", "state_passphrase": "hush" + "c0a1" * 4}
+    text = secret.get("_".join(name.split("_")[-2:]), "hush")
+    beside = {key: 1 if one["type"] == "int" else "192.0.2.1" for key, one in INPUTS[name].get("options", {}).items()}
+    beside = {key: value for key, value in beside.items() if INPUTS[name]["options"][key].get("required")}
+
+    def found(text: str) -> set[str]:
+        value = [{**beside, key: text}] if key else text
+        of_contract = [" ".join(words) for words in VALUE_CHECKS.get(name, lambda _value: ())(value)]
+        of_edge = router_password_faults({"a": {name: value, "edge_address": "a"}}, {"a": {}}, ["a"])
+        return {*faults(yaml.safe_dump({name: value})), *of_contract, *map(str, of_edge)}
+
+    new = found(text + end) - found(text)
+    assert new
+    assert "hush" not in str(new)
+
+
+def test_a_secret_of_a_receiver_with_a_line_end_is_refused_but_not_its_text() -> None:
+    text = 'kube_monitoring_receivers: [{name: a, slack_configs: [{api_url: "https://hush\\n", text: "a\\n"}]}]'
+    (fault,) = faults(text)
+    assert "slack_configs[0].api_url: the value (not shown) has a line break" in fault
+
+
+@pytest.mark.parametrize("saved", [lambda text: text.replace("\n", "\r\n"), lambda text: indent(text, "  ").rstrip()])
+def test_a_key_for_ssh_is_written_as_openssh_wrote_it(saved: Callable[[str], str]) -> None:
+    key = Ed25519PrivateKey.generate().private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()).decode()
+    assert compute(saved(key), "unix_lines") == key
