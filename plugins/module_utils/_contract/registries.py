@@ -11,7 +11,7 @@ import base64
 import contextlib
 import json
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import SplitResult, unquote, urlsplit
 
@@ -30,6 +30,15 @@ HEADER = "# Managed by plainkube.cluster, role container_runtime."
 EVERY_REGISTRY = "_default"
 # Registries whose API has another address than their name.
 SERVERS = {"docker.io": "https://registry-1.docker.io"}
+# How other tools write these names. containerd does not look them up for an image of Docker Hub, or for any image.
+ALIASES = {
+    "*": EVERY_REGISTRY,
+    "hub.docker.com": "docker.io",
+    "index.docker.io": "docker.io",
+    "registry-1.docker.io": "docker.io",
+    "registry.hub.docker.com": "docker.io",
+}
+DEFAULT_PORTS = {"http": ":80", "https": ":443"}
 MIRRORS, REGISTRIES = "container_runtime_registry_mirrors", "container_runtime_registries"
 NAME = re.compile(r"([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:]+\])(:[0-9]{1,5})?")
 SETTINGS = ("username", "password", "ca", "client_certificate", "client_key")
@@ -47,13 +56,14 @@ def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) 
     before the registry itself. registries: credentials and certificates of registries and mirrors. Raises
     PlainkubeError with all faults.
     """
-    if faults := [*_mirror_faults(mirrors), *_registry_faults(registries)]:
+    if faults := list(_faults(mirrors, registries)):
         raise PlainkubeError("\n".join(f"{variable} {problem}. {remedy}" for variable, problem, remedy in faults))
     items: list[dict[str, Any]] = []
     private = {registry["name"]: registry for registry in registries}
-    for name in sorted({*mirrors, *private}):
+    mirrors, accounts = _as_looked_up(mirrors), _as_looked_up(private)
+    for name in sorted({*mirrors, *accounts} - {"*"}):
         # containerd ignores _default for a registry that has a directory.
-        text = _hosts(name, mirrors.get(name, mirrors.get(EVERY_REGISTRY, ())), private)
+        text = _hosts(name, mirrors.get(name, mirrors.get(EVERY_REGISTRY, ())), accounts.get(name, {}), private)
         items.append({"path": f"{DIRECTORY}/{name}", "state": "directory", "mode": "0755"})
         items.append(_file(f"{name}/hosts.toml", text, secret="\nAuthorization = " in text))
         own = private.get(name, {})
@@ -65,16 +75,27 @@ def registry_hosts_files(mirrors: Mirrors, registries: Sequence[Registry] = ()) 
     return items
 
 
+def _usual(name: str) -> str:
+    """Return the name that images usually have for a registry."""
+    short = name.removesuffix(DEFAULT_PORTS["https"])
+    return ALIASES.get(short, short)
+
+
+def _as_looked_up(by_name: Mapping[str, Any]) -> dict[str, Any]:
+    """Return settings under their usual name too. Some images have the name as it is written."""
+    return {**{_usual(name): value for name, value in by_name.items()}, **by_name}
+
+
 def _file(path: str, content: str, secret: bool) -> dict[str, Any]:
     access = {"mode": "0600", "secret": True} if secret else {"mode": "0644"}
     return {"path": f"{DIRECTORY}/{path}", "content": content, **access}
 
 
-def _hosts(name: str, urls: Sequence[str], private: Mapping[str, Registry]) -> str:
+def _hosts(name: str, urls: Sequence[str], own: Registry, private: Mapping[str, Registry]) -> str:
     lines = [HEADER]
     if name != EVERY_REGISTRY:
         lines.append(f"server = {json.dumps(SERVERS.get(name, 'https://' + name))}")
-        lines += _access(private.get(name, {}), "header")
+        lines += _access(own, "header")
     tables: dict[str, list[str]] = {}
     for url in urls:
         parts = urlsplit(url)
@@ -91,8 +112,8 @@ def _hosts(name: str, urls: Sequence[str], private: Mapping[str, Registry]) -> s
 def _of_mirror(url: SplitResult, private: Mapping[str, Registry]) -> Registry:
     """Return the settings for exactly this host and port. Credentials in the URL count if they have none."""
     address = url.netloc.rpartition("@")[2].lower()
-    short = address.removesuffix(":443") if url.scheme == "https" else address
-    own = private.get(address) or private.get(short) or {}
+    port = DEFAULT_PORTS.get(url.scheme, "")
+    own = private.get(address) or private.get(address.removesuffix(port)) or private.get(address + port) or {}
     if url.username and not own.get("username"):
         return {**own, "username": unquote(url.username), "password": unquote(url.password or "")}
     return own
@@ -121,8 +142,9 @@ def places(image: str, mirrors: Mirrors, registries: Sequence[Registry]) -> tupl
     has_registry = slash and (first == "localhost" or "." in first or ":" in first)
     name, path = (first, rest) if has_registry else ("docker.io", named)
     path, _colon, tag = path.partition(":")
+    name = "docker.io" if name == "index.docker.io" else name
     path = f"library/{path}" if name == "docker.io" and "/" not in path else path
-    private = {registry["name"]: registry for registry in registries}
+    mirrors, private = _as_looked_up(mirrors), _as_looked_up({registry["name"]: registry for registry in registries})
     servers = [*mirrors.get(name, mirrors.get(EVERY_REGISTRY, ())), SERVERS.get(name, f"https://{name}")]
     if name in private or any(_of_mirror(urlsplit(url), private) for url in servers):
         return [], ""
@@ -132,13 +154,39 @@ def places(image: str, mirrors: Mirrors, registries: Sequence[Registry]) -> tupl
 
 def inventory_faults(hosts: Mapping[str, Variables]) -> Iterator[Fault]:
     """Yield what is wrong with the mirrors and the registries of these hosts."""
-    for variable, check in ((MIRRORS, _mirror_faults), (REGISTRIES, _registry_faults)):
-        for names, value in each(hosts, variable):
-            yield from (Fault(names, where, "", problem, remedy) for where, problem, remedy in check(value))
+    pairs = {host: {"pair": (own.get(MIRRORS, {}), own.get(REGISTRIES, ()))} for host, own in hosts.items()}
+    for names, pair in each(pairs, "pair"):
+        yield from (Fault(names, where, "", problem, remedy) for where, problem, remedy in _faults(*pair))
+
+
+def _faults(mirrors: Mirrors, registries: Sequence[Registry]) -> Iterator[Words]:
+    yield from _mirror_faults(mirrors)
+    urls = [url for some in mirrors.values() if isinstance(some, (list, tuple)) for url in some if _is_url(url)]
+    yield from _registry_faults(registries, {urlsplit(url).hostname for url in urls})
+
+
+def _is_name(name: Any) -> bool:
+    """Return whether an image can begin with this name. One like harbor/app is an image of Docker Hub."""
+    return bool(isinstance(name, str) and NAME.fullmatch(name) and (name == "localhost" or {".", ":"} & set(name)))
+
+
+def _name_advice(name: Any) -> str:
+    """Return how to write a name. What was written may have a password."""
+    host = re.sub(r"^\w+://", "", str(name).strip().lower()).partition("/")[0]
+    if "@" not in str(name) and _is_name(_usual(host)):
+        return f"Write {_usual(host)}."
+    return "Write the host as the names of images have it, such as docker.io or registry.example.org:5000."
 
 
 def _mirror_faults(mirrors: Mirrors) -> Iterator[Words]:
+    seen: dict[str, Any] = {}
     for name, urls in mirrors.items():
+        if name not in ("*", EVERY_REGISTRY) and not _is_name(name):
+            where = MIRRORS if "@" in str(name) else f"{MIRRORS}.{name}"
+            yield where, f"is neither the name of a registry nor {EVERY_REGISTRY}", _name_advice(name)
+            continue
+        if seen.setdefault(_usual(name), urls) != urls:
+            yield f"{MIRRORS}.{name}", f"repeats {_usual(name)} with other mirrors", "Keep one entry for each registry."
         if not isinstance(urls, (list, tuple)):
             yield f"{MIRRORS}.{name}", "is not a list of URLs", "Write it as [https://mirror.example.org]."
             continue
@@ -148,17 +196,15 @@ def _mirror_faults(mirrors: Mirrors) -> Iterator[Words]:
                 yield f"{MIRRORS}.{name}[{number}]", "is not a URL such as https://mirror.example.org", remedy
 
 
-def _registry_faults(registries: Sequence[Registry]) -> Iterator[Words]:
-    seen = set()
+def _registry_faults(registries: Sequence[Registry], mirror_hosts: Container[str | None]) -> Iterator[Words]:
+    seen: dict[str, Registry] = {}
     for number, registry in enumerate(registries):
         name = registry.get("name") if isinstance(registry, Mapping) else None
-        if not isinstance(name, str) or not NAME.fullmatch(name):
-            remedy = "Write the host in lower case, with its port if it has one, such as registry.example.org:5000."
-            yield f"{REGISTRIES}[{number}].name", "is not the name of a registry", remedy
-        elif name in seen:
-            yield f"{REGISTRIES}[{number}].name", f"repeats {name}", "Keep one entry for each registry."
+        if not isinstance(name, str) or not (_is_name(name) or (NAME.fullmatch(name) and name in mirror_hosts)):
+            yield f"{REGISTRIES}[{number}].name", "is not the name of a registry", _name_advice(name)
+        elif {**seen.setdefault(_usual(name), registry), "name": name} != dict(registry):
+            yield f"{REGISTRIES}[{number}].name", f"repeats {_usual(name)}", "Keep one entry for each registry."
         else:
-            seen.add(name)
             for key, problem, remedy in list(_form_faults(registry)) or _pem_faults(registry):
                 yield f"{REGISTRIES}[{number}].{key} ({name})", problem, remedy
 

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta, timezone
 import pytest
 import tomllib
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import registry_hosts_files
+from ansible_collections.plainkube.cluster.plugins.module_utils._contract.registries import places, registry_hosts_files
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.specification import role_input_faults
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
 
@@ -57,16 +57,16 @@ def by_name(mirrors, registries=()):
 def test_files_with_credentials_or_keys_are_secret():
     pair = {"client_certificate": CERTIFICATE, "client_key": x509.key_pem(AUTHORITY.key).decode()}
     mirrors = {
-        "same": ["https://A.example.org:443/v2/x"],
-        "port": ["https://a.example.org:5000"],
-        "url": ["https://me:hunter2@b.example.org", "https://b.example.org"],
+        "same.io": ["https://A.example.org:443/v2/x"],
+        "port.io": ["https://a.example.org:5000"],
+        "url.io": ["https://me:hunter2@b.example.org", "https://b.example.org"],
     }
     found = by_name(mirrors, [{**PRIVATE, **pair, "ca": CERTIFICATE}])
-    secret = {"a.example.org/hosts.toml", "a.example.org/client.pem", "same/hosts.toml", "url/hosts.toml"}
+    secret = {"a.example.org/hosts.toml", "a.example.org/client.pem", "same.io/hosts.toml", "url.io/hosts.toml"}
     assert {name for name, item in found.items() if item.get("secret") and item["mode"] == "0600"} == secret
     assert all(item["content"].startswith("# Managed by plainkube.cluster") for item in found.values())
-    assert "a.example.org/" not in found["port/hosts.toml"]["content"]
-    assert list(tomllib.loads(found["url/hosts.toml"]["content"])["host"]) == ["https://b.example.org"]
+    assert "a.example.org/" not in found["port.io/hosts.toml"]["content"]
+    assert list(tomllib.loads(found["url.io/hosts.toml"]["content"])["host"]) == ["https://b.example.org"]
 
 
 def test_a_registry_with_credentials_keeps_the_mirrors_of_all_registries():
@@ -103,3 +103,59 @@ def test_a_wrong_mirror_is_a_fault_of_the_inventory(url):
     [fault] = role_input_faults({name: {"type": "dict"}}, {"a": {name: {"docker.io": [url]}}})
     assert "docker.io[0]: is not a URL" in str(fault)
     assert "hunter2" not in str(fault)
+
+
+@pytest.mark.parametrize(
+    ("written", "looked_up"),
+    [
+        ("registry-1.docker.io", "docker.io"),
+        ("index.docker.io", "docker.io"),
+        ("registry.hub.docker.com", "docker.io"),
+        ("registry.example.org:443", "registry.example.org"),
+    ],
+)
+def test_another_spelling_counts_for_the_name_that_containerd_looks_up_and_for_itself(written, looked_up):
+    mirrors, accounts = {written: ["https://m.example.org"]}, [{**PRIVATE, "name": written, "ca": CERTIFICATE}]
+    found = by_name(mirrors, accounts)
+    for name in (written, looked_up):
+        hosts = tomllib.loads(found[f"{name}/hosts.toml"]["content"])
+        assert (list(hosts["host"]), list(hosts["header"])) == (["https://m.example.org"], ["Authorization"])
+        assert hosts["ca"].partition("certs.d/")[2] in found
+    assert places(f"{looked_up}/a/b", mirrors, [])[0][0] == "https://m.example.org/v2/a/b"
+    assert places(f"{looked_up}/a/b", {}, accounts)[0] == []
+    assert by_name({**mirrors, looked_up: mirrors[written]}, [*accounts, {**accounts[0], "name": looked_up}])
+    with pytest.raises(PlainkubeError, match=f"(?s)repeats {looked_up} with other mirrors.*name repeats {looked_up}"):
+        by_name({**mirrors, looked_up: []}, [*accounts, {"name": looked_up}])
+
+
+def test_a_star_stands_for_all_registries():
+    assert registry_hosts_files({"*": ["https://m.io"]}) == registry_hosts_files({"_default": ["https://m.io"]})
+
+
+def test_an_account_for_port_443_reaches_a_mirror_only_with_tls():
+    found = by_name({"b.io": ["https://a.io", "http://a.io"]}, [{**PRIVATE, "name": "a.io:443"}])
+    hosts = tomllib.loads(found["b.io/hosts.toml"]["content"])["host"]
+    assert ["header" in host for host in hosts.values()] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("name", "advice"),
+    [
+        ("https://index.docker.io/v1/", "Write docker.io."),
+        ("Quay.io", "Write quay.io."),
+        ("ghcr.io/team", "Write ghcr.io."),
+        ("*.example.org", "as the names of images have it"),
+        ("dockerhub", "as the names of images have it"),
+        ("me:hunter2@a.example.org", "as the names of images have it"),
+    ],
+)
+def test_a_name_that_no_image_leads_to_is_refused_in_both_variables(name, advice):
+    for arguments in (({name: ["https://m.example.org"]}, []), ({}, [{**PRIVATE, "name": name}])):
+        with pytest.raises(PlainkubeError, match=advice) as raised:
+            registry_hosts_files(*arguments)
+        assert "hunter2" not in str(raised.value)
+
+
+def test_a_mirror_can_have_a_name_without_a_dot():
+    found = by_name({"docker.io": ["https://harbor"]}, [{**PRIVATE, "name": "harbor"}])
+    assert found["docker.io/hosts.toml"]["secret"]
