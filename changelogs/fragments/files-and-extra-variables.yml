@@ -2,7 +2,8 @@
 breaking_changes:
   - >-
     Extra variables - A playbook that destroys or interrupts, including ``site.yml``, refuses an extra variable that neither it nor the
-    inventory uses, even an empty one or the input of another playbook. It also refuses a word of ``-e`` that is not ``NAME=VALUE``. If
+    inventory uses, even an empty one or the input of another playbook. Every playbook refuses a word of ``-e`` that is not
+    ``NAME=VALUE``, and a misspelt name of one of its own inputs. If
     your scripts, your own roles or AWX's credentials need other variables, list them in ``plainkube_foreign_variables``:
     `mistakes in extra variables <docs/inventory.md#mistakes-in-extra-variables>`__.
   - >-

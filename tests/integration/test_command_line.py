@@ -77,6 +77,11 @@ def test_a_word_without_a_value_is_refused(run):
     assert (contacted, "not NAME=VALUE" in output, "s3cret" in output) == (False, True, False), output
 
 
+def test_an_audit_does_not_pass_without_its_second_file(run):
+    _contacted, output = run("playbooks/audit_ingress.yml", "-e", "ingress_audit_manifests=good.yml bad.yml")
+    assert ("not NAME=VALUE" in output, "Nothing was done" in output, "good.yml" in output) == (True, True, False)
+
+
 def test_a_harmless_playbook_runs_and_its_warning_is_shown_once_and_in_the_summary(run):
     contacted, output = run("playbooks/explain_host.yml", "-e", "kubernetes_version=1")
     assert contacted, output

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Checking -e before a run connects to a host. Ansible ignores what nothing reads, and the run goes on without it.
 
-A playbook that destroys or interrupts refuses that. The others warn if the name resembles one of their inputs.
+Every playbook refuses a dropped word, and a name that resembles one of its own inputs. One that destroys or interrupts
+refuses whatever it does not read. The others warn if the name resembles a setting of the cluster.
 """
 
 from __future__ import annotations
@@ -61,7 +62,7 @@ def findings(loader: Any, templar: Any, variables: Mapping[str, Any]) -> list[Fi
 
 def judged(names: Collection[str], run: Sequence[Playbook]) -> list[Finding]:
     """Return the findings about extra variables that are not the user's own, in a run of these playbooks."""
-    found = [Finding(DROPPED, any(one.harmful for one in run))] if LEFT_OVER in names else []
+    found = [Finding(DROPPED, refuses=True)] if LEFT_OVER in names else []
     for playbook in run:
         unread = [name for name in names if name != LEFT_OVER and not narrowing.is_read(name, playbook, run)]
         near = {
@@ -75,7 +76,10 @@ def judged(names: Collection[str], run: Sequence[Playbook]) -> list[Finding]:
             own = ", ".join(narrowing.own_inputs(playbook))
             parts += [own and f"It reads {own}.", playbook.advice, "For a dry run, use --check."]
         parts.append(f"If a variable belongs to other software, list it in {FOREIGN}.")
-        found.append(Finding(" ".join(" ".join(parts).split()), playbook.harmful))
+        # Jobs may share a file with the inputs of several playbooks.
+        misspelt = {meant for name, meant in near.items() if name not in narrowing.inputs()}
+        refuses = playbook.harmful or not misspelt.isdisjoint(narrowing.own_inputs(playbook))
+        found.append(Finding(" ".join(" ".join(parts).split()), refuses))
     return found
 
 

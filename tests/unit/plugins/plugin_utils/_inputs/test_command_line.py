@@ -58,12 +58,12 @@ def test_a_harmful_playbook_refuses_each_name_that_it_does_not_read(name):
         if playbook.harmful and word not in (playbook.hosts or ()):
             assert re.match(f"refused: {name}.yml does not read {word}\\..*{right}", found), word
         else:
-            assert "refused" not in found, word
+            assert "refused" not in found or "Did you mean" in found, word
     for word in ("dry_run", "dryrun", "check", "check_mode", "ansible_check_mode", "preview", f"{name}_dry_run"):
         assert bool(re.match("refused: .*use --check", outcome(name, [word]))) == playbook.harmful, word
     for variable in [*narrowing.own_inputs(playbook), "host_hardening_skip"]:
         for word in (variable[:-1], variable.replace("_", "-"), variable.upper(), variable.replace("_", "", 1)):
-            kind = "refused" if playbook.harmful else "warned"
+            kind = "refused" if playbook.harmful or variable != "host_hardening_skip" else "warned"
             assert re.match(f"{kind}: .*Did you mean {variable}\\?", outcome(name, [word])), word
 
 
@@ -155,6 +155,8 @@ def test_the_variables_with_which_ansible_reaches_a_host_pass():
         ("run_drill", "drill_target=worker-1 host=worker-1", "use -e drill_target=NAME."),
         ("upgrade_cluster", "upgrade_rollback=true", "upgrade_roll_back?"),
         ("upgrade_cluster", "batch_size=1", "upgrade_batch_size?"),
+        ("audit_workloads", "workload_audit_failon=low", "workload_audit_fail_on?"),
+        ("audit_workloads", "fail_on=low", "workload_audit_fail_on?"),
         ("grant_access", "grant_access_hour=1", "grant_access_hours?"),
         ("grant_access", "grant_access_revoke=alice", "grant_access_end"),
     ],
@@ -167,8 +169,7 @@ def test_a_word_that_narrows_is_refused_with_the_right_one(playbook, given, word
 @pytest.mark.parametrize(
     ("playbook", "name", "meant"),
     [
-        ("audit_workloads", "workload_audit_failon", "workload_audit_fail_on"),
-        ("audit_workloads", "fail_on", "workload_audit_fail_on"),
+        ("audit_workloads", "ingress_audit_manifests_namespace", "workload_audit_manifests_namespace"),
         ("describe_cluster", "kubernetes_version", "plainkube_kubernetes_version"),
         ("describe_cluster", "dns_servers", "plainkube_dns_servers"),
     ],
@@ -186,6 +187,7 @@ def test_a_harmless_playbook_ignores_other_names(name):
     ("playbook", "option"),
     [
         ("audit_workloads", "workload_audit_manifests=good.yml, secret.yml"),
+        ("audit_ingress", "ingress_audit_manifests=good.yml secret.yml"),
         ("reset", "a=1 password=my secret check worker-1"),
         ("rotate_keys", "rotate_keys_only=etcd, secret"),
         ("harden_hosts", "host_hardening_skip=ssh, secret"),
@@ -200,10 +202,9 @@ def test_a_harmless_playbook_ignores_other_names(name):
         ("reset", "secret"),
     ],
 )
-def test_dropped_words_are_refused_by_a_harmful_playbook_and_never_shown(playbook, option):
-    kind = "refused" if PLAYBOOKS[playbook].harmful else "warned"
+def test_dropped_words_are_refused_and_never_shown(playbook, option):
     found = outcome(playbook, option)
-    assert (found.startswith(f"{kind}: An -e has a word"), "secret" in found) == (True, False), found
+    assert (found.startswith("refused: An -e has a word"), "secret" in found) == (True, False), found
 
 
 @pytest.mark.parametrize(
