@@ -27,6 +27,8 @@ removed_features:
          - Entry ``replace`` of ``etcd``, ``etcd_replace_member``
        * - Entry ``labels`` of ``node``
          - Role ``dns``
+       * - ``node_labels``, which had no effect
+         - ``plainkube_node_labels``
        * - ``api_proxy_port``
          - ``plainkube_api_port``
        * - ``etcd_restore_former``

@@ -211,12 +211,10 @@ label_key:
   - control_plane_spread_constraints[].topologyKey
   - ingress_*_tolerations[].key?
   - ingress_controller_labels{}
-  - node_labels{}
   - node_taints[].key
 label_value:
   - ingress_*_tolerations[].value
   - ingress_controller_labels.*
-  - node_labels.*
   - node_taints[].value
   - node_zone
 taint_effect:

@@ -30,6 +30,7 @@ etcd_restore_former: ""
 etcd_restore_member: etcd_replace_member
 ingress_traefik_reserved_hosts: ingress_controller_reserved_hosts
 node_base_certificate_days: plainkube_certificate_days
+node_labels: plainkube_node_labels
 plainkube_dns_cache: plainkube_node_dns
 plainkube_dns_cache_address: plainkube_node_dns_address
 plainkube_dns_cache_fallback: plainkube_node_dns_fallback

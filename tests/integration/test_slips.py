@@ -157,11 +157,11 @@ def test_the_lines_of_the_message_give_up_every_input_of_an_unprotected_record_o
 def test_a_value_that_equals_what_its_default_gives_is_not_recorded(site):
     (site.folder / "host_vars").mkdir()
     (site.folder / "host_vars/worker-1.yml").write_text(f"plainkube_address: {HOSTS['worker-1']}")
-    (site.folder / "host_vars/worker-2.yml").write_text("node_labels: {disk: ssd}")
+    (site.folder / "host_vars/worker-2.yml").write_text("node_zone: room-a")
     assert site.run(plays=RECORDING, **FILE, etcd_certificate_days="365", network_masquerade="yes")[0]
     record = json.loads(site.texts("control-1")[RECORD])
-    assert set(record["options"]) == {*FILE, "plainkube_node_labels", "the ingress group"}
-    assert record["option_hosts"] == {"plainkube_node_labels": ["worker-2"]}
+    assert set(record["options"]) == {*FILE, "plainkube_zone", "the ingress group"}
+    assert record["option_hosts"] == {"plainkube_zone": ["worker-2"]}
 
 
 def test_a_forgotten_file_is_announced_without_protection_and_the_settings_are_kept(site):

@@ -1,7 +1,6 @@
 ---
 # The kubelet. Documented in meta/argument_specs.yml.
 node_zone: "{{ plainkube_zone }}"
-node_labels: "{{ plainkube_node_labels }}"
 node_taints: "{{ plainkube_node_taints }}"
 node_cgroup_driver: systemd
 node_fail_cgroup_v1: "{{ not preflight_allow_cgroup_v1 | default(false) | bool }}"

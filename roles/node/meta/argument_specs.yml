@@ -11,10 +11,6 @@ argument_specs:
         type: str
         description:
           - Failure domain. It becomes the label C(topology.kubernetes.io/zone) when the node registers.
-      node_labels:
-        type: dict
-        description:
-          - Labels of the node. Every run updates them.
       node_taints:
         type: list
         elements: dict

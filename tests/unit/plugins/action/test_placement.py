@@ -221,6 +221,20 @@ def test_no_input_that_only_a_task_for_the_whole_cluster_reads_can_differ():
     assert [name for name in only_once if not readers.of(name).agree] == []
 
 
+def test_every_input_is_read_by_its_role():
+    """The plugins that read an input by its name have it in quotes."""
+    code = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/*/**/*.py"))
+    quoted = set(re.findall(r'(?<!\[)"(\w+)"(?!:)', code))
+    unread = [
+        name
+        for name, role in OF_ROLES.items()
+        if name not in quoted | words_in("playbooks/*.yml")
+        and name not in words_in(f"roles/{role}/[ftv]*/**/*") | words_in(f"roles/{role}/component.yml")
+        and not re.search(rf"(?<!^)\b{name}\b", (ROLES / role / "defaults/main.yml").read_text(), re.MULTILINE)
+    ]
+    assert not unread, " ".join(unread)
+
+
 def test_each_declared_place_is_that_of_an_input():
     declared = load(meanings.DECLARATIONS)
     for pattern in (pattern for heading in meanings.PLACES for pattern in declared[heading]):
