@@ -155,6 +155,13 @@ def test_the_credentials_of_an_earlier_repository_are_removed(repository, remove
     assert {Path(file["path"]).name for file in files if file.get("state") == "absent"} == removed
 
 
+def test_a_key_for_ssh_is_written_without_carriage_returns():
+    given = {"plainkube_backup_repository": "sftp:backup@192.0.2.9:/etcd", "etcd_backup_sftp_key": "one\r\ntwo\r\n"}
+    variables = {**variables_of("etcd_backup", "ha-external-etcd")["etcd-1"], **given}
+    key, hosts = Templar(loader=DataLoader(), variables=variables).template(variables["__etcd_backup_sftp_files"])
+    assert (key["content"], hosts["content"]) == ("one\ntwo\n", "\n")
+
+
 def test_a_host_imports_the_images_of_its_own_components() -> None:
     def archives(host: str, **variables: Any) -> set[str]:
         return {image["name"] for image in from_records("'archives'", host, **variables)}
