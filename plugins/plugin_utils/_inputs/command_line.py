@@ -76,8 +76,8 @@ def judged(names: Collection[str], run: Sequence[Playbook]) -> list[Finding]:
             own = ", ".join(narrowing.own_inputs(playbook))
             parts += [own and f"It reads {own}.", playbook.advice, "For a dry run, use --check."]
         parts.append(f"If a variable belongs to other software, list it in {FOREIGN}.")
-        # Jobs may share a file with the inputs of several playbooks.
-        misspelt = {meant for name, meant in near.items() if name not in narrowing.inputs()}
+        # Jobs may share a file with the inputs of several playbooks. Roles refuse an old name themselves.
+        misspelt = {meant for name, meant in near.items() if name not in narrowing.inputs() | successors()}
         refuses = playbook.harmful or not misspelt.isdisjoint(narrowing.own_inputs(playbook))
         found.append(Finding(" ".join(" ".join(parts).split()), refuses))
     return found

@@ -170,6 +170,7 @@ def test_a_word_that_narrows_is_refused_with_the_right_one(playbook, given, word
     ("playbook", "name", "meant"),
     [
         ("audit_workloads", "ingress_audit_manifests_namespace", "workload_audit_manifests_namespace"),
+        ("audit_workloads", "audit_kubeconfig", "workload_audit_kubeconfig"),
         ("describe_cluster", "kubernetes_version", "plainkube_kubernetes_version"),
         ("describe_cluster", "dns_servers", "plainkube_dns_servers"),
     ],
