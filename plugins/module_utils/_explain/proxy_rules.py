@@ -13,6 +13,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from .firewall_view import PROTOCOL_NAMES
+
 SOURCES = {
     "pod": "a pod",
     "host": "this host",
@@ -80,8 +82,8 @@ class Table:
             elif "rule" in entry:
                 self.chains.setdefault(entry["rule"]["chain"], []).append(entry["rule"])
             elif "map" in entry:
-                elements = entry["map"].get("elem", ())
-                self.maps[entry["map"]["name"]] = {_key(element[0]): element[1] for element in elements}
+                elements, types = entry["map"].get("elem", ()), entry["map"].get("type", ())
+                self.maps[entry["map"]["name"]] = {_named(_key(key), types): value for key, value in elements}
             elif "set" in entry:
                 self.sets[entry["set"]["name"]] = entry["set"]
 
@@ -96,6 +98,17 @@ def _key(value: Any) -> tuple[Any, ...]:
     if isinstance(value, dict) and "elem" in value:
         value = value["elem"]["val"]
     return tuple(value["concat"]) if isinstance(value, dict) and "concat" in value else (value,)
+
+
+def _named(key: tuple[Any, ...], types: Any) -> tuple[Any, ...]:
+    """Return the key of a map element with the name of its protocol. types: those of its parts."""
+    kinds = dict(enumerate(types if isinstance(types, list) else [types]))
+    return tuple(_protocol(part) if kinds.get(place) == "inet_proto" else part for place, part in enumerate(key))
+
+
+def _protocol(value: Any) -> Any:
+    """Return the name of a protocol. Without /etc/protocols, nft prints its number."""
+    return PROTOCOL_NAMES.get(str(value), value)
 
 
 def follow(table: Table, packet: Packet) -> Verdict:
@@ -200,7 +213,10 @@ def _matches(table: Table, match: Mapping[str, Any], packet: Packet, fate: Verdi
     if value is None:
         fate.unknown.append(f"{title}: a condition on {', '.join(looked) or left}")
         return False
-    return bool((value in _members(table, right)) == same)
+    members = _members(table, right)
+    if looked.get("meta", {}).get("key") == "l4proto":
+        members = [_protocol(member) for member in members]
+    return bool((value in members) == same)
 
 
 def _source_matches(right: Any, same: bool, packet: Packet, fate: Verdict) -> bool:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -95,6 +96,23 @@ def without_random_maps(listing: dict[str, Any]) -> dict[str, Any]:
     ):
         old["nftables"].append({"rule": {"chain": endpoint, "expr": expr}})
     return old
+
+
+def test_protocols_may_be_numbers_as_on_a_host_without_etc_protocols() -> None:
+    text = re.sub(
+        r'(?<!"protocol": )"(tcp|udp)"', lambda name: {"tcp": "6", "udp": "17"}[name[1]], json.dumps(RECORDED)
+    )
+    numbered = Table(json.loads(text))
+    assert '"right": 6' in text
+    assert numbered.maps == TABLE.maps
+    for packet in (
+        Packet("pod", WEB, "tcp", 80),
+        Packet("pod", WEB, "udp", 80),
+        Packet("pod", NOBODY, "tcp", 80),
+        Packet("pod", "10.96.0.10", "udp", 53),
+        Packet("outside", HOST, "tcp", 30080),
+    ):
+        assert follow(numbered, packet) == follow(TABLE, packet)
 
 
 def test_rules_of_older_releases_are_followed_too() -> None:
