@@ -59,7 +59,7 @@ artifacts:
         etcdutl: go.etcd.io/etcd/etcdutl/v3
 
   - names: [containerd]
-    versions: ["2.3.7", "2.3.4"]
+    versions: ["2.3.7"]
     kind: archive
     file: containerd-{version}-linux-{arch}.tar.gz
     url: https://github.com/containerd/containerd/releases/download/v{version}/containerd-{version}-linux-{arch}.tar.gz
@@ -166,6 +166,7 @@ artifacts:
     kind: archive
     file: kube-router_{version}_linux_{arch}.tar.gz
     url: https://github.com/cloudnativelabs/kube-router/releases/download/v{version}/kube-router_{version}_linux_{arch}.tar.gz
+    # From 2.11.0 on, this file is named checksums.txt.
     published: https://github.com/cloudnativelabs/kube-router/releases/download/v{version}/kube-router_{version}_checksums.txt
     members: [kube-router]
     links: /usr/local/bin
@@ -395,7 +396,7 @@ artifacts:
 compatibility:
   "1.37": &together
     etcd: ["3.7.3", "3.6.14"]
-    containerd: ["2.3.7", "2.3.4"]
+    containerd: ["2.3.7"]
     runc: ["1.4.3"]
     cni-plugins: ["1.9.1"]
     flannel: ["0.28.9"]
@@ -548,9 +549,6 @@ checksums:
     "2.3.7":
       amd64: 09a1b669ac6d21e7e24c3c33a9805b48987ba5845e8d88f039c47013a0c0025c
       arm64: e08530c6c8a23c612606da5d2832aed9bed8fc7f8c1b41df0f148a701b931d69
-    "2.3.4":
-      amd64: 9d68969855fbf676cdb8ed758e420fb048d61f984f61de3e53eddfebe484d168
-      arm64: a985fbb7e18fc0362d31a055338f5d7b0e087a3e27f14c70d1c5965399a29f95
   runc:
     "1.4.3":
       amd64: f6ae8efc0fa40079e1475e97cbe9d1bd3f106a28d6af78a11d9f1bd565515e60

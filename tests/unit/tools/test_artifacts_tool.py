@@ -76,9 +76,9 @@ def test_what_is_on_demand_comes_only_when_it_is_named() -> None:
 
 
 def test_only_narrows_or_names_a_version() -> None:
-    assert titles(planning.select(CATALOGUE, ["1.36.4"], ["etcd", "containerd=2.3.4"])) == [
+    assert titles(planning.select(CATALOGUE, ["1.36.4"], ["etcd", "kubelet=1.35.8"])) == [
+        "kubelet 1.35.8",
         "etcd 3.6.14",
-        "containerd 2.3.4",
     ]
 
 

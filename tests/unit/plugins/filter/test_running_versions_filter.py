@@ -11,10 +11,10 @@ from ansible.utils.display import Display
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.linked_versions import running_versions
 
-OLD = {"kubernetes": "1.36.4", "etcd": "3.6.14", "containerd": "2.3.4"}
+OLD = {"kubernetes": "1.36.4", "etcd": "3.6.14", "containerd": "2.3.7"}
 TOPOLOGY = {"etcd": [{"name": "alpha"}, {"name": "beta"}], "control_plane": [{"name": "alpha"}]}
 FOLDER = "/usr/local/lib/plainkube"
-PROGRAMS = ("containerd/2.3.4/containerd", "kube-apiserver/1.36.4/kube-apiserver", "etcd/3.6.14/etcd")
+PROGRAMS = ("containerd/2.3.7/containerd", "kube-apiserver/1.36.4/kube-apiserver", "etcd/3.6.14/etcd")
 LINKS = {
     "stdout": "\n".join([f"{path.partition('/')[0]} {FOLDER}/{path}" for path in PROGRAMS] + ["restic /opt/restic"])
 }
