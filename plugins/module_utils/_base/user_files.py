@@ -9,11 +9,13 @@ from __future__ import annotations
 
 import contextlib
 import io
+import json
 import os
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from . import json_text
 from .file_nodes import MAX_BYTES, FileError, FileFault, Key, Node, path_of
 from .own_yaml import LOADER
 from .yaml_nodes import YamlReader
@@ -99,6 +101,9 @@ def yaml_text(content: bytes | str, source: str) -> str:
     if not LOADER:
         raise FileError(source, FileFault("", "reading it needs the Python package PyYAML", "Install it."))
     raw = _limited(content, source)
+    with contextlib.suppress(ValueError, RecursionError):
+        if json_text.MISREAD.search(text := raw.decode("utf-8-sig")) and json.loads(text):
+            raw = json_text.escaped(text).encode()
     try:
         return str(yaml.reader.Reader(raw).prefix(len(raw))).strip("\0").removeprefix("\ufeff")
     except yaml.reader.ReaderError as error:

@@ -168,6 +168,11 @@ def test_json_may_escape_an_emoji():
     assert read(json.dumps(data)) == [data]
 
 
+def test_json_may_have_characters_that_yaml_would_misread():
+    data = {"a": "b \x85 c \u2028 d\x7f\uffff"}
+    assert read(json.dumps(data, ensure_ascii=False)) == [data]
+
+
 def test_a_python_without_pyyaml_is_named(monkeypatch):
     monkeypatch.setattr(user_files, "LOADER", None)
     assert "PyYAML" in refusal("a: 1")
