@@ -19,6 +19,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from .._base.errors import PlainkubeError
+from .._base.http_client import Tls
 
 STALL_SECONDS = 30
 ATTEMPTS = 3
@@ -50,12 +51,13 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
 
 
 def _open(
-    url: str, timeout: float, proxy: str, headers: Mapping[str, str], method: str = "GET", tls: Any = None
+    url: str, timeout: float, proxy: str, headers: Mapping[str, str], method: str = "GET", insecure: bool = False
 ) -> Any:
     """Open a URL through a proxy. Without one, the environment's proxy settings apply. Raises DownloadError."""
     redirects = _Redirects()
     proxies = urllib.request.ProxyHandler({"http": proxy, "https": proxy} if proxy else None)
-    opener = urllib.request.build_opener(redirects, proxies, urllib.request.HTTPSHandler(context=tls))
+    tls = urllib.request.HTTPSHandler(context=Tls(insecure=insecure).context())
+    opener = urllib.request.build_opener(redirects, proxies, tls)
     try:
         request = urllib.request.Request(url, method=method)
         for name, value in headers.items():
@@ -88,11 +90,9 @@ def look(url: str, timeout: float, proxy: str, headers: Mapping[str, str], metho
     A new host may lack ca-certificates, which a run installs later. It cannot verify any server until then, so never
     install or trust this answer.
     """
-    tls = ssl.create_default_context()
     paths = ssl.get_default_verify_paths()
-    if not (paths.cafile or (paths.capath and any(Path(paths.capath).glob("*.0")))):
-        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
-    with _open(url, timeout, proxy, headers, method, tls) as answer:
+    has_authorities = paths.cafile or (paths.capath and any(Path(paths.capath).glob("*.0")))
+    with _open(url, timeout, proxy, headers, method, insecure=not has_authorities) as answer:
         # After a redirect, older releases of Python ask for the whole file.
         return "" if method == "HEAD" else _text(answer, url, proxy)
 

@@ -21,10 +21,11 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
+from .._base import json_text
 from .._base.errors import PlainkubeError
 from .._contract.booleans import FALSE
 from .answers import UNTYPED, decoded, plain, schema_faults
-from .client_settings import credentials, load_kubeconfig
+from .client_settings import api_client, credentials, load_kubeconfig
 from .listing import group_path
 
 try:
@@ -318,7 +319,7 @@ class Api:
         self._counting = threading.Lock()
         self._configuration = configuration_of(options, route)
         self._configuration.connection_pool_maxsize = at_once
-        self.pool = client.ApiClient(self._configuration).rest_client.pool_manager
+        self.pool = api_client(self._configuration).rest_client.pool_manager
         self._host: str = self._configuration.host.rstrip("/")
 
     @property
@@ -496,7 +497,7 @@ class Api:
         busy: frozenset[int] = BUSY,
     ) -> tuple[int, Object]:
         target = self._host + path + (f"?{urlencode(query)}" if query else "")
-        data = json.dumps(body, separators=(",", ":")).encode() if body is not None else None
+        data = json_text.dumps(body, separators=(",", ":")).encode() if body is not None else None
         trouble = ""
         for attempt in range(TRIES):
             headers = {"Accept": accept, **self._credentials()}

@@ -11,9 +11,11 @@ from pathlib import Path
 from typing import Any
 
 from .._base.errors import PlainkubeError, shortened
+from .._base.http_client import Tls
 from . import user_kubeconfig
 
 with contextlib.suppress(ImportError):
+    from kubernetes import client
     from kubernetes.config import ConfigException, load_incluster_config
     from kubernetes.config.kube_config import KubeConfigLoader
 
@@ -40,6 +42,28 @@ def load_kubeconfig(configuration: Any, kubeconfig: Any, context: str | None, ot
             raise PlainkubeError(f"{name}: the file does not exist. Set the option kubeconfig")
     except (ConfigException, OSError, KeyError, TypeError, ValueError, AttributeError) as error:
         raise PlainkubeError(f"{name}: cannot connect to the API with it: {shortened(str(error))}") from error
+
+
+def api_client(configuration: Any) -> Any:
+    """Return the official client with our TLS context. It needs no file afterwards. Raises PlainkubeError."""
+    if not configuration.host.lower().startswith("https:"):
+        return client.ApiClient(configuration)
+    ca = configuration.ssl_ca_cert if configuration.verify_ssl else None
+    try:
+        context = Tls(
+            ca, configuration.cert_file, configuration.key_file, insecure=not configuration.verify_ssl
+        ).context()
+    except (OSError, ValueError) as error:
+        raise PlainkubeError(
+            f"Cannot load the CA, the client certificate or its key for {configuration.host}: {error}. Check that "
+            "they are in PEM format, and that the key belongs to the certificate and has no passphrase"
+        ) from error
+    if str(configuration.proxy).lower().startswith("https:"):
+        configuration.proxy_ssl_context = context
+    made = client.ApiClient(configuration)
+    files = dict.fromkeys(("ca_certs", "cert_file", "key_file"))
+    made.rest_client.pool_manager.connection_pool_kw.update(files, ssl_context=context)
+    return made
 
 
 def credentials(configuration: Any) -> dict[str, str]:

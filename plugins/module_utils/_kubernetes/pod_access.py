@@ -14,6 +14,7 @@ from contextlib import contextmanager
 
 from .._base.errors import PlainkubeError
 from .api import DIRECT, ROUTE, configuration_of
+from .client_settings import api_client
 
 try:
     from kubernetes import client
@@ -47,7 +48,7 @@ class PodAccess:
 
     def __init__(self, kubeconfig: str, namespace: str) -> None:
         with _IMPORTING:
-            self._core = client.CoreV1Api(client.ApiClient(configuration_of({"kubeconfig": kubeconfig})))
+            self._core = client.CoreV1Api(api_client(configuration_of({"kubeconfig": kubeconfig})))
         self._namespace = namespace
 
     def log(self, pod: str) -> str:

@@ -7,9 +7,9 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ansible import constants as C
 
@@ -20,12 +20,9 @@ from ...module_utils._kubernetes.api import DIRECT, HAS_KUBERNETES, Api, NoKubec
 from .control_plane_hosts import Login, RelayFailure
 from .tunnel import tunnel
 
-try:
+# connect() checks HAS_KUBERNETES first.
+with suppress(ImportError):
     from kubernetes.config import kube_config
-    from urllib3.util.ssl_ import create_urllib3_context
-except ImportError:
-    # connect() checks HAS_KUBERNETES first.
-    pass
 
 # A firewall that drops packets costs this much, once in a run.
 DIRECT_SECONDS = 3.0
@@ -129,23 +126,10 @@ def _search(kubeconfig: str, login: Login, known: Route, check: bool) -> tuple[R
 
 
 def _client(kubeconfig: str, route: str) -> Api:
-    api = Api({"kubeconfig": kubeconfig}, route=route)
-    hold_in_memory(api.pool)
-    return api
-
-
-def hold_in_memory(pool: Any) -> None:
-    """Load the certificates and the key of a connection pool now, and remove the temporary files that contain them."""
-    given = pool.connection_pool_kw
-    context = create_urllib3_context(cert_reqs=given["cert_reqs"])
-    if given["ca_certs"]:
-        context.load_verify_locations(given["ca_certs"])
-    else:
-        context.load_default_certs()
-    if given["cert_file"]:
-        context.load_cert_chain(given["cert_file"], given["key_file"])
-    given.update(ssl_context=context, ca_certs=None, cert_file=None, key_file=None)
-    remove_key_files()
+    try:
+        return Api({"kubeconfig": kubeconfig}, route=route)
+    finally:
+        remove_key_files()
 
 
 def remove_key_files() -> None:

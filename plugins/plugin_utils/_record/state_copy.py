@@ -17,6 +17,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from ...module_utils._base.atomic_files import write_atomically
+from ...module_utils._base.http_client import Tls
 from ...module_utils._record.founding import Keys
 from ...module_utils._record.record import DamagedRecord, Record, parse
 from .._pki.authorities import read_kubeconfig
@@ -64,8 +65,9 @@ def _server(directory: StateDirectory) -> str:
 
 def answering(directory: StateDirectory, default_port: int, addresses: Sequence[str]) -> str:
     """Return the first of these addresses whose API port shows a certificate from the directory's CA, if any."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
+    # It begins without the system's CAs, and without a check of the name.
+    context = Tls(insecure=True).context()
+    context.verify_mode = ssl.CERT_REQUIRED
     # Only this CA counts, not the other clusters of a parent CA.
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     context.load_verify_locations(cadata=directory.bundle("cluster", trusted=False))

@@ -17,7 +17,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.plainkube.cluster.plugins.action.quota_info import ActionModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
-from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import api
+from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes import api, client_settings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api import api_action
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._api.inline_module import InlineModule
 
@@ -46,7 +46,7 @@ def kubeconfig(server, **user):
         ({"python": "/opt/python"}, "module"),
         ({"python": None}, "module"),
         ({"arguments": {"api_key": "secret"}}, "module"),
-        ({"arguments": {"kubeconfig": kubeconfig("", token="secret")}}, "module"),
+        ({"arguments": {"kubeconfig": kubeconfig("", token="made-up-token")}}, "module"),
     ],
     ids=str,
 )
@@ -72,7 +72,7 @@ def test_no_key_stays_on_disk_and_the_process_is_as_before(tmp_path, monkeypatch
     keys = {name: base64.b64encode(name.encode()).decode() for name in ("client-key-data", "client-certificate-data")}
     (tmp_path / "admin.conf").write_text(json.dumps(kubeconfig("https://127.0.0.1:1", **keys)))
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
-    monkeypatch.setattr(api.client, "ApiClient", refuse)
+    monkeypatch.setattr(client_settings, "Tls", refuse)
     monkeypatch.setenv("https_proxy", "http://127.0.0.1:1")
     before = dict(os.environ), Path.cwd()
     module = InlineModule({"kubeconfig": "admin.conf", "state": "absent"}, False, False)
