@@ -13,11 +13,13 @@ import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
 from functools import cached_property, reduce
+from itertools import batched
 from pathlib import Path
 from urllib.parse import urlsplit
 
 import yaml
 
+from ...module_utils._base import json_text
 from ...module_utils._base.user_files import documents
 from ...module_utils._contract.applications import is_remote, is_url
 from ...module_utils._kubernetes.api import Object
@@ -25,6 +27,8 @@ from . import fields, helm
 from .sources import Application, Capabilities, Files
 
 EXACT_VERSION = re.compile(r"v?\d+\.\d+\.\d+([-+]\S+)?")
+# Linux limits one argument to 128 KiB, and the name of a kind with its group and version can have 381 bytes.
+KINDS_IN_ARGUMENT = 300
 
 
 class Chart(ExitStack):
@@ -39,7 +43,7 @@ class Chart(ExitStack):
         self._authority = files.find(application["ca_file"]) if application.get("ca_file") else None
         self.contents = ["--skip-tests", *([] if application.get("skip_crds") else ["--include-crds"])]
         values: Object = reduce(fields.merged, _values(application, files), {})
-        self.values = json.dumps(values, ensure_ascii=False, sort_keys=True)
+        self.values = json_text.dumps(values, sort_keys=True)
 
     def fetch(self) -> Path:
         """Return its directory or archive. Raises PlainkubeError."""
@@ -92,7 +96,8 @@ class Chart(ExitStack):
 
     def rendered(self, capabilities: Capabilities, *options: str) -> str:
         """Return its manifests, hooks and CRDs, without asking a cluster. Raises PlainkubeError."""
-        known = [f"--kube-version={capabilities.kubernetes}", f"--api-versions={','.join(sorted(capabilities.apis))}"]
+        parts = batched(sorted(capabilities.apis), KINDS_IN_ARGUMENT, strict=False)
+        known = [f"--kube-version={capabilities.kubernetes}", *(f"--api-versions={','.join(part)}" for part in parts)]
         return helm.run(self.command("template", *known, *self.contents, *options), self.values)
 
 
@@ -143,8 +148,8 @@ def _source(application: Application, private: Path, trust: list[str], run: Call
         # Other than as an argument, Helm only takes a password for a repository. This one has a single chart.
         entry = {"name": "private", "url": chart, "username": user, "password": password}
         index = {"apiVersion": "v1", "entries": {"chart": [{"name": "chart", "version": "1.0.0", "urls": [chart]}]}}
-        (private / "repositories.yaml").write_text(json.dumps({"repositories": [entry]}))
-        (private / "private-index.yaml").write_text(json.dumps(index))
+        (private / "repositories.yaml").write_text(json_text.dumps({"repositories": [entry]}), "utf-8")
+        (private / "private-index.yaml").write_text(json_text.dumps(index), "utf-8")
         return [*own, "private/chart"]
     login = {"auth": base64.b64encode(f"{user}:{password}".encode()).decode()}
     (private / "registries.json").write_text(json.dumps({"auths": {urlsplit(chart).netloc: login}}))

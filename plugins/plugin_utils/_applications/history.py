@@ -29,6 +29,8 @@ from .cluster import Cluster
 DEPLOYED, FAILED, UNINSTALLED = "deployed", "failed", "uninstalled"
 SUCCEEDED = (DEPLOYED, "superseded")
 HIDDEN = "#plainkube: "
+# A comment ends at each of YAML's line breaks, which a text can contain.
+LINE_START = r"(?<![^\n\r\x85\u2028\u2029])"
 
 
 class Revision:
@@ -49,7 +51,7 @@ class Revision:
 
     @cached_property
     def _manifest(self) -> str:
-        return re.sub(f"(?m)^{HIDDEN}", "", self.content.get("manifest", ""))
+        return re.sub(LINE_START + HIDDEN, "", self.content.get("manifest", ""))
 
     @cached_property
     def _parts(self) -> list[tuple[str, list[Object]]]:
@@ -101,7 +103,7 @@ class Revision:
         hidden = {text for text, things in self._parts if not is_shown(things)}
         self._store_manifest(
             "".join(
-                re.sub("(?m)^(?=.)", HIDDEN, text) if text in hidden or f"{text}\n" in hidden else text
+                re.sub(f"{LINE_START}(?=.)", HIDDEN, text) if text in hidden or f"{text}\n" in hidden else text
                 for text in re.split(f"(?m)({helm.BETWEEN})", self._manifest)
             )
         )

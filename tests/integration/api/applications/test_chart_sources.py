@@ -21,8 +21,8 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._applications.so
 from application_runs import Site, thing
 
 pytestmark = pytest.mark.usefixtures("with_helm")
-LOGIN = {"username": "robot", "password": "correct horse"}
-TOKEN = base64.b64encode(b"robot:correct horse").decode()
+LOGIN = {"username": "robot", "password": "correct 🐴"}
+TOKEN = base64.b64encode("robot:correct 🐴".encode()).decode()
 MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 
 
