@@ -7,8 +7,9 @@ An upgrade would run the chart's hooks, generate some charts' certificates again
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
+from ...module_utils._base.errors import PlainkubeError
 from ...module_utils._kubernetes.api import ApiError, Object, Unreachable, content, title
 from .._api import objects
 from . import fields, plan
@@ -20,6 +21,16 @@ from .writing import Write
 def repair(cluster: Cluster, things: Sequence[Object], live: Mapping[objects.Key, Object]) -> None:
     """Make the stored objects like these, apart from what controllers have set. Raises PlainkubeError."""
     _write(cluster, [one for one in things if objects.key(one) in live and _is_compared(live[objects.key(one)])], live)
+
+
+def foresee(cluster: Cluster, things: Sequence[Object], live: Mapping[objects.Key, Object]) -> None:
+    """In a dry run, note how the stored objects would change that a release takes over. Raises PlainkubeError."""
+    taken = {
+        name
+        for name, one in live.items()
+        if _is_compared(one) or not (plan.is_built_in(one) or one["kind"] in objects.SHARED)
+    }
+    _write(cluster, [one for one in things if objects.key(one) in taken], live, taken)
 
 
 def settle(cluster: Cluster, things: Sequence[Object], revision: Revision, at_first: Sequence[Object]) -> bool:
@@ -37,7 +48,14 @@ def settle(cluster: Cluster, things: Sequence[Object], revision: Revision, at_fi
     wanted = [
         _with_first_keys(one, first.get(name, {}), live[name]) for one in things if (name := objects.key(one)) in live
     ]
-    return _write(cluster, wanted, live, is_thorough=True)
+    taken = {objects.key(one) for one in wanted if _is_untouched(live[objects.key(one)], one)}
+    return _write(cluster, wanted, live, taken, is_thorough=True)
+
+
+def _is_untouched(live: Object, thing: Object) -> bool:
+    """Return whether Helm has not written an object. An upgrade takes a custom resource over without a patch."""
+    managers = {entry.get("manager") for entry in fields.entries(live)}
+    return fields.HELM not in managers or plan.release_of(live) != plan.release_of(thing)
 
 
 def _credited_to_hooks(cluster: Cluster, live: Object, revision: Revision) -> Object:
@@ -62,10 +80,15 @@ def _with_first_keys(thing: Object, first: Object, live: Object) -> Object:
 
 
 def _write(
-    cluster: Cluster, things: Sequence[Object], live: Mapping[objects.Key, Object], is_thorough: bool = False
+    cluster: Cluster,
+    things: Sequence[Object],
+    live: Mapping[objects.Key, Object],
+    taken: Collection[objects.Key] = (),
+    is_thorough: bool = False,
 ) -> bool:
+    """taken: the objects that the release takes over. Their other managers are no controllers, but former owners."""
     results = cluster.objects.in_parallel(
-        lambda one: _repaired(cluster, one, live[objects.key(one)], is_thorough), things
+        lambda one: _repaired(cluster, one, live[objects.key(one)], objects.key(one) in taken, is_thorough), things
     )
     for after in filter(None, results):
         cluster.note_change(live[objects.key(after)], after)
@@ -89,9 +112,11 @@ def _is_compared(live: Object) -> bool:
     return live["kind"] not in ("Secret", *fields.WITH_FIXED_SPEC) and (plan.is_built_in(live) or _is_edited(live))
 
 
-def _repaired(cluster: Cluster, thing: Object, live: Object, is_thorough: bool) -> Object | None:
+def _repaired(cluster: Cluster, thing: Object, live: Object, is_taken: bool, is_thorough: bool) -> Object | None:
     """Return the stored object afterwards, or None if a webhook does not answer."""
-    path, wanted = cluster.path(thing), fields.without_controlled(fields.as_stored(thing), live)
+    path, wanted = cluster.path(thing), fields.as_stored(thing)
+    if not is_taken:
+        wanted = fields.without_controlled(wanted, live)
     # An empty key becomes an empty text, which an object that was applied with it must keep.
     if not (plan.is_labelled(live) or _is_from(live, fields.HELM)):
         wanted = fields.without_nulls(wanted)
@@ -103,6 +128,8 @@ def _repaired(cluster: Cluster, thing: Object, live: Object, is_thorough: bool) 
             raise
         if is_thorough and plan.NO_WEBHOOK.search(error.reason):
             return None
+        if is_thorough and plan.release_of(live) != plan.release_of(thing):
+            raise PlainkubeError(f"{title(thing)} cannot be taken over: {error.reason}") from error
         if is_thorough:
             cluster.notes.append(f"{title(thing)} cannot be compared with its manifest: {error.reason}")
         elif _is_edited(live):

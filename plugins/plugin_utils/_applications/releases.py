@@ -143,7 +143,7 @@ class Release:
                 # The diff of the others is that of their manifests.
                 adopted = {name: thing for name, thing in live.items() if name not in before}
                 self._report(earlier, before, live, preview.due)
-                drift.repair(cluster, self._as_installed(self.things), adopted)
+                drift.foresee(cluster, self._as_installed(self.things), adopted)
                 return
             self._write(preview, before, live, self._leaving({*staying, *others}))
             self._report(earlier, before, live, preview.due)

@@ -91,6 +91,39 @@ def test_a_release_that_helm_has_installed_is_taken_over(site, imitated_node):
     assert "SKIP_LOGIN" not in json.dumps(site.get("deployment/web")["spec"])
 
 
+@pytest.mark.parametrize("is_marked", [False, True])
+def test_an_upgrade_takes_a_custom_resource_over_but_leaves_later_changes_to_its_operator(site, is_marked):
+    def shop(*things):
+        return site.chart("shop", MODE, *things, crds=[definition("Counter")])
+
+    site.run(shop())
+    marks = {"meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": site.namespace}
+    metadata = {"name": "one", "namespace": site.namespace, "annotations": marks if is_marked else {}}
+    old = custom("Counter", "one", metadata=metadata, spec={"size": 1})
+    site.kubectl("apply", "--server-side", "--field-manager=terraform", "-f-", stdin=json.dumps(old))
+    new = custom("Counter", "one", spec={"size": 2})
+    for check, size in ((True, 1), (False, 2)):
+        changes = site.run(shop(new), check=check).updated
+        assert [after["spec"] for _before, after in changes if after["kind"] == "Counter"] == [{"size": 2}]
+        assert site.get("counter/one")["spec"] == {"size": size}
+    assert not site.run(shop(new)).changed
+    site.kubectl("patch", "counter/one", "--type=merge", "--field-manager=operator", '-p={"spec":{"size":3}}')
+    site.run(shop(new, DATA))
+    assert site.get("counter/one")["spec"] == {"size": 3}
+
+
+def test_a_custom_resource_that_cannot_be_taken_over_fails_each_run(site):
+    schema = {"type": "object", "properties": {"spec": {"type": "object", "properties": {"size": {"type": "integer"}}}}}
+    crds = [definition("Balance", schema)]
+    site.run(site.chart("shop", MODE, crds=crds))
+    site.kubectl(
+        "create", "--field-manager=terraform", "-f-", stdin=json.dumps(custom("Balance", "one", spec={"size": 1}))
+    )
+    for _run in range(2):
+        with pytest.raises(PlainkubeError, match=r"Balance \S+/one cannot be taken over: spec.colour"):
+            site.run(site.chart("shop", MODE, custom("Balance", "one", spec={"size": 2, "colour": "red"}), crds=crds))
+
+
 def test_a_rendered_chart_stays_so_until_it_is_switched_which_restarts_no_pod(site, imitated_node):
     key = thing("Secret", "", metadata={"name": "key", "annotations": {"helm.sh/hook": "pre-install"}})
     rest = [job("a:1", "seed", "post-install"), job("a:1"), key, DATA, thing("Secret", "plain", stringData={"a": "b"})]
