@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Collection, Sequence
 from typing import Callable
@@ -23,6 +24,8 @@ PATIENCE_SECONDS = 60.0
 LONGEST_WAIT = 800
 WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/{}webhookconfigurations"
 ATTACHMENTS = "/apis/storage.k8s.io/v1/volumeattachments"
+# Such a refusal comes before the API looks at any budget.
+BY_ADMISSION = re.compile(r"admission webhook \S+ denied|failed calling webhook|ValidatingAdmissionPolicy '")
 # Tells Kubernetes that a host is off, so that it detaches the volumes at once instead of after six minutes.
 OUT_OF_SERVICE = {"key": "node.kubernetes.io/out-of-service", "value": "nodeshutdown", "effect": "NoExecute"}
 
@@ -62,38 +65,52 @@ def refusals(api: Api, names: Sequence[str], discard: Sequence[str], accepted: C
         elif evict(api, pod, dry_run=True):
             found.append(lasting)
     if not _awaits_uncordon(api):
-        found += wait_for(lambda: _refused_now(api, passing), 0 if found else PATIENCE_SECONDS, 2 * PAUSE_SECONDS)
+        found += wait_for(
+            lambda: _refused_now(api, passing, accepted), 0 if found else PATIENCE_SECONDS, 2 * PAUSE_SECONDS
+        )
     return list(dict.fromkeys(found))
 
 
-def _refused_now(api: Api, samples: Sequence[tuple[Object, Object]]) -> list[str]:
-    return [
-        f"The PodDisruptionBudget {drain.title(budget)} does not allow the eviction of {drain.title(pod)} now "
-        f"({said}). Repair its pods that are not ready"
-        f"{'' if is_ready(pod) else ', or set unhealthyPodEvictionPolicy: AlwaysAllow'}. {how_to_accept('budgets')}"
-        for pod, budget in samples
-        if (said := evict(api, pod, dry_run=True))
-    ]
+def _refused_now(api: Api, samples: Sequence[tuple[Object, Object]], accepted: Collection[str]) -> list[str]:
+    found = []
+    for pod, budget in samples:
+        if not (said := evict(api, pod, dry_run=True)):
+            continue
+        if not BY_ADMISSION.search(said):
+            found.append(
+                f"The PodDisruptionBudget {drain.title(budget)} does not allow the eviction of {drain.title(pod)} now "
+                f"({said}). Repair its pods that are not ready"
+                f"{'' if is_ready(pod) else ', or set unhealthyPodEvictionPolicy: AlwaysAllow'}. "
+                f"{how_to_accept('budgets')}"
+            )
+        elif "webhooks" not in accepted:
+            found.append(
+                f"An admission webhook or policy refuses a dry run of the eviction of {drain.title(pod)} ({said}). "
+                f"Some operators do that, and move the pod by themselves during the drain. {how_to_accept('webhooks')}"
+            )
+    return found
 
 
 def evict(api: Api, pod: Object, dry_run: bool = False) -> str:
     """Ask once for the eviction of exactly this pod. Return why the API refuses, or an empty string."""
     metadata = pod["metadata"]
-    options = {"preconditions": {"uid": metadata["uid"]}, **({"dryRun": ["All"]} if dry_run else {})}
     body = {
         "apiVersion": "policy/v1",
         "kind": "Eviction",
         "metadata": {"name": metadata["name"], "namespace": metadata["namespace"]},
-        "deleteOptions": options,
+        "deleteOptions": {"preconditions": {"uid": metadata["uid"]}},
     }
-    status, answer = api.ask_once(
-        "create", RESOURCES["Pod"].path(metadata["namespace"], metadata["name"]) + "/eviction", body
-    )
+    path = RESOURCES["Pod"].path(metadata["namespace"], metadata["name"]) + "/eviction"
+    # With dryRun in deleteOptions, the pod would stay too, but webhooks would see a real eviction.
+    status, answer = api.ask_once("create", path, body, **({"dryRun": "All"} if dry_run else {}))
+    # A webhook chooses its own status.
+    if BY_ADMISSION.search(message := str(answer.get("message") or status)):
+        return shortened(message)
     # The last two: it is gone, or another pod has its name now.
     if status in (200, 201, 404, 409):
         return ""
     causes = [cause.get("message", "") for cause in answer.get("details", {}).get("causes", ())]
-    return shortened("; ".join(causes) or str(answer.get("message") or status))
+    return shortened("; ".join(causes) or message)
 
 
 def _apply(api: Api, node: Object, metadata: Object, spec: Object) -> None:

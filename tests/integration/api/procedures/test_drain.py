@@ -4,6 +4,12 @@
 
 from __future__ import annotations
 
+import base64
+import json
+import ssl
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
 import pytest
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._kubernetes.api import RESOURCES
@@ -51,6 +57,63 @@ def test_a_budget_refuses_the_dry_run_and_then_the_drain_until_it_allows(api_ser
     assert drain_io.drain_nodes(api, [node], "a test", [], 20, said.append) == [f"{node}/web"]
     assert drain.is_leaving(api.get(RESOURCES["Pod"].path(node, "web")))
     assert (drain_io.uncordon(api, [node]), is_cordoned(api, node)) == ([node], (False, False))
+
+
+@pytest.fixture
+def webhook(api_server, node):
+    """The requests for the namespace's pods that a webhook gets. It denies evictions, as some operators do."""
+    seen = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self):
+            request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["request"]
+            seen.append((request["operation"], request["dryRun"]))
+            # The API itself uses this status for a pod that has been replaced.
+            refusal = {"code": 409, "message": "the operator will move it"}
+            response = {"uid": request["uid"], "allowed": not request.get("subResource"), "status": refusal}
+            self.send_response_only(200)
+            self.end_headers()
+            review = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": response}
+            self.wfile.write(json.dumps(review).encode())
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(api_server.folder / "server.crt", api_server.folder / "server.key")
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        authority = base64.b64encode((api_server.folder / "ca.crt").read_bytes()).decode()
+        rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["*"], "resources": ["pods", "pods/eviction"]}
+        hook = {
+            "name": "mover.example.org",
+            "admissionReviewVersions": ["v1"],
+            "sideEffects": "NoneOnDryRun",
+            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": node}},
+            "rules": [rule],
+            "clientConfig": {"url": f"https://127.0.0.1:{server.server_port}/", "caBundle": authority},
+        }
+        kind = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration"}
+        api_server.apply(configuration := {**kind, "metadata": {"name": node}, "webhooks": [hook]})
+        yield seen
+        api = api_server.api()
+        api.delete(configuration)
+        pod = api.get(RESOURCES["Pod"].path(node, "web"))
+        api_server.wait_until(lambda: "webhook" not in drain_io.evict(api, pod, dry_run=True), "the webhook is gone")
+        server.shutdown()
+
+
+def test_a_webhook_sees_each_dry_run_as_one_and_is_named_if_it_refuses(api_server, node, webhook):
+    api = api_server.api()
+    pod = api.get(RESOURCES["Pod"].path(node, "web"))
+    api_server.wait_until(lambda: api.delete(pod, dry_run=True) and bool(webhook), "the webhook is in force")
+    labelled = {"name": "web", "namespace": node, "labels": {"a": "b"}}
+    api.apply({"apiVersion": "v1", "kind": "Pod", "metadata": labelled}, "another", dry_run=True)
+    (refusal,) = drain_io.refusals(api, [node], [])
+    assert '"mover.example.org" denied the request: the operator will move it' in refusal
+    assert ('["webhooks"]' in refusal, "PodDisruptionBudget" in refusal) == (True, False)
+    assert drain_io.refusals(api, [node], [], ["webhooks"]) == drain_io.refusals(api, [node], [], ["budgets"]) == []
+    assert set(webhook) == {("CREATE", True), ("UPDATE", True), ("DELETE", True)}
+    assert "the operator will move it" in drain_io.evict(api, pod)
+    assert (webhook[-1], api.get(RESOURCES["Pod"].path(node, "web"))) == (("CREATE", False), pod)
 
 
 ALWAYS = {"unhealthyPodEvictionPolicy": "AlwaysAllow"}
