@@ -21,6 +21,7 @@ http {{
   {http-snippets}
   map $http_upgrade $connection_upgrade {{ "" close; default upgrade; }}
   map $http_upgrade $vs_connection_header {{ "" ""; default upgrade; }}
+  map "" $resource_type {{ }}
   map "" $resource_name {{ }}
   map "" $resource_namespace {{ }}
   map "" $service {{ }}
@@ -37,6 +38,7 @@ SERVER = """
 server {{
   listen 127.0.0.1:{http};
   server_name {name};
+  set $resource_type ingress;
   location / {{
     proxy_http_version 1.1;
     {location-snippets}
@@ -49,11 +51,28 @@ server {{
   }}
 }}
 """
+UPGRADE = "proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $vs_connection_header;"
+# A server for each kind of resource, with the headers that the controller adds.
+KINDS = {"ingress": "", "virtualserver": UPGRADE, "virtualserverroute": UPGRADE}
+KIND = """
+server {{
+  listen 127.0.0.1:{http};
+  server_name {kind};
+  set $resource_type {kind};
+  location / {{
+    {location-snippets}
+    proxy_http_version 1.1;
+    {own}
+    proxy_pass http://127.0.0.1:{pod};
+  }}
+}}
+"""
 
 
 class ConfiguredNginx(Nginx):
-    def __init__(self, config, port, folder):
-        self.config, self.port = config, port
+    def __init__(self, config, port, folder, pod):
+        """pod: the port to which the hosts of KINDS lead."""
+        self.config, self.port, self.pod = config, port, pod
         super().__init__("nginx with the role's settings", folder, (b"", b""))
 
     def add_sentinel(self):
@@ -69,6 +88,8 @@ class ConfiguredNginx(Nginx):
             "pods": " ".join(f"server 127.0.0.1:{port};" for port in self.ports),
             "buffering": {"True": "on", "False": "off"}[self.config.get("proxy-buffering", "True")],
         }
-        text = MAIN.format(servers="".join(SERVER.format(name=name, **values) for name in self.names), **values)
+        servers = [SERVER.format(name=name, **values) for name in self.names]
+        servers += [KIND.format(kind=kind, own=own, pod=self.pod, **values) for kind, own in KINDS.items()]
+        text = MAIN.format(servers="".join(servers), **values)
         # Debian's version is older than this directive.
         (self.folder / "nginx.conf").write_text(re.sub(r"keepalive_min_timeout \w+;", "", text))

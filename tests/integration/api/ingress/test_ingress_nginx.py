@@ -10,6 +10,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import socket
 import subprocess
 import sys
 import tempfile
@@ -27,7 +28,7 @@ from closed_network import machine_network
 from ingress_changes import NAME, Authority, load
 from ingress_processes import program
 from mirror.fill import HOST_ARCH
-from nginx_settings import ConfiguredNginx
+from nginx_settings import KINDS, ConfiguredNginx
 from quick_python import quick_python
 from server_ports import free_port
 from traefik_process import get, until
@@ -234,7 +235,6 @@ def test_an_instance_as_the_api_keeps_it_and_a_second_run_changes_nothing(cluste
     # Idle clients hold connections open and would starve other clients if the limit were low.
     assert int(config["worker-connections"]) >= 16384
     assert int(config["worker-rlimit-nofile"]) > 2 * int(config["worker-connections"])
-    assert "proxy_set_header Upgrade $http_upgrade;" in config["location-snippets"]
     assert "keepalive_min_timeout 3s;" in config["http-snippets"]
     line = config["log-format"].replace("\n", "")
     assert json.loads(line)["request_id"] == "$request_identity"
@@ -364,6 +364,15 @@ def test_ingresses_of_its_classes_lead_to_the_service_s_address_on_request(clust
     changes_nothing(cluster.run(instance()))
 
 
+def upgrade_headers(port: int, host: str, pod: socket.socket) -> list[str]:
+    """Return the headers for a websocket that arrive at a pod."""
+    pod.settimeout(30)
+    with socket.create_connection(("127.0.0.1", port)) as client:
+        client.sendall(f"GET / HTTP/1.1\r\nHost: {host}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n".encode())
+        with pod.accept()[0] as connection, connection.makefile() as lines:
+            return [line.strip() for line in iter(lines.readline, "\n") if line.startswith(("Upgrade", "Connection"))]
+
+
 def test_a_real_nginx_with_these_settings_loses_nothing_and_tells_when_it_serves(cluster: Cluster, tmp_path) -> None:
     ports = {name: free_port() for name in ("http", "https", "ping", "ready", "metrics")}
     snippets = {
@@ -373,7 +382,7 @@ def test_a_real_nginx_with_these_settings_loses_nothing_and_tells_when_it_serves
     with machine_network():
         assert program("nginx"), "nginx is not installed, and apt-get cannot download it"
     # NGINX's workers must be able to enter it.
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, socket.create_server(("127.0.0.1", 0)) as pod:
         Path(folder).chmod(0o755)
         places = {"__ingress_nginx_ports": ports, "__ingress_nginx_stopping": f"{folder}/stopping"}
         cluster.run(instance(), ingress_nginx_config=snippets, ingress_nginx_accept_seconds=0, **places)
@@ -382,13 +391,17 @@ def test_a_real_nginx_with_these_settings_loses_nothing_and_tells_when_it_serves
         def checks() -> list[int]:
             return [get(ports["ping"], path)[0] for path in ("/ping", "/ready", "/nginx-ready")]
 
-        nginx = ConfiguredNginx(cluster.config(), ports["http"], Path(folder))
+        nginx = ConfiguredNginx(cluster.config(), ports["http"], Path(folder), pod.getsockname()[1])
         try:
             with load(nginx.targets, Authority(tmp_path).file, "--slow-seconds=3") as clients:
                 time.sleep(3)
                 figures = clients.stop()
             assert figures["failed"] == 0, figures["samples"]
             assert [kind for kind, counts in figures["kinds"].items() if not counts["done"]] == []
+
+            # Servers refuse a websocket whose headers come twice.
+            for kind in KINDS:
+                assert upgrade_headers(ports["http"], kind, pod) == ["Upgrade: websocket", "Connection: upgrade"], kind
 
             get(ports["http"], "/logged?token=made-up-4711", NAME)
             until(lambda: '"path":"/logged"' in Path(folder, "access.log").read_text(), "the request is logged")
@@ -405,7 +418,7 @@ def test_a_real_nginx_with_these_settings_loses_nothing_and_tells_when_it_serves
             nginx.end()
 
 
-def test_an_ingress_cannot_take_the_ports_of_all(cluster: Cluster) -> None:
+def test_an_ingress_cannot_take_the_ports_of_all_nor_break_its_websockets(cluster: Cluster) -> None:
     def is_refused(annotation: str, ports: str, ingress_class: str = "nginx") -> bool:
         try:
             cluster.write_ingress(ingress_class, **{f"nginx.org/{annotation}": ports})
@@ -418,6 +431,13 @@ def test_an_ingress_cannot_take_the_ports_of_all(cluster: Cluster) -> None:
     until(lambda: is_refused("listen-ports-ssl", "443,80"), "the policy is in force")
     assert [is_refused("listen-ports", ports) for ports in ("80", "80,18081", "80,8081", "09113")] == [0, 0, 1, 1]
     assert not is_refused("listen-ports-ssl", "80", "elsewhere")
+
+    websockets = {"nginx.org/websocket-services": "web"}
+    with pytest.raises(ApiError, match=r"Remove nginx.org/websocket-services"):
+        cluster.write_ingress("nginx", **websockets)
+    stored = cluster.write_ingress("nginx", **websockets, **{"nginx.org/location-snippets": "gzip on;"})
+    stored["metadata"]["annotations"] = websockets
+    assert cluster.api.ask("update", INGRESS, stored)[0] == 200
 
 
 def test_the_class_of_another_controller_is_refused_before_any_change(cluster: Cluster) -> None:
