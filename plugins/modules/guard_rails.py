@@ -102,7 +102,7 @@ from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._extras.audit import guard_rails
 from ..module_utils._extras.audit.expressions import HAS_JMESPATH
 from ..module_utils._extras.audit.rules import rules_of
-from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, secrets_in, title
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, title
 from ..module_utils._kubernetes.kinds import list_kind
 
 FIELD_MANAGER = "plainkube-guard-rails"
@@ -142,7 +142,6 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
         },
         supports_check_mode=True,
     )
-    module.no_log_values.update(secrets_in(module.params))
     options, check = module.params, module.check_mode
     for name, there in (("kubernetes", HAS_KUBERNETES), ("jmespath", HAS_JMESPATH)):
         if not there:

@@ -234,7 +234,6 @@ from ..module_utils._kubernetes.api import (
     NoKubeconfig,
     path_of,
     problem_lines,
-    secrets_in,
 )
 
 SHOWN = 20
@@ -427,7 +426,6 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
         required_one_of=[("tenants", "tenants_file")],
         supports_check_mode=True,
     )
-    module.no_log_values.update(secrets_in(module.params))
     for present, name in ((HAS_KUBERNETES, "kubernetes"), (HAS_JSONSCHEMA, "jsonschema")):
         if not present:
             module.fail_json(msg=missing_required_lib(name))

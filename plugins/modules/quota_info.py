@@ -108,7 +108,7 @@ from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._contract.json_schema import HAS_JSONSCHEMA
 from ..module_utils._extras.quotas import quota_use, quotas_io
 from ..module_utils._extras.quotas.documents import load_document
-from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, RESOURCES, Api, secrets_in
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, RESOURCES, Api
 
 
 def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
@@ -125,7 +125,6 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
         mutually_exclusive=[("tenants", "tenants_file")],
         supports_check_mode=True,
     )
-    module.no_log_values.update(secrets_in(module.params))
     for present, name in ((HAS_KUBERNETES, "kubernetes"), (HAS_JSONSCHEMA, "jsonschema")):
         if not present:
             module.fail_json(msg=missing_required_lib(name))

@@ -79,7 +79,6 @@ from ..module_utils._kubernetes.api import (
     Api,
     NoKubeconfig,
     Unreachable,
-    secrets_in,
 )
 
 
@@ -122,7 +121,6 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
     )
     if not HAS_KUBERNETES:
         module.fail_json(msg=missing_required_lib("kubernetes"))
-    module.no_log_values |= secrets_in(module.params)
     answer: dict[str, Any] = {"service": {}, "nodes": {}, "unreadable": []}
     try:
         namespace, name = service_views.split_name(module.params["service"])

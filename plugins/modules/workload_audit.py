@@ -236,7 +236,7 @@ from ..module_utils._extras.audit.exemptions import idle_waivers, waivers_of
 from ..module_utils._extras.audit.expressions import HAS_JMESPATH
 from ..module_utils._extras.audit.rules import SEVERITIES, require_enabled, rules_of
 from ..module_utils._extras.audit.scopes import scope_of
-from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, secrets_in
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api
 
 # Their pods only live for a minute, and need what some rules forbid.
 SMOKE_TEST = ("plainkube-verify", "plainkube-verify-policy")
@@ -334,7 +334,6 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
     module = make_module(
         argument_spec=OPTIONS, required_if=[("write_baseline", True, ["baseline"])], supports_check_mode=True
     )
-    module.no_log_values.update(secrets_in(module.params))
     options = module.params
     paths = options["reports"] or {}
     for name, there in (

@@ -8,6 +8,8 @@ import sys
 from contextlib import ExitStack, suppress
 from typing import Any, ClassVar
 
+from ansible.module_utils.secrets import register_secrets
+
 from ...module_utils._kubernetes.api import DIRECT, HAS_KUBERNETES, ROUTE, NoKubeconfig, secrets_in
 from .._run.base_action import BaseAction
 from .cluster_api import route_to
@@ -34,6 +36,8 @@ class ApiModuleAction(ApiAction):
 
     def run_module(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """Return the module's result. Raises NoRoute."""
+        # Ansible then hides them in its output, and in the log of the module's host.
+        register_secrets(secrets_in(arguments))
         # A tunnel would end before a module that runs in the background.
         if self._task.async_val:
             name = f"plainkube.cluster.{self.MODULE}"
