@@ -223,7 +223,7 @@ from ..module_utils._extras.audit.rules import SEVERITIES
 from ..module_utils._extras.audit.scopes import Scope, scope_of
 from ..module_utils._extras.ingress_audit import ingress_manifests, ingresses, ingresses_io
 from ..module_utils._extras.ingress_audit.objects import DESTINATIONS, IN_FRONT, INGRESS_NGINX, Found
-from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api, secrets_in
+from ..module_utils._kubernetes.api import ARGUMENTS, HAS_KUBERNETES, Api
 
 # A namespace, and the content of its page.
 Page = tuple[str, dict[str, Any]]
@@ -320,7 +320,6 @@ def gather(
 def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
     """Run the module. On the controller, its action calls this with a substitute for AnsibleModule."""
     module = make_module(argument_spec=OPTIONS, supports_check_mode=True)
-    module.no_log_values.update(secrets_in(module.params))
     options = module.params
     paths, directory = options["reports"] or {}, options["report_folder"]
     pages_wanted = paths.get("html") or directory

@@ -33,7 +33,6 @@ class InlineModule:
     def __init__(self, arguments: Mapping[str, Any], check_mode: bool, diff: bool) -> None:
         self.params = _as_sent(arguments, Direction.CONTROLLER_TO_MODULE)
         self.check_mode, self._diff = check_mode, diff
-        self.no_log_values: set[str] = set()
         self._result: dict[str, Any] = {}
 
     def run(self, name: str, directory: str, environment: Mapping[str, str]) -> dict[str, Any]:
