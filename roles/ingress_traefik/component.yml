@@ -5,6 +5,8 @@ traefik:
   when: "{{ plainkube_ingress == 'traefik' }}"
   option: "`plainkube_ingress: traefik`"
   when_off: remove
+  validators:
+    inputs: roles.ingress_traefik.hooks.middleware_faults
   # Within five minutes. A restart would cut the connections of a host's clients.
   reloads_ca: true
   images:

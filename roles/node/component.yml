@@ -2,6 +2,9 @@
 kubelet:
   purpose: runs the pods of this node
   hosts: nodes
+  # For the extra settings of all roles.
+  validators:
+    inputs: plugins.plugin_utils._text.extra_settings.faults
   verify: [kubelet, node, node-follows, outside-names]
   ports:
     - port: &api 10250

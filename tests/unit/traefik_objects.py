@@ -13,6 +13,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import ingress_instances as ingress
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text import extra_settings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import from_json, scalar
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
@@ -39,6 +40,8 @@ def rendered(
         # The collection's filters and lookups are not available here.
         "yaml_text": lambda value: scalar(str(value)),
         "yaml_json": from_json,
+        "extra_yaml": extra_settings.in_yaml,
+        "extra_merged": extra_settings.merged,
         "ingress_traefik_image": "docker.io/library/traefik:v3.7.10",
         "cluster_cipher_suites": ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"],
         "cluster_ingress_namespace": "plainkube-ingress",
@@ -55,6 +58,7 @@ def rendered(
     for role in roles:
         source = (ROLES / role / f"templates/objects/{PARTS[role]}.yml.j2").read_text(encoding="utf-8")
         source = re.sub(r"{{ (.[^{}]*) \| plainkube\.cluster\._(yaml_\w+) }}", r"{{ \2(\1) }}", source)
+        source = re.sub(r"= (\w+) \| plainkube\.cluster\._compute\('(extra_\w+)',", r"= \2(\1,", source)
         text = trust_as_template(source)
         documents += yaml.safe_load_all(templar.template(text, escape_backslashes=False))
     return {f"{item['kind']} {item['metadata']['name']}": item for item in documents}

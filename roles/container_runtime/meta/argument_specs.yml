@@ -73,7 +73,7 @@ argument_specs:
         description: Limit of open files of containerd.
       container_runtime_extra_config:
         type: str
-        description: TOML to add at the end of the configuration. If it is set, C(--diff) does not show the file.
+        description: TOML that is merged with the role's configuration. If it is set, C(--diff) does not show the file.
         no_log: true
       container_runtime_drop_ins:
         type: dict

@@ -118,7 +118,7 @@ argument_specs:
             These are added to the role's own instead, because the cluster needs those: V(authorization-mode), V(enable-admission-plugins),
             V(service-account-issuer), V(service-account-key-file), V(requestheader-allowed-names) and the three
             V(requestheader-*) arguments for the headers of user, group and extras.
-          - V(authorization-config) replaces the role's authorizers, so the API then accepts the certificates of removed hosts.
+          - V(authorization-config), V(authentication-config) and V(admission-control-config-file) are refused, because these files have safeguards.
       control_plane_controller_manager_extra_arguments:
         type: dict
         description:

@@ -123,7 +123,7 @@ argument_specs:
           - C(docs/ingress-migration.md) explains when you need them.
       ingress_traefik_extra_config:
         type: dict
-        description: Further top-level keys of Traefik's static configuration.
+        description: Settings of Traefik's static configuration, which are merged with the role's. See C(docs/configuration.md).
       ingress_traefik_tolerations:
         type: list
         elements: dict

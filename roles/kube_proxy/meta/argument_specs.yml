@@ -21,7 +21,7 @@ argument_specs:
           - Section conntrack of the configuration. If empty, the defaults of Kubernetes apply.
       kube_proxy_extra_config:
         type: dict
-        description: Further top-level fields of the KubeProxyConfiguration.
+        description: Fields of the KubeProxyConfiguration, which are merged with the role's.
       kube_proxy_oom_score_adjust:
         type: int
         description:

@@ -92,7 +92,7 @@ argument_specs:
           - Part of O(node_shutdown_grace_period) that is reserved for critical pods.
       node_extra_config:
         type: dict
-        description: Further top-level fields of the KubeletConfiguration. With C(preflight_allow_swap), C(failSwapOn) is false unless you set it here.
+        description: Fields of the KubeletConfiguration, merged with the role's. With C(preflight_allow_swap), C(failSwapOn) is false unless you set it here.
       node_extra_arguments:
         type: dict
         description:

@@ -7,7 +7,7 @@ __node_kube_memory: >-
 # Unused images are removed well before a full disk taints the node (evictionHard). Five log files are kept for each container, and older
 # ones are compressed. Kubernetes' default of 10 MiB is enough for eight minutes of an ingress controller with 100 requests a second.
 __node_more_config: >-
-  {{ {'imageGCHighThresholdPercent': 75, 'imageGCLowThresholdPercent': 65, 'containerLogMaxSize': '100Mi'} | combine(__node_swap, node_extra_config) }}
+  {{ {'imageGCHighThresholdPercent': 75, 'imageGCLowThresholdPercent': 65, 'containerLogMaxSize': '100Mi'} | combine(__node_swap) }}
 __node_swap: "{{ {'failSwapOn': false} if preflight_allow_swap | default(false) | bool else {} }}"
 
 __node_shutdown_seconds: >-
