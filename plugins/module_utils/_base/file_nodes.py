@@ -11,9 +11,12 @@ from typing import Any, Union
 
 from .errors import PlainkubeError
 
-# docs/files.md states these. They count an alias as what it stands for.
-MAX_BYTES = 32 << 20
-MAX_VALUES = 1_000_000
+# docs/files.md states these. They lie above the saved pods of the largest cluster in docs/sizing.md.
+MAX_BYTES = 512 << 20
+MAX_VALUES = 12_000_000
+# For all that aliases stand for, so that a small file cannot fill the memory.
+MAX_ALIASED_BYTES = 32 << 20
+MAX_ALIASED_VALUES = 1_000_000
 MAX_DEPTH = 100
 
 FAULTS_SHOWN = 20

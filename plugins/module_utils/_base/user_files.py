@@ -69,6 +69,7 @@ def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
     source = source or str(path)
     try:
         with Path(path).expanduser().open("rb") as stream:
+            _limit(os.fstat(stream.fileno()).st_size, source)
             content = stream.read(MAX_BYTES + 1)
     except FileNotFoundError:
         raise FileError(source, FileFault("", "the file does not exist")) from None
@@ -77,10 +78,14 @@ def read_bytes(path: str | os.PathLike[str], source: str = "") -> bytes:
     return _limited(content, source)
 
 
-def _limited(content: bytes | str, source: str) -> bytes:
-    if len(content) > MAX_BYTES:
+def _limit(size: int, source: str) -> None:
+    if size > MAX_BYTES:
         problem = f"the file is larger than {MAX_BYTES >> 20} MiB"
         raise FileError(source, FileFault("", problem, "Check that it is the right file, or split it."))
+
+
+def _limited(content: bytes | str, source: str) -> bytes:
+    _limit(len(content), source)
     # Text from Ansible has the bytes that were not UTF-8 as surrogates.
     return content.encode("utf-8", "surrogateescape") if isinstance(content, str) else content
 

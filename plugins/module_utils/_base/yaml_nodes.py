@@ -12,10 +12,22 @@ import contextlib
 import json
 import math
 import re
+import sys
 from typing import Any
 
 from .errors import shortened
-from .file_nodes import FAULTS_SHOWN, MAX_BYTES, MAX_DEPTH, MAX_VALUES, FileError, FileFault, Key, Node, path_of
+from .file_nodes import (
+    FAULTS_SHOWN,
+    MAX_ALIASED_BYTES,
+    MAX_ALIASED_VALUES,
+    MAX_DEPTH,
+    MAX_VALUES,
+    FileError,
+    FileFault,
+    Key,
+    Node,
+    path_of,
+)
 from .own_yaml import LOADER
 
 with contextlib.suppress(ImportError):
@@ -76,7 +88,7 @@ class YamlReader:
         self.path: list[Key] = []
         self.anchors: dict[str, Node] = {}
         self.duplicates: list[FileFault] = []
-        self.values = self.characters = 0
+        self.values = self.aliased = self.characters = 0
 
     def documents(self) -> list[Node]:
         """Return the documents of the text. Raises FileError."""
@@ -125,22 +137,32 @@ class YamlReader:
         remedy = next((hint for line in reversed(near) for sign, hint in HINTS if re.search(sign, line)), "")
         return self.error(numbers[0], problem, remedy)
 
-    def _count(self, line: int, value: Any) -> None:
-        """Count a value at the present path, with all that it contains. Raises FileError beyond the limits."""
+    def _count(self, line: int) -> None:
+        """Count a value at the present path. Raises FileError beyond the limits."""
         self.values += 1
-        self.characters += len(value) if isinstance(value, str) else 0
-        if self.values > MAX_VALUES or self.characters > MAX_BYTES:
-            size = f"has more than {MAX_VALUES:,} values"
-            size = size if self.values > MAX_VALUES else f"is larger than {MAX_BYTES >> 20} MiB"
-            raise self.error(line, f"the file {size}, with its aliases expanded", "Split it, or use fewer aliases.")
+        if self.values > MAX_VALUES:
+            raise self.error(line, f"the file has more than {MAX_VALUES:,} values", "Split it.")
         if len(self.path) > MAX_DEPTH:
             del self.path[5:]
             raise self.error(line, f"nested more than {MAX_DEPTH} levels deep", "Check that it is the right file.")
+
+    def _count_aliased(self, line: int, value: Any) -> None:
+        """Count what an alias stands for, with all that it contains. Raises FileError beyond the limits."""
+        self._count(line)
+        self.aliased += 1
+        self.characters += len(value) if isinstance(value, str) else 0
+        if self.aliased > MAX_ALIASED_VALUES or self.characters > MAX_ALIASED_BYTES:
+            size = (
+                f"{MAX_ALIASED_VALUES:,} values"
+                if self.aliased > MAX_ALIASED_VALUES
+                else f"{MAX_ALIASED_BYTES >> 20} MiB"
+            )
+            raise self.error(line, f"the aliases of the file stand for more than {size}", "Use fewer aliases.")
         if isinstance(value, (dict, list)):
             for key, node in value.items() if isinstance(value, dict) else enumerate(value):
                 self.path.append(key)
                 self.characters += len(key) if isinstance(key, str) else 0
-                self._count(line, node.value)
+                self._count_aliased(line, node.value)
                 self.path.pop()
 
     def _node(self, event: Any) -> Node:
@@ -150,9 +172,9 @@ class YamlReader:
                 remedy = "Define the anchor above, in the same document. If this is text, put it in quotes."
                 raise self.error(line, "an alias (*) without an anchor (&)", remedy)
             value = self.anchors[event.anchor].value
-            self._count(line, value)
+            self._count_aliased(line, value)
             return Node(value, line)
-        self._count(line, getattr(event, "value", None))
+        self._count(line)
         if isinstance(event, yaml.ScalarEvent):
             node = Node(self._scalar(event, line), line)
         elif event.tag not in (None, "!", STANDARD + "map", STANDARD + "seq"):
@@ -201,7 +223,8 @@ class YamlReader:
             return str(event.value)
         if key is None or isinstance(key, (list, dict)):
             raise self.error(line, "a key is empty, null, a list or a mapping", "If it is text, put it in quotes.")
-        return key if isinstance(key, str) else json.dumps(key)
+        # A saved list has the same few keys millions of times.
+        return sys.intern(key) if isinstance(key, str) else json.dumps(key)
 
     def _scalar(self, event: Any, line: int) -> Any:
         text, tag = event.value, event.tag

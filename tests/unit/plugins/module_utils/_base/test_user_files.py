@@ -148,7 +148,7 @@ def test_lines(text):
         ("- " * 200, "nested more than 100 levels"),
         ("a: &a " + "[" * 60 + "]" * 60 + "\nb: " + "[" * 60 + "*a" + "]" * 60, "line 2: b[0][0][0][0]: nested"),
         ("- &a0 x\n" + "".join(f"- &a{n + 1} [*a{n}, *a{n}]\n" for n in range(40)), "more than 1,000,000 values"),
-        (f"- &a {'x' * 100_000}\n" + "- *a\n" * 400, "larger than 32 MiB, with its aliases expanded"),
+        (f"- &a {'x' * 100_000}\n" + "- *a\n" * 400, "aliases of the file stand for more than 32 MiB"),
     ],
     ids=lambda value: repr(value[:24]),
 )
@@ -181,7 +181,7 @@ def test_a_python_without_pyyaml_is_named(monkeypatch):
 def test_files_that_cannot_be_read(tmp_path):
     with (tmp_path / "large").open("wb") as stream:
         stream.truncate(file_nodes.MAX_BYTES + 1)
-    for name, message in (("large", "larger than 32 MiB"), ("missing", "does not exist"), (".", "Is a directory")):
+    for name, message in (("large", "larger than 512 MiB"), ("missing", "does not exist"), (".", "Is a directory")):
         with pytest.raises(FileError, match=message):
             read_bytes(tmp_path / name)
 
