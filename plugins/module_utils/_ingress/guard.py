@@ -22,11 +22,14 @@ from typing import Any
 from .._base.errors import PlainkubeError
 from .._base.http_client import Session, Tls
 from .._contract.ingress_instances import TRAEFIK
+from .._kubernetes.metadata import CLASS_ANNOTATION, is_strict
 from . import redirects
 from .names import COLLECTIONS, GATEWAYS, Holder, Name, Object, Reader
 from .owners import TRUSTED, Owners, refusal
+from .precedence import Loss, losses
 
 LEDGER = "/api/v1/namespaces/kube-system/configmaps/plainkube-ingress-guard"
+CLASSES = "/apis/networking.k8s.io/v1/ingressclasses"
 EPOCH = "epoch"
 # An API server gives up a write after 34 s. The rest is for clocks that differ.
 NOTE_SECONDS = 60
@@ -61,11 +64,29 @@ class Guard:
         with self._lock:
             while time.monotonic() < until:
                 try:
+                    if problem := self._losing(request):
+                        return problem
                     # What has just been deleted must not refuse anything.
                     return self._decide(request, is_fresh=False) and self._decide(request, is_fresh=True)
                 except Overtaken:
                     time.sleep(random.uniform(0, 0.05))
         raise PlainkubeError("the API server is too busy")
+
+    def _losing(self, request: Object) -> str:
+        """Return why Traefik would not follow the order of paths that Kubernetes prescribes, or nothing."""
+        if request["kind"]["kind"] != "Ingress" or self._settings["controller"] != TRAEFIK:
+            return ""
+        thing, before = request["object"], request.get("oldObject")
+        name = _class_of(thing)
+        if name not in [instance["class"] for instance in self._settings["instances"]]:
+            return ""
+        # An Ingress whose path already loses can still be changed. The audit reports it.
+        before = before if before and _class_of(before) == name else None
+        found, strict = (sorted(_losses(thing, mode) - _losses(before, mode)) for mode in (False, True))
+        # A class that does not exist yet will be strict.
+        if found != strict and (not (live := self._ask(f"{CLASSES}/{name}", missing=(404,))) or is_strict(live)):
+            found = strict
+        return f"Traefik would send requests to the wrong Service: {found[0]}." if found else ""
 
     def _decide(self, request: Object, is_fresh: bool) -> str:
         ledger = self._read(is_fresh)
@@ -160,6 +181,15 @@ class Guard:
             failure = Overtaken if response.status in TRY_AGAIN else PlainkubeError
             raise failure(f"{method} {path}: {response.status} {response.reason}")
         return dict(json.loads(text))
+
+
+def _class_of(thing: Object) -> str:
+    notes = thing["metadata"].get("annotations") or {}
+    return str(thing["spec"].get("ingressClassName") or notes.get(CLASS_ANNOTATION, ""))
+
+
+def _losses(thing: Object | None, strict: bool) -> set[Loss]:
+    return set(losses(thing["metadata"].get("annotations") or {}, thing["spec"], strict)) if thing else set()
 
 
 def _notes(ledger: Object) -> dict[str, tuple[float, Holder]]:

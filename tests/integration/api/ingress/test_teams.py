@@ -363,3 +363,29 @@ def test_the_next_run_changes_nothing_and_a_restore_brings_the_present_ca(api_se
     )
     rotation_api.tidy_webhooks(api, Mock(bundle=lambda _kind: (api_server.folder / "ca.crt").read_text()))
     until(lambda: write(ingress("shop/probe", SHOP)) == "", "the API server trusts the guard again")
+
+
+def test_an_exact_path_wins_or_is_refused(api_server, traefik, write, guards):
+    def exact(path, **more):
+        thing = ingress("shop/exact", SHOP, service="web-api", path=path, **more)
+        thing["spec"]["rules"][0]["http"]["paths"][0]["pathType"] = "Exact"
+        return thing
+
+    def both(title, host, prefix, *paths):
+        thing = ingress(title, host, path=prefix)
+        thing["spec"]["rules"] += [{**exact(path)["spec"]["rules"][0], "host": host} for path in paths]
+        return thing
+
+    assert write(both("shop/old", "old.example.org", "/", "/login")) == ""
+    serves(traefik, "old.example.org", "shop.web", "/login")
+    guards()
+    assert f"the Exact path {SHOP}/login loses to the prefix /." in write(both("shop/front", SHOP, "/", "/login"))
+    # This one only loses because the class matches strictly.
+    assert "loses to the prefix /api." in write(both("shop/front", SHOP, "/api", "/api/health"))
+    assert write(both("shop/old", "old.example.org", "/", "/login", "/long/enough/to/win")) == ""
+    assert "/logout loses" in write(both("shop/old", "old.example.org", "/", "/login", "/logout"))
+
+    first = exact("/login", annotations={"traefik.ingress.kubernetes.io/router.priority": "1000"})
+    assert (write(ingress("shop/front", SHOP)), write(first)) == ("", "")
+    serves(traefik, SHOP, "shop.web")
+    serves(traefik, SHOP, "shop.web-api", "/login")
