@@ -45,8 +45,23 @@ rules:
     severity: high
     kinds: [Ingress]
     why: A Service was renamed, but not in its Ingress. Every request got a 503 until somebody noticed.
-    leaves_alone: ports of ExternalName Services, which need not be listed.
+    leaves_alone: ports of ExternalName Services, which only Traefik's own class needs.
     fix: Correct the backend's name or port, or remove the path.
+
+  - id: not-served
+    title: Ingress or path that its controller does not serve
+    severity: high
+    kinds: [Ingress]
+    why: An Ingress named a middleware of Traefik's CRDs, and another one a Service of the type ExternalName. Both returned 404, and only a log said why.
+    leaves_alone: other controllers than Traefik and NGINX.
+    fix: Follow the advice for each of them.
+
+  - id: reference-unsure
+    title: Reference that depends on Traefik's configuration
+    severity: low
+    kinds: [Ingress]
+    why: Traefik drops a route whose middleware does not exist. The audit only knows the configuration of a Traefik that this collection has installed.
+    fix: Check that Traefik has it. In an audit of manifests, add the instance's ConfigMap from the namespace plainkube-ingress.
 
   - id: secret-missing
     title: TLS Secret that does not exist

@@ -23,6 +23,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     component_versions,
     kubernetes_versions,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.extra_settings import merged
 from plainkube_load.teller import Teller, serve
 from traefik_process import Traefik, get, until
 
@@ -178,11 +179,13 @@ class Moved:
         *,
         handler: type[Teller] = Teller,
         pods: int = 1,
+        changed: Mapping[str, Object] | None = None,
         **inputs: Any,
     ) -> None:
         """Start Traefik. `things` are Ingresses and their dependencies; referenced Services are created automatically.
 
-        `handler` serves all Services, and `pods` is the number of pods per Service.
+        `handler` serves all Services, and `pods` is the number of pods per Service. `changed` has further fields
+        of Services, by their names.
         """
         given = [CLASS, ingress("known", KNOWN, "known", enable_global_auth="false"), *things]
         names = {(thing["metadata"].get("namespace", ""), name) for thing in given for name in _services_of(thing)}
@@ -197,7 +200,8 @@ class Moved:
         # Each Service's pod addresses; a key that ends in /service gives the address of the Service itself.
         self.upstreams: dict[str, str] = {}
         for (namespace, name), (address, *own) in addresses.items():
-            given += _service(namespace, name, address, own, port)
+            service, endpoints = _service(namespace, name, address, own, port)
+            given += [merged(service, (changed or {}).get(name)), endpoints]
             self.upstreams[f"{namespace}/{name}"] = " ".join(f"{pod}:{port}" for pod in own)
             self.upstreams[f"{namespace}/{name}/service"] = f"{address}:{port}"
         self._api = serve(_Api, lists=_by_kind(given))
@@ -251,7 +255,7 @@ def _services_of(thing: Object) -> Iterable[str]:
         return
     spec = thing["spec"]
     backends = [path["backend"] for rule in spec.get("rules", []) for path in rule.get("http", {}).get("paths", [])]
-    yield from (item["service"]["name"] for item in [*backends, spec.get("defaultBackend")] if item)
+    yield from (item["service"]["name"] for item in [*backends, spec.get("defaultBackend", {})] if "service" in item)
     other = thing["metadata"].get("annotations", {}).get(f"{NGINX}default-backend")
     if other:
         yield other

@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 import contextlib
-import ipaddress
 import re
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .address_lists import are_apart
 from .objects import (
     F5,
     NGINX,
@@ -68,21 +68,7 @@ def meaning_of(name: str, ingress: Ingress, annotations: Mapping[str, Any]) -> M
 
 def denied_anyway(ingress: Ingress) -> bool:
     """Return whether no denied address is among the allowed ones."""
-    try:
-        denied, allowed = (
-            [
-                ipaddress.ip_network(text.strip(), strict=False)
-                for name in names
-                for text in ingress.nginx.get(name, "").split(",")
-                if text.strip()
-            ]
-            for names in (DENIED, ALLOWED)
-        )
-    except ValueError:
-        return False
-    return bool(allowed) and not any(
-        one.version == other.version and one.overlaps(other) for one in denied for other in allowed
-    )
+    return are_apart(*(",".join(ingress.nginx.get(name, "") for name in names) for names in (DENIED, ALLOWED)))
 
 
 def meaning_for_f5(name: str, ingress: Ingress, annotations: Mapping[str, Any]) -> Meaning:
@@ -358,7 +344,7 @@ def _canary_faults(ingress: Ingress, given: CheckContext) -> list[str]:
     return [
         f"{host or '*'}{path.get('path', '')}: a canary without a main Ingress in its namespace"
         for host, path in ingress.paths()
-        if not any(other.namespace == ingress.namespace for other in given.places.get(place(ingress, host, path), ()))
+        if not any(effect[0] == ingress.namespace for effect in given.places.get(place(ingress, host, path), ()))
     ]
 
 

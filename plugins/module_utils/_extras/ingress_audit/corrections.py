@@ -8,7 +8,6 @@ None of them has an effect while ingress-nginx serves the Ingress.
 from __future__ import annotations
 
 import difflib
-import ipaddress
 import json
 import re
 from collections.abc import Iterable
@@ -16,11 +15,12 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..._kubernetes.metadata import CLASS_ANNOTATION
+from .address_lists import all_but
 from .annotation_checks import filled, meanings, redirected_first, switches_misread
 from .f5_limits import works_with_f5
 from .objects import NGINX, TO_F5, CheckContext, Ingress, Object, controller_of
 from .routes import Site
-from .shared_hosts import host_taken, neighbours, plain_http_served, redirects_lost, session_cookie_shared, site_of
+from .shared_hosts import host_taken, plain_http_served, redirects_lost, session_cookie_shared, site_of
 
 try:
     import yaml
@@ -38,6 +38,9 @@ OWN_ANNOTATION = re.compile(r'(nginx\.org/[a-z-]+): "([^"]*)"')
 POLICIES = {"allowlist-source-range": "allow", "whitelist-source-range": "allow", "denylist-source-range": "deny"}
 # Lines are not wrapped, so that a diff shows whole values.
 WIDTH = 1 << 20
+# Linux allows 128 KiB for an argument, and Kubernetes 256 KiB for all annotations. Both leave room for small additions.
+LONGEST_ARGUMENT, ALL_ANNOTATIONS = 120 << 10, 250 << 10
+LONGEST_NAME = 253
 # Valid names of API objects. Names are used in commands and file paths.
 NAME = re.compile(r"[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
 # Characters with a special meaning for a shell or terminal into which text is pasted.
@@ -54,6 +57,21 @@ class Change:
 
 def changes_for(ingress: Ingress, given: CheckContext) -> list[Change]:
     """Return the changes that preserve an Ingress's behaviour, empty if nothing can be corrected in this way."""
+    changes = _changes(ingress, given)
+    # One without the others could open what they protect.
+    return changes if all(map(_fits, changes)) else []
+
+
+def _fits(change: Change) -> bool:
+    """Return whether a shell and the API accept a change. kubectl apply copies a new object into an annotation."""
+    metadata = change.after["metadata"]
+    size = len(json.dumps(metadata.get("annotations", {})))
+    if change.before is None:
+        return size + len(json.dumps(change.after)) <= ALL_ANNOTATIONS and len(metadata["name"]) <= LONGEST_NAME
+    return size <= ALL_ANNOTATIONS and len(command_for(change)) < 128 << 10
+
+
+def _changes(ingress: Ingress, given: CheckContext) -> list[Change]:
     if not ingress.moves or not all(NAME.fullmatch(name) for name in ingress.key):
         return []
     if given.destination == TO_F5:
@@ -181,8 +199,8 @@ def annotations_for(ingress: Ingress, given: CheckContext) -> dict[str, str]:
         found.update(meaning.correct)
     denied = ingress.nginx.get("denylist-source-range", "")
     if denied and not any(ingress.nginx.get(f"{word}list-source-range") for word in ("allow", "white")):
-        others = all_but(denied.split(","))
-        found.update({"allowlist-source-range": ",".join(others)} if others else {})
+        others = all_but(denied, LONGEST_ARGUMENT - len(json.dumps([ingress.annotations, ingress.spec])))
+        found.update({"allowlist-source-range": others} if others else {})
     if redirected_first(ingress):
         found["ssl-redirect"] = "false"
         found.update({"force-ssl-redirect": "false"} if ingress.says("force-ssl-redirect") else {})
@@ -200,36 +218,17 @@ def _prefixed(annotations: dict[str, str], prefix: str) -> dict[str, str]:
     return {prefix + name: value for name, value in sorted(annotations.items())}
 
 
-def all_but(networks: Iterable[str]) -> list[str]:
-    """Return networks that contain all other addresses, empty if the given ones are invalid."""
-    rest: list[Any] = [ipaddress.ip_network("0.0.0.0/0"), ipaddress.ip_network("::/0")]
-    for text in networks:
-        try:
-            denied: Any = ipaddress.ip_network(text.strip(), strict=False)
-        except ValueError:
-            return []
-        kept: list[Any] = []
-        for network in rest:
-            if network.version != denied.version or not network.overlaps(denied):
-                kept.append(network)
-            elif denied.subnet_of(network) and denied != network:
-                kept += network.address_exclude(denied)
-        rest = kept
-    return [str(network) for network in sorted(rest, key=lambda network: (network.version, network))]
-
-
 def manifest(cure: Site, like: Ingress, annotations: dict[str, str]) -> Object:
     """Return an Ingress with one path that is otherwise like the one whose requests it keeps."""
     (path,) = cure.paths
-    backend = next(
-        (item["backend"] for _host, item in like.paths() if _names(item["backend"], path.service.partition("/")[2])),
-        like.spec.get("defaultBackend"),
-    )
+    backend = like.by_service.get(path.service, like.spec.get("defaultBackend"))
     one = {"path": path.path, "pathType": "Exact" if path.exact else "Prefix", "backend": backend}
     if cure.aliases:
         annotations = {**annotations, f"{like.prefix}server-alias": ",".join(cure.aliases)}
     thing = _ingress(like, annotations, cure.key[1], rules=[{"host": path.host, "http": {"paths": [one]}}])
     thing["spec"].pop("defaultBackend", None)
+    if path.host in like.tls_by_host:
+        thing["spec"]["tls"] = [{**like.tls_by_host[path.host], "hosts": [path.host]}]
     return thing
 
 
@@ -238,19 +237,11 @@ def root_paths(ingress: Ingress, given: CheckContext) -> list[Site]:
 
     None on hosts with expressions, where / matches everything, or with client certificates.
     """
+    lost = redirects_lost(ingress, given)
+    services = {item.host: item.service for item in reversed(site_of(ingress, given).paths)} if lost else {}
     return [
-        Site((ingress.namespace, f"{ingress.name}-root-{number}"), (replace(path, service=service),))
-        for number, (path, _target) in enumerate(redirects_lost(ingress, given), 1)
-        for service in [item.service for item in site_of(ingress, given).paths if item.host == path.host][:1]
-        if not any(
-            other.is_expressive or other.nginx.get("auth-tls-secret")
-            for other in (ingress, *neighbours(ingress, path.host, given))
-        )
+        Site((ingress.namespace, f"{ingress.name}-root-{number}"), (replace(path, service=services[path.host]),))
+        for number, (path, _target) in enumerate(lost, 1)
+        for there in [given.hosts[ingress.served_by, path.host]]
+        if path.host in services and not there.is_expressive and not there.asks_for_certificates
     ]
-
-
-def _names(backend: Object, wanted: str) -> bool:
-    """Return whether a backend is a Service given as name:port."""
-    service = backend.get("service") or {}
-    port = service.get("port") or {}
-    return f"{service.get('name')}:{port.get('name') or port.get('number') or ''}" == wanted

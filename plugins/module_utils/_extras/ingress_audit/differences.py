@@ -111,12 +111,14 @@ class _Remedies:
     def __init__(self, sites: Iterable[Site], asked: Mapping[str, list[str]]) -> None:
         self._sites = {site.key: site for site in sites}
         self._asked = asked
-        self._by_host: dict[str, dict[Key, Site]] = {}
+        self._by_host: dict[str, dict[Key, list[Path]]] = {}
         self._counts: dict[Key, int] = {}
         self._hosts: dict[str, _Host] = {}
         for site in self._sites.values():
-            for host in (*site.hosts, *site.aliases, *(("",) if site.default and not site.paths else ())):
-                self._by_host.setdefault(host, {})[site.key] = site
+            for host in (*site.aliases, *(("",) if site.default and not site.paths else ())):
+                self._by_host.setdefault(host, {})[site.key] = []
+            for path in site.paths:
+                self._by_host.setdefault(path.host, {}).setdefault(site.key, []).append(path)
 
     def of(self, item: Difference) -> Site | None:
         """Return an Ingress with one path that preserves the answer to a request, None if no simple one does."""
@@ -144,8 +146,13 @@ class _Remedies:
     def _host(self, host: str) -> _Host:
         """Return a host with the Ingresses that can answer for it."""
         if host not in self._hosts:
-            names = (host, wildcard_of(host), "")
-            near = list({key: site for name in names for key, site in self._by_host.get(name, {}).items()}.values())
+            paths: dict[Key, list[Path]] = {}
+            for name in dict.fromkeys((host, wildcard_of(host), "")):
+                for key, own in self._by_host.get(name, {}).items():
+                    paths.setdefault(key, []).extend(own)
+            # An alias gets the paths of all hosts.
+            sites = (self._sites[key] for key in paths)
+            near = [site if site.aliases else replace(site, paths=tuple(paths[site.key])) for site in sites]
             self._hosts[host] = _Host(host, near, self._asked[host])
         return self._hosts[host]
 

@@ -13,6 +13,7 @@ from ..audit.manifests import Manifests
 from .ingresses import CERTIFICATE_RULES, service_kept
 from .ingresses_io import CERTIFICATES, CONTROLLER_KINDS, certificate_in, key_of
 from .objects import INGRESS_NGINX, Found, Object, default_classes, instance_in
+from .traefik_settings import DEFAULTS, by_class
 
 KINDS = ("Ingress", "IngressClass", "Service", "Secret", "ConfigMap", "Namespace", *CONTROLLER_KINDS)
 # Applications rarely bring their class. These are the names that the controllers' own charts give it.
@@ -46,6 +47,7 @@ def found_in(manifests: Manifests, secrets: str) -> Found:
         if name in USUAL_CLASSES and name not in classes:
             classes[name] = {"metadata": {"name": name}, "spec": {"controller": USUAL_CLASSES[name]}}
             found.assumed_classes.add(name)
+    found.traefik = {**dict.fromkeys([*classes, "traefik"], DEFAULTS), **by_class(manifests.of_kind("ConfigMap"))}
     return found
 
 

@@ -3,7 +3,7 @@
 """Finds what is wrong with a cluster's Ingresses, and what Traefik would do differently from their controller.
 
 Pure: no I/O. plugins/data/ingress-rules.yml describes the checks under the names of the functions here and in
-annotation_checks, shared_hosts and path_types. plugins/data/ingress-annotations.yml lists what Traefik does
+annotation_checks, serving, shared_hosts and path_types. plugins/data/ingress-annotations.yml lists what Traefik does
 with annotations.
 """
 
@@ -17,16 +17,18 @@ from types import MappingProxyType
 from typing import Any
 
 from ..._base.clock_skew import not_valid_yet
+from ..._ingress.precedence import notes_of
 from ..._kubernetes.metadata import CLASS_ANNOTATION
 from ..audit import reports
 from ..audit.audits import Audit, Finding, Skipped, breaches
 from ..audit.errors import AuditError
 from ..audit.rules import SEVERITIES, Rule
-from . import annotation_checks
+from . import annotation_checks, serving  # noqa: F401 - it registers its checks
 from .corrections import changes_for, command_for, diff_of
 from .objects import (
     CHECKS,
     INGRESS_NGINX,
+    NAMED,
     TO_TRAEFIK,
     Certificate,
     CheckContext,
@@ -39,6 +41,7 @@ from .objects import (
     default_classes,
     ingress_of,
     once,
+    others,
     place,
 )
 from .path_types import path_findings
@@ -97,7 +100,9 @@ def service_missing(ingress: Ingress, given: CheckContext) -> list[str]:
         wanted = port.get("name") or port.get("number")
         if service is None:
             parts.append(f"Service {backend['name']}")
-        elif not service["external"] and wanted is not None and wanted not in service["ports"]:
+        elif service["external"] and ingress.controller != "traefik":
+            continue
+        elif wanted is not None and wanted not in service["ports"]:
             there = ", ".join(str(number) for number in service["ports"]) or "none"
             parts.append(f"port {wanted} of Service {backend['name']} (it has {there})")
     return once(parts)
@@ -155,17 +160,11 @@ def certificate_expires(ingress: Ingress, given: CheckContext) -> list[str]:
 @check
 def certificate_for_other_hosts(ingress: Ingress, given: CheckContext) -> list[str]:
     return once(
-        f"{host}: {name} is for {', '.join(held.names) or 'no host'}"
+        f"{host}: {name} is for {', '.join(held.names[:NAMED]) or 'no host'}{' and more' * (len(held.names) > NAMED)}"
         for name, hosts, held in certificates_named(ingress, given)
         for host in hosts
-        if not held.fault and not any(covers(pattern, host) for pattern in held.names)
+        if not held.fault and not held.covers(host)
     )
-
-
-def covers(pattern: str, host: str) -> bool:
-    """Return whether a name in a certificate matches a host; a wildcard stands for one label."""
-    pattern, host = pattern.lower(), host.lower()
-    return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
 
 
 @check
@@ -173,18 +172,15 @@ def host_and_path_twice(ingress: Ingress, given: CheckContext) -> list[str]:
     if ingress.is_canary:
         return []
 
-    def differs(other: Ingress, path: Object) -> bool:
-        twin = any(
-            item["backend"] == path["backend"] for _host, item in other.paths() if item.get("path") == path.get("path")
-        )
-        does_the_same = other.namespace == ingress.namespace and twin and other.asks == ingress.asks
-        return other.key != ingress.key and not does_the_same
+    def rivals(host: str, path: Object) -> Iterator[Ingress]:
+        own = ingress.effect_of(path)
+        for effect, alike in given.places[place(ingress, host, path)].items():
+            yield from alike if effect != own else ()
 
     return once(
-        f"{host or '*'}{path.get('path', '')}: also {'/'.join(other.key)}"
+        f"{host or '*'}{path.get('path', '')}: also {other}"
         for host, path in ingress.paths()
-        for other in given.places.get(place(ingress, host, path), ())
-        if differs(other, path)
+        for other in others(ingress, rivals(host, path))
     )
 
 
@@ -275,8 +271,8 @@ def evaluate(
 
     defaults = default_classes(given.found.classes)
     for name in sorted(set(given.found.classes) - given.found.assumed_classes):
-        others = [other for other in defaults if other != name]
-        beside = [f"in addition to {', '.join(others)}"] if name in defaults and others else []
+        rest = [other for other in defaults if other != name]
+        beside = [f"in addition to {', '.join(rest)}"] if name in defaults and rest else []
         note("class-defaults", "IngressClass", "", name, beside)
         named = str((given.found.classes[name].get("spec") or {}).get("controller", ""))
         if given.destination == TO_TRAEFIK:
@@ -417,6 +413,10 @@ def by_namespace(
             findings.setdefault(finding.namespace, []).append(finding)
     for ingress in given.ingresses:
         controllers.setdefault(ingress.namespace, set()).add(ingress.served_by)
+    unchecked: dict[tuple[str, str], list[str]] = {}
+    for rule, entry in audit.skipped.items():
+        for name in entry.objects:
+            unchecked.setdefault((rule, name.partition("/")[0]), []).append(name)
     for namespace, own in listed.items():
         rules = [rule for rule in (*CHECKS, *FOR_ALL) if rule in audit.checked]
         checked = {rule: len(own) if rule in CHECKS else audit.checked[rule] for rule in rules}
@@ -424,16 +424,20 @@ def by_namespace(
         skipped = {
             rule: Skipped(entry.reason, names)
             for rule, entry in audit.skipped.items()
-            if (names := [name for name in entry.objects if name.startswith(f"Ingress {namespace}/")])
-            or not entry.objects
+            if (names := unchecked.get((rule, f"Ingress {namespace}"), [])) or not entry.objects
         }
         about = [finding for name in sorted(controllers[namespace]) for finding in audit.for_all[name]]
         yield namespace, Audit([*about, *findings.get(namespace, [])], checked=checked, skipped=skipped), own
 
 
 def service_kept(thing: Mapping[str, Any]) -> Object:
-    """Return what is needed from a Service: its ports by number and by name."""
+    """Return what is needed from a Service: its ports by number and by name, and what Traefik reads."""
     ports = thing["spec"].get("ports") or ()
     names: list[Any] = [port["port"] for port in ports]
     names += [port["name"] for port in ports if port.get("name")]
-    return {"external": thing["spec"].get("type") == "ExternalName", "ports": names}
+    return {
+        "external": thing["spec"].get("type") == "ExternalName",
+        "headless": thing["spec"].get("clusterIP") == "None",
+        "ports": names,
+        "notes": notes_of(thing["metadata"].get("annotations") or {}),
+    }

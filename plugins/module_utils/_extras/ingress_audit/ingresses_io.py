@@ -15,7 +15,7 @@ from ..._base.user_files import FileError
 from ..._kubernetes.api import RESOURCES, Api, Forbidden
 from ..audit.errors import AuditError
 from ..audit.scopes import Scope, is_pattern
-from . import ingresses, objects
+from . import ingresses, objects, traefik_settings
 
 try:
     from cryptography import x509
@@ -64,6 +64,9 @@ def read_cluster(api: Api, secrets: str) -> objects.Found:
         each(kind, keep_controller)
     try:
         found.instances = [_with_options(api, instance) for instance in found.instances]
+        names = filter(None, map(traefik_settings.instance_of, found.classes.values()))
+        paths = (RESOURCES["ConfigMap"].path(traefik_settings.NAMESPACE, name) for name in names)
+        found.traefik = traefik_settings.by_class(filter(None, map(api.get, paths)))
     except Forbidden as error:
         missing.append(str(error))
     try:

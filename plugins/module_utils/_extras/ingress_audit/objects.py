@@ -4,23 +4,29 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import cached_property, wraps
+from itertools import islice
 from typing import Any
 
+from ..._ingress import precedence
 from ..._kubernetes.metadata import CLASS_ANNOTATION
 from .differences import Difference
-from .routes import in_order
+from .routes import in_order, wildcard_of
+from .traefik_settings import Settings
 
 Object = dict[str, Any]
 Key = tuple[str, str]
+# The namespace, the backend and the annotations of a path.
+Effect = tuple[str, str, str]
 
 NGINX = "nginx.ingress.kubernetes.io/"
 F5 = ("nginx.org/", "nginx.com/")
-TRAEFIK = "traefik.ingress.kubernetes.io/"
+TRAEFIK = precedence.TRAEFIK
 DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
 INGRESS_NGINX = "k8s.io/ingress-nginx"
 # Controllers as IngressClasses name them, with their names here. A second ingress-nginx has a name of its own.
@@ -73,6 +79,8 @@ SWITCHES = frozenset(
         "use-regex",
     }
 )
+# A finding names no more of the others that are involved, each of which has a finding of its own.
+NAMED = 5
 SHORT_BOOLEANS = {**dict.fromkeys(("1", "t", "T"), "true"), **dict.fromkeys(("0", "f", "F"), "false")}
 
 
@@ -84,6 +92,14 @@ class Certificate:
     not_after: datetime | None = None
     fault: str = ""
     not_before: datetime | None = None
+
+    @cached_property
+    def _in_lower_case(self) -> set[str]:
+        return {name.lower() for name in self.names}
+
+    def covers(self, host: str) -> bool:
+        """Return whether one of its names matches a host; a wildcard stands for one label."""
+        return not self._in_lower_case.isdisjoint((host.lower(), wildcard_of(host.lower())))
 
 
 @dataclass(frozen=True)
@@ -113,6 +129,8 @@ class Found:
     secrets: set[Key] | None = None
     certificates: dict[Key, Certificate] | None = None
     instances: list[Instance] = field(default_factory=list)
+    # By class, as far as they are known.
+    traefik: dict[str, Settings] = field(default_factory=dict)
     # The rest is for manifests. The rules that cannot be checked, with the reason.
     skipped: dict[str, str] = field(default_factory=dict)
     # The same for rules that cannot be checked for some Ingresses, with these.
@@ -195,6 +213,32 @@ class Ingress:
             for path in (rule.get("http") or {}).get("paths") or ():
                 yield rule.get("host", ""), path
 
+    @cached_property
+    def by_host(self) -> dict[str, list[Object]]:
+        """Its paths by their host."""
+        found: dict[str, list[Object]] = {host: [] for host in self.hosts}
+        for host, path in self.paths():
+            found[host].append(path)
+        return found
+
+    @cached_property
+    def by_service(self) -> dict[str, Object]:
+        """The backends of its paths, by what service_of() calls them."""
+        return {self.service_of(path["backend"]): path["backend"] for _host, path in self.paths()}
+
+    @cached_property
+    def tls_by_host(self) -> dict[str, Object]:
+        """The first tls entry for each host."""
+        return {host: entry for entry in reversed(self.spec.get("tls") or ()) for host in entry.get("hosts") or ()}
+
+    @cached_property
+    def _asked(self) -> str:
+        return json.dumps(self.asks, sort_keys=True)
+
+    def effect_of(self, path: Object) -> Effect:
+        """Return what is equal for paths that do the same with a request."""
+        return self.namespace, json.dumps(path["backend"], sort_keys=True), self._asked
+
     def service_of(self, backend: Mapping[str, Any]) -> str:
         """Return namespace, name and port of a backend's Service, empty if it is not a Service."""
         named = backend.get("service")
@@ -226,31 +270,42 @@ class VirtualHost:
     @cached_property
     def paths(self) -> set[str | None]:
         """The paths, as they are written."""
-        return {path.get("path") for item in self.ingresses for host, path in item.paths() if host == self.name}
+        return {path.get("path") for item in self.ingresses for path in item.by_host[self.name]}
+
+    @cached_property
+    def asks_for_certificates(self) -> bool:
+        """Whether clients need a certificate."""
+        return any(ingress.nginx.get("auth-tls-secret") for ingress in self.ingresses)
+
+    @cached_property
+    def main(self) -> list[Ingress]:
+        """The Ingresses that are not canaries."""
+        return [ingress for ingress in self.ingresses if not ingress.is_canary]
+
+    @cached_property
+    def unmerged(self) -> list[Ingress]:
+        """Those of them that F5's controller does not merge with others."""
+        return [ingress for ingress in self.main if "nginx.org/mergeable-ingress-type" not in ingress.annotations]
 
     @cached_property
     def first(self) -> Ingress:
         """The Ingress that configures what no path matches. The host must have one that is not a canary."""
-        return in_order(ingress for ingress in self.ingresses if not ingress.is_canary)[0]
+        return in_order(self.main)[0]
 
     @cached_property
     def roots(self) -> list[tuple[Ingress, Object]]:
         """The paths that are /, or an expression for everything, without those of canaries."""
         return [
             (ingress, path)
-            for ingress in self.ingresses
-            for host, path in (() if ingress.is_canary else ingress.paths())
-            if host == self.name and path.get("path", "") in ("", "/", "/.*", "/(.*)")
+            for ingress in self.main
+            for path in ingress.by_host[self.name]
+            if path.get("path", "") in ("", "/", "/.*", "/(.*)")
         ]
 
     @cached_property
     def with_certificate(self) -> list[Ingress]:
         """The Ingresses that have the host in a tls entry."""
-        return [
-            ingress
-            for ingress in self.ingresses
-            if any(self.name in (entry.get("hosts") or ()) for entry in ingress.spec.get("tls") or ())
-        ]
+        return [ingress for ingress in self.ingresses if self.name in ingress.tls_by_host]
 
     @cached_property
     def by_cookie(self) -> Mapping[tuple[str, str], list[Ingress]]:
@@ -295,12 +350,14 @@ class CheckContext:
         return names
 
     @cached_property
-    def places(self) -> Mapping[tuple[str, str, str, str], list[Ingress]]:
-        """The Ingresses, without canaries, by controller, host, path and type."""
-        places: dict[tuple[str, str, str, str], list[Ingress]] = {}
+    def places(self) -> Mapping[tuple[str, str, str, str], Mapping[Effect, list[Ingress]]]:
+        """The Ingresses, without canaries, by controller, host, path and type, and then by the effect of that path."""
+        places: dict[tuple[str, str, str, str], dict[Effect, list[Ingress]]] = {}
         for ingress in self.ingresses:
             for host, path in () if ingress.is_canary else ingress.paths():
-                places.setdefault(place(ingress, host, path), []).append(ingress)
+                places.setdefault(place(ingress, host, path), {}).setdefault(ingress.effect_of(path), []).append(
+                    ingress
+                )
         return places
 
     @cached_property
@@ -339,6 +396,11 @@ def check_for(destination: str) -> Callable[[Check], Check]:
 def once(parts: Iterable[str]) -> list[str]:
     """Return texts in order, without duplicates."""
     return list(dict.fromkeys(parts))
+
+
+def others(ingress: Ingress, among: Iterable[Ingress]) -> Iterator[str]:
+    """Yield namespace and name of the first few other Ingresses."""
+    return islice(("/".join(other.key) for other in among if other is not ingress), NAMED)
 
 
 def route_name(key: Key) -> str:

@@ -15,13 +15,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from ..._ingress.precedence import EXACT, EXPRESSION, PREFIX, has_prefix, matcher_of, notes_of, rule_length
 from ..._kubernetes.metadata import is_strict
 from .differences import answer_words, requests
 from .objects import TRAEFIK, CheckContext, Ingress, check
 from .path_patterns import ByStart, TooCostlyError, compiled, not_in_go
-from .routes import Key, Path, Site, quoted, rule_of, wildcard_of
+from .routes import Key, Path, Site, wildcard_of
 
-EXACT, PREFIX, EXPRESSION = "Path", "PathPrefix", "PathRegexp"
 # The priority of the route for an Ingress that only has a default backend.
 LOWEST = -(2**31)
 
@@ -38,10 +38,8 @@ class Route:
     @cached_property
     def priority(self) -> dict[bool, int]:
         """Its priority, by whether the instance is strict."""
-        parts = (("Host", self.path.host), (self.matcher, self.path.path))
-        legacy = " && ".join(f"{matcher}({quoted(text)})" for matcher, text in parts if text)
-        strict = rule_of(self.path, (), False) if self.matcher == PREFIX else legacy
-        return {False: self.given_priority or len(legacy.encode()), True: self.given_priority or len(strict.encode())}
+        parts = (self.path.host, self.matcher, self.path.path)
+        return {strict: self.given_priority or rule_length(*parts, strict) for strict in (False, True)}
 
     def matches(self, request: str, strict: bool) -> bool:
         """Return whether it matches the path of a request. Raises TooCostlyError."""
@@ -52,14 +50,14 @@ class Route:
             # Unlike the expressions of ingress-nginx, it is case-sensitive and can match anywhere in the path.
             compiled(f".*{own}", request)
             return bool(re.search(own, request, flags=re.ASCII))
-        return f"{request}/".startswith(own.removesuffix("/") + "/") if strict else request.startswith(own)
+        return has_prefix(request, own, strict)
 
 
 def routes_of(ingress: Ingress) -> Iterator[Route]:
     """Yield the routes that Traefik creates for an Ingress of its own class."""
-    notes = {key.lower(): value for key, value in ingress.annotations.items()}
-    middlewares = notes.get(f"{TRAEFIK}router.middlewares", "")
-    priority = notes.get(f"{TRAEFIK}router.priority") or "0"
+    notes = notes_of(ingress.annotations)
+    middlewares = notes.get("router.middlewares", "")
+    priority = notes.get("router.priority") or "0"
     if not re.fullmatch(r"[+-]?[0-9]{1,19}", priority):
         return
     default = ingress.service_of(ingress.spec.get("defaultBackend") or {})
@@ -67,8 +65,7 @@ def routes_of(ingress: Ingress) -> Iterator[Route]:
         yield Route(Path("", "/", False, ingress.key, default), PREFIX, LOWEST, middlewares)
     for host, item in ingress.paths():
         text, service = item.get("path") or "", ingress.service_of(item["backend"])
-        matcher = {"Exact": EXACT, "Prefix": PREFIX}.get(item.get("pathType", ""))
-        matcher = (matcher or notes.get(f"{TRAEFIK}router.pathmatcher") or PREFIX) if text else PREFIX
+        matcher = matcher_of(item, notes)
         is_valid = matcher in (EXACT, PREFIX) or (matcher == EXPRESSION and not not_in_go(text))
         if service and is_valid and (host or text):
             yield Route(Path(host, text, matcher == EXACT, ingress.key, service), matcher, int(priority), middlewares)

@@ -13,14 +13,8 @@ from dataclasses import replace
 
 from .annotation_checks import skipped
 from .differences import Difference, answer_words, differences
-from .objects import TO_F5, TO_TRAEFIK, CheckContext, Ingress, Key, check_for, once, route_name
+from .objects import TO_F5, TO_TRAEFIK, CheckContext, Ingress, Key, check_for, once, others, route_name
 from .routes import Path, Site
-
-
-def neighbours(ingress: Ingress, host: str, given: CheckContext) -> list[Ingress]:
-    """Return the other Ingresses that have rules for a host and would migrate together with this one."""
-    there = given.hosts.get((ingress.served_by, host))
-    return [other for other in (there.ingresses if there else ()) if other.key != ingress.key]
 
 
 @check_for(TO_TRAEFIK)
@@ -29,10 +23,9 @@ def client_certificate_not_asked(ingress: Ingress, given: CheckContext) -> list[
     if not ingress.moves or not ingress.nginx.get("auth-tls-secret"):
         return []
     return once(
-        f"{host or '*'}: also {other.namespace}/{other.name}"
+        f"{host or '*'}: also {other}"
         for host in ingress.hosts
-        for other in neighbours(ingress, host, given)
-        if not other.is_canary
+        for other in others(ingress, given.hosts[ingress.served_by, host].main)
     )
 
 
@@ -47,9 +40,9 @@ def plain_http_served(ingress: Ingress, given: CheckContext) -> list[str]:
     if ingress.nginx.get("ssl-redirect", "true").strip().lower() == "false":
         return []
     return once(
-        f"{host}: its certificate comes from {other.namespace}/{other.name}"
+        f"{host}: its certificate comes from {other}"
         for host in ingress.hosts
-        for other in given.hosts[ingress.served_by, host].with_certificate
+        for other in others(ingress, given.hosts[ingress.served_by, host].with_certificate)
         if host
     )
 
@@ -105,10 +98,9 @@ def session_cookie_shared(ingress: Ingress, given: CheckContext) -> list[str]:
     if not ingress.moves or ingress.nginx.get("affinity") != "cookie":
         return []
     return once(
-        f"{host or '*'}: {ingress.cookie[0]}, also set by {other.namespace}/{other.name}"
+        f"{host or '*'}: {ingress.cookie[0]}, also set by {other}"
         for host in ingress.hosts
-        for other in given.hosts[ingress.served_by, host].by_cookie.get(ingress.cookie, ())
-        if other.key != ingress.key
+        for other in others(ingress, given.hosts[ingress.served_by, host].by_cookie.get(ingress.cookie, ()))
     )
 
 
@@ -129,10 +121,9 @@ def name_taken(ingress: Ingress, given: CheckContext) -> list[str]:
 def host_taken(ingress: Ingress, given: CheckContext) -> list[str]:
     """F5's controller assigns a host to the oldest Ingress, and only records an event on the others."""
     return once(
-        f"{host or '*'}: also {other.namespace}/{other.name}"
+        f"{host or '*'}: also {other}"
         for host in ingress.hosts
-        for other in neighbours(ingress, host, given)
-        if not other.is_canary and "nginx.org/mergeable-ingress-type" not in other.annotations
+        for other in others(ingress, given.hosts[ingress.served_by, host].unmerged)
     )
 
 

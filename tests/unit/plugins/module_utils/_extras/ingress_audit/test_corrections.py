@@ -14,10 +14,11 @@ import pytest
 import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.audit.audits_io import write_pages
-from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.corrections import (
-    LAST_APPLIED,
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.address_lists import (
     all_but,
+    are_apart,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.corrections import LAST_APPLIED
 from ansible_collections.plainkube.cluster.plugins.module_utils._extras.ingress_audit.ingresses import (
     by_namespace,
     check_context,
@@ -47,9 +48,22 @@ def applied(command: str) -> Object:
 
 
 def test_what_all_others_are() -> None:
-    assert all_but(["0.0.0.0/1"]) == ["128.0.0.0/1", "::/0"]
-    assert all_but(["0.0.0.0/1", " 192.0.0.0/2 ", "::/0"]) == ["128.0.0.0/2"]
-    assert all_but(["somewhere"]) == []
+    assert all_but("0.0.0.0/1", 99) == "128.0.0.0/1,::/0"
+    assert all_but(" 192.0.0.0/2 ,0.0.0.0/1,10.0.0.1,::/0", 99) == "128.0.0.0/2"
+    assert (all_but("somewhere", 99), all_but("0.0.0.0/1", 9)) == ("", "")
+
+
+def test_lists_are_apart_unless_a_network_contains_one_of_the_other() -> None:
+    assert are_apart("10.0.0.0/24,10.0.0.1,::/0", "10.0.1.0/24")
+    for one, other in (("10.0.0.0/8,10.0.0.1", "10.9.0.0/16"), ("::1", "::1"), ("somewhere", "::1")):
+        assert (are_apart(one, other), are_apart(other, one)) == (False, False)
+    assert not are_apart("::1", ",")
+
+
+def test_no_correction_is_offered_that_the_api_would_refuse() -> None:
+    for thing in (ingress("a" * 253), ingress(annotations={"example.org/note": "x" * 140_000})):
+        [row] = rows(thing, destination="nginx").values()
+        assert (row["corrections"], row["diff"]) == ([], "")
 
 
 def test_an_ingress_that_is_ready_has_none() -> None:
