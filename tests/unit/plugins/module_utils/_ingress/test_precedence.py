@@ -28,6 +28,8 @@ def lost(paths, strict=True, host="shop.example.org", **notes):
         ("=/.well-known/acme-challenge/token:a +/:b", {}, []),
         ("=/api/health:a +/api:b", {}, ["/api/health"]),
         ("=/api/health:a +/api:b", {"strict": False}, []),
+        # Between rules of the same length, Traefik chooses at random.
+        ("=/apiary:a +/:b", {}, ["/apiary"]),
         ("=/login:a +/log:b", {}, []),
         ("+/api:a +/:b", {}, []),
         ("+/api:a +/:b", {"priority": "0"}, []),
