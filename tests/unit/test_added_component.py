@@ -100,7 +100,7 @@ def test_its_tasks_surround_the_drain_of_a_maintenance(play):
         "updates:installed": {"reboot": "", "outdated": []},
     }
     calls = play("maintain_hosts", "a", answers, __cluster_found=FOUND).calls
-    calls.require_order(BEFORE, "addresses:move_away", "drain", "uncordon", "back", AFTER, "addresses:come_back")
+    calls.require_order(BEFORE, "addresses:move_away", "drain", "uncordon", AFTER, "addresses:come_back", "back")
     assert calls.values("addresses:move_away", "host_stops") == [True]
 
 
@@ -114,5 +114,5 @@ def test_only_the_host_that_is_removed_is_prepared_and_a_failure_keeps_its_pods(
     faults = {"addresses:move_away": FAILED} if fails else {}
     calls = play("remove_node", "aw", answers, faults, fails=fails, host="w", confirm="lab").calls
     prepared = [f"{BEFORE} w", "addresses:move_away w"]
-    assert calls.steps(BEFORE, "addresses:*", "drain") == prepared + ["drain w"] * (not fails)
+    assert calls.steps(BEFORE, "addresses:*", "drain") == [*prepared, "addresses:come_back w" if fails else "drain w"]
     assert calls.values("addresses:move_away", "host_stops") == [True]
