@@ -79,6 +79,7 @@ def test_a_converged_worker_enters_two_tasks(lab: Lab) -> None:
         "Keep a copy of the settings that a missing variable removes",
         "Check that every artifact is available",
         "Check that no new safeguard cuts something in use",
+        "Tell the API server which hosts are members of the cluster",
         "Check connections, NetworkPolicies, logs and exec",
         "Remove the workload of a failed smoke test",
         "Write the cluster's record",
