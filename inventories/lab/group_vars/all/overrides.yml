@@ -5,16 +5,10 @@
 host_kernel_modules: []
 # These keys apply to the whole machine, so the lab does not change them.
 host_sysctls:
-  fs.protected_hardlinks: ""
-  fs.suid_dumpable: ""
-  kernel.dmesg_restrict: ""
   kernel.keys.root_maxbytes: ""
   kernel.keys.root_maxkeys: ""
-  kernel.kptr_restrict: ""
   kernel.panic: ""
   kernel.panic_on_oops: ""
-  kernel.randomize_va_space: ""
-  kernel.yama.ptrace_scope: ""
   vm.overcommit_memory: ""
   vm.panic_on_oom: ""
 
