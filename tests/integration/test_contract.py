@@ -396,7 +396,8 @@ def test_an_allow_list_that_the_ingress_would_not_get_is_refused(site: Site) -> 
     ingress = {**hosts(21), "vars": {"ingress_traefik_every_request": ["office-only"]}}
     control_plane = {**hosts(11), "vars": {"dns_cache_seconds": 20}}
     groups = {"etcd": hosts(11), "control_plane": control_plane, "workers": hosts(21), "ingress": ingress}
-    [fault] = faults_in(site.run(groups, {"dns_cache_seconds": 10}))
+    middlewares = {"office-only": {"ipAllowList": {"sourceRange": ["198.51.100.0/24"]}}}
+    [fault] = faults_in(site.run(groups, {"dns_cache_seconds": 10, "ingress_traefik_middlewares": middlewares}))
     assert fault.startswith("node-21: ingress_traefik_every_request: is not the same as on node-11")
 
 
@@ -423,8 +424,8 @@ node_extra_arguments: {a: "{{ misspelt }}"}
 dns_image: "{{ lookup('file', '/no/such/file') }}"
 etcd_snapshot_dir: "{{ etcd_backup_folder }}/{{ cluster_facts.dns_service_ip }}"
 log_shipping_ca: "{{ option_is_off }}"
-quota_file: "{{ other_playbook }}"
-plainkube_foreign_variables: [quota_file]
+drill_target: "{{ other_playbook }}"
+plainkube_foreign_variables: [drill_target]
 """
 
 
@@ -441,7 +442,7 @@ def test_what_this_run_cannot_render_stops_it(site: Site) -> None:
         "node-11: node_extra_arguments: refers to misspelt,",
         "node-40: kube_monitoring_receivers: cannot be decrypted.",
     ]
-    assert "quota_file refers to other_playbook" in said
+    assert "drill_target refers to other_playbook" in said
     assert set(re.findall(r"admits nobody from (\w+)", said)) == {"edge"}
 
 

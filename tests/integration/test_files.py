@@ -202,7 +202,7 @@ def test_all_faults_of_a_list_at_once(project: Project) -> None:
         {"path": "relative", "content": "x", "mode": "0644"},
         project.item("a", content="x", template="y.j2"),
         project.item("b", content="x", mode=420),
-        project.item("c", content="x", moed="0644"),
+        {"path": "/c", "content": "x", "moed": "0644"},
     ]
     run = project.run(items)
     assert run.code != 0

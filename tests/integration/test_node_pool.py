@@ -49,6 +49,7 @@ for address, port in (("10.1.0.2", 8001), ("10.1.0.1", 8002)):
 
 def outcome(program):
     path = ":".join(str(CHECKOUT / "roles" / role / "files") for role in ("cluster", "edge", "load_balancer"))
+    path += f":{CHECKOUT / 'collections'}"
     command = ["unshare", "--net", "env", f"PYTHONPATH={path}", sys.executable, "-Bc", START + program]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     return done.returncode, done.stderr
