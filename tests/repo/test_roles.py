@@ -199,7 +199,7 @@ def test_every_variable_of_the_contract_is_known_and_read() -> None:
     assert {name: paths for name, paths in mentioned.items() if name not in known} == {}
     readers = [path for path in (ROOT / "plugins").rglob("*.py") if "_contract" not in str(path.relative_to(ROOT))]
     # The rest of this package only validates variables, which does not count as using them.
-    readers += [ROOT / "plugins/module_utils/_contract" / name for name in ("facts.py", "groups.py")]
+    readers += [ROOT / "plugins/module_utils/_contract" / name for name in ("facts.py", "groups.py", "topology.py")]
     read_by_plugins = "\n".join(path.read_text(encoding="utf-8") for path in readers)
     declared = ("roles/cluster/defaults/", "roles/cluster/meta/", "inventories/")
     unread = {
