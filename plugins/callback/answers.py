@@ -33,7 +33,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ..module_utils._contract.faults import PREFIX
 from ..plugin_utils._inputs import answers
-from ..plugin_utils._inputs.role_inputs import RoleInputs
+from ..plugin_utils._inputs.role_inputs import option_of
 from ..plugin_utils._inputs.selection import is_ours, tasks_of
 
 # What these include is only known when they run.
@@ -54,7 +54,7 @@ class CallbackModule(CallbackBase):
         if not plays:
             return
         given = plays[0].get_variable_manager().extra_vars
-        changes = answers.changes(given, _typed(), RoleInputs().option)
+        changes = answers.changes(given, _typed(), option_of)
         # Other roles may have a variable such as etcd_version too.
         if changes and not any(_may_be_ours(play.compile()) for play in plays):
             changes = {name: value for name, value in changes.items() if name.startswith(PREFIX)}

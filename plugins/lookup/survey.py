@@ -50,7 +50,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._base.errors import PlainkubeError
-from ..plugin_utils._inputs.role_inputs import RoleInputs
+from ..plugin_utils._inputs.role_inputs import option_of
 from ..plugin_utils._inputs.surveys import survey_of
 
 
@@ -61,6 +61,6 @@ class LookupModule(LookupBase):
         """Return the survey."""
         self.set_options(var_options=variables, direct=kwargs)
         try:
-            return [survey_of(terms, self.get_option("required"), RoleInputs().option)]
+            return [survey_of(terms, self.get_option("required"), option_of)]
         except PlainkubeError as error:
             raise AnsibleLookupError(f"survey: {error}") from error

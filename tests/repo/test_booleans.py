@@ -24,7 +24,7 @@ UNCONVERTED = re.compile(rf"(?<![\w.'])({'|'.join(BOOLEANS)})\b(?!(?: \| default
 
 def is_argument(path, code):
     """A module converts its arguments by itself, and refuses a misspelt one. A default is another input."""
-    return path.parent.name in ("tasks", "defaults") and re.fullmatch(r"\{\{ \w+ \}\}", code)
+    return path.parent.name in ("tasks", "defaults", "meta") and re.fullmatch(r"\{\{ \w+ \}\}", code)
 
 
 def test_every_boolean_input_goes_through_the_filter_bool():

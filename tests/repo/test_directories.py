@@ -13,19 +13,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import init_plugin_loader
 from ansible.template import Templar
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import specification_of
 from template_variables import ROOT, computed_once, of_run, rendered_with, role_variables, variables_of
 
-SPECIFICATIONS = {
-    name: (path.parents[1].name, option)
-    for path in ROOT.glob("roles/*/meta/argument_specs.yml")
-    for name, option in yaml.load(path.read_bytes(), yaml.CSafeLoader)["argument_specs"]["main"]["options"].items()
-}
-DECLARED = yaml.load((ROOT / "plugins/data/inputs.yml").read_bytes(), yaml.CSafeLoader)
-INPUTS = [name.removesuffix("?") for name in DECLARED["directory"]]
+SPECIFICATIONS = {name: (role, option) for role in role_names() for name, option in specification_of(role).items()}
+INPUTS = [name for name, (_role, option) in SPECIFICATIONS.items() if option["syntax"] in ("directory", "directory?")]
 # What looks like a directory on hosts, and is not one of its own.
 OTHERS = {
     "awx_setup_inventory_path": "in a repository",

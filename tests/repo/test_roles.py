@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_kinds import GROUPS
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.host_ports import all_ports, expected_on
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import specification_of
 from jsonschema import Draft202012Validator
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -73,6 +74,16 @@ def test_each_optional_input_has_a_default(role: str) -> None:
     # An empty list would remove all applications: a missing variable must differ.
     optional = {name for name, option in options(role).items() if not option.get("required")}
     assert optional - {"plainkube_applications"} == set(defaults_of(role))
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_a_default_is_a_marker_exactly_if_it_has_a_template(role: str) -> None:
+    """Ansible renders a specification when it validates a role, and shows it after a failure."""
+    assert not re.search(r"\{[{%]", str(loaded(ROOT / "roles" / role / "meta" / "argument_specs.yml")))
+    declared = specification_of(role)
+    for name, default in defaults_of(role).items():
+        assert declared[name]["derived" if "{{" in str(default) else "default"] == default
+        assert declared[name].keys() - options(role)[name].keys() <= {"derived", "syntax", "marks"}
 
 
 @pytest.mark.parametrize("role", ROLES)

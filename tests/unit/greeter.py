@@ -76,14 +76,14 @@ def check(facts):
         yield f"{path} forbids greetings", "Remove it."
 """,
     "defaults/main.yml": "{greeter_enabled: false, greeter_text: Good morning, greeter_ban_file: /etc/no-greetings}",
-    "inputs.yml": "free: [greeter_text, greeter_ban_file]",
     "meta/argument_specs.yml": """
 argument_specs:
   main:
     short_description: Greets other nodes
     description: [Serves one page.]
+    # +syntax: free
     options:
-      greeter_enabled: {type: bool, description: Whether to greet.}
+      greeter_enabled: {type: bool, description: Whether to greet., default: false}
       greeter_text: {type: str, description: The greeting., default: Good morning}
       greeter_ban_file: {type: str, description: A file that forbids greetings., default: /etc/no-greetings}
 """,

@@ -16,6 +16,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._record import c
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.comparison import Seen
 from ansible_collections.plainkube.cluster.plugins.module_utils._record.record import parse
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import protected
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import specification_of
 from sound_inventory import SOUND, SPECIFICATION
 
 RELEASE = "1.2.0"
@@ -30,9 +31,7 @@ def defaults():
 @cache
 def inputs_of_roles():
     """Return the inputs of each role's specification."""
-    texts = {role: (ROLES / role / "meta/argument_specs.yml").read_bytes() for role in role_names()}
-    specifications = {role: yaml.load(text, Loader=yaml.CSafeLoader)["argument_specs"] for role, text in texts.items()}
-    return {role: list(entries["main"].get("options", {})) for role, entries in specifications.items()}
+    return {role: specification_of(role) for role in role_names()}
 
 
 @cache

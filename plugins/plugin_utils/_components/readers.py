@@ -14,7 +14,7 @@ from ...module_utils._components.records import ROLES, role_names
 from ...module_utils._contract.contract import HOST_VARIABLES
 from ...module_utils._contract.placement import EVERY_HOST, Readers
 from .._inputs.answers import role_of
-from .._inputs.meanings import declared
+from .._inputs.role_inputs import specification_of
 from .._inputs.selection import PLAYBOOKS
 from .phases import phases
 from .records import of_all_roles
@@ -26,15 +26,16 @@ TEMPLATE = re.compile(r"[\w/.@-]+\.j2")
 
 
 def of(name: str) -> Readers:
-    """Return the readers of an input. They must agree, unless a record or a declaration gives each its own value."""
+    """Return the readers of an input. They must agree, unless a record or a mark gives each its own value."""
     if name in HOST_VARIABLES:
         return Readers(frozenset({HOST_VARIABLES[name]}), agree=False)
     role = role_of(name, role_names()) or ""
     of_cluster, of_hosts = _in_records(role)
     kinds = [kind for kind, words in of_hosts.items() if name in words]
-    if declared(name, "per_cluster"):
+    marks = specification_of(role)[name]["marks"]
+    if "per_cluster" in marks:
         agree = True
-    elif declared(name, "per_host"):
+    elif "per_host" in marks:
         agree = False
     elif name in of_cluster:
         return Readers(frozenset({"control_plane"}), agree=True)

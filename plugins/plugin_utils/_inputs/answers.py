@@ -62,7 +62,7 @@ def changes(
             continue
         text = typed.get(name)
         # A later -e may have replaced the value that was typed.
-        new = _as_wanted(text if text is not None and _read(text) == value else value, option, name)
+        new = _as_wanted(text if text is not None and _read(text) == value else value, option)
         # A question with several choices, of which none was selected.
         if text == value == [] and "choices" in option:
             new = None
@@ -81,7 +81,7 @@ def _read(text: Any) -> Any:
         return text
 
 
-def _as_wanted(value: Any, option: Option, name: str) -> Any:
+def _as_wanted(value: Any, option: Option) -> Any:
     """Return a value converted to the type of its input if possible, or None for an empty answer."""
     if not isinstance(value, str) or "{{" in value or "{%" in value:
         return value
@@ -98,7 +98,7 @@ def _as_wanted(value: Any, option: Option, name: str) -> Any:
         read = _read(text)
         if isinstance(read, {"list": list, "dict": dict}[wanted]):
             return read
-        if wanted == "list" and option.get("elements") == "str" and not items_have_spaces(name):
+        if wanted == "list" and option.get("elements") == "str" and not items_have_spaces(option):
             return [item for item in re.split(r"[\s,]+", text) if item]
         if wanted == "list" and option.get("elements") in ("str", "path"):
             return [item.strip() for item in re.split(r"[\n,]", text) if item.strip()]

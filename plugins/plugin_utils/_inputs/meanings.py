@@ -1,31 +1,25 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checking what the values of inputs mean, as plugins/data/inputs.yml declares it."""
+"""Checking what the values of inputs mean, by the syntax that each declares."""
 
 from __future__ import annotations
 
-import functools
-import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime
-from fnmatch import fnmatchcase, translate
-from pathlib import Path
+from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
-from ...module_utils._base.own_yaml import load_yaml
-from ...module_utils._components.records import ROLES
-from ...module_utils._contract.faults import PREFIX, Fault, Variables, each, shown
+from ...module_utils._contract.faults import Fault, Variables, each, shown
 from ...module_utils._contract.specification import secret_variables, type_faults, without_secret
 from .._text.unwritable import Unwritable, one_line
 from .syntaxes import RANGE, syntax
 
-DECLARATIONS = Path(__file__).resolve().parents[2] / "data" / "inputs.yml"
-# The inputs under these headings have no syntax.
+# In place of a syntax: anything is allowed, or other code checks the input before anything changes.
 UNCHECKED = ("free", "checked_elsewhere")
 WITH_SPACES = ("line", "object_pattern", "absolute_path", "directory", "controller_path", "free")
-# The inputs under these headings may disappear. Deletion protection covers all others.
+# The inputs with these marks may disappear. Deletion protection covers all others.
 UNPROTECTED = ("tuning", "one_run", "not_installed")
-# These headings say whether hosts can have different values, if the records do not show it.
+# These marks say whether hosts can have different values, if the records do not show it.
 PLACES = ("per_host", "per_cluster")
 # Takes the path of a number, the number, and whether its place allows numbers.
 # Returns the file and line that spell it in another way, such as 010.
@@ -33,61 +27,28 @@ type Spelling = Callable[[str, int, bool], str | None]
 
 
 class Rule(NamedTuple):
-    """One entry of the declarations. variable: a pattern. part: such as [].key, or empty for the whole value."""
+    """The syntax of an input. part: such as [].key, or empty for the whole value."""
 
-    variable: str
     part: str
     may_be_empty: bool
     syntax: str
 
 
-@functools.cache
-def _entries() -> list[tuple[str, str]]:
-    """Return the entries of all files, each after its heading."""
-    paths = [*sorted(ROLES.glob(f"*/{DECLARATIONS.name}")), DECLARATIONS]
-    files = [load_yaml(path.read_bytes()) for path in paths]
-    return [(name, place) for declared in files for name, places in declared.items() for place in places]
+def protected(specification: Mapping[str, Any]) -> list[str]:
+    """Return those of the inputs whose disappearance stops a run."""
+    return [name for name, option in specification.items() if not {*option["marks"]} & {*UNPROTECTED}]
 
 
-def marks() -> list[str]:
-    """Return the names and patterns of the inputs that deletion protection does not cover."""
-    return [place for name, place in _entries() if name in UNPROTECTED]
+def rules_of(option: Mapping[str, Any]) -> list[Rule]:
+    """Return the syntaxes of an input's parts. The first that matches a part decides."""
+    declared = option.get("syntax", {})
+    parts = {"": declared} if isinstance(declared, str) else declared
+    return [Rule(part, name.endswith("?"), name.removesuffix("?")) for part, name in parts.items()]
 
 
-def declared(variable: str, heading: str) -> bool:
-    """Return whether an input is under this heading."""
-    return any(name == heading and fnmatchcase(variable, place) for name, place in _entries())
-
-
-def protected(names: Iterable[str]) -> list[str]:
-    """Return those of the inputs whose disappearance stops a run: all that have no mark."""
-    marked = re.compile("|".join(map(translate, marks())))
-    return [name for name in names if not marked.match(name)]
-
-
-@functools.cache
-def rules() -> list[Rule]:
-    """Return all declarations of a syntax."""
-    found = []
-    for name, place in _entries():
-        if name not in (*UNPROTECTED, *PLACES):
-            variable, part = re.split(r"(?=[.\[{]|$)", place.removesuffix("?"), maxsplit=1)
-            found.append(Rule(variable, part, place.endswith("?"), name))
-    return found
-
-
-def rules_of(variable: str) -> list[Rule]:
-    """Return the declarations for an input.
-
-    The contract has rules of its own, so a pattern only applies to its variables if it has their prefix.
-    """
-    own = [rule for rule in rules() if rule.variable.startswith(PREFIX) == variable.startswith(PREFIX)]
-    return [rule for rule in own if fnmatchcase(variable, rule.variable)]
-
-
-def items_have_spaces(variable: str) -> bool:
+def items_have_spaces(option: Mapping[str, Any]) -> bool:
     """Return whether the items of a list of text can have spaces. Otherwise, a space separates two of them."""
-    return any(rule.syntax in WITH_SPACES for rule in rules_of(variable))
+    return any(rule.syntax in WITH_SPACES for rule in rules_of(option))
 
 
 def meaning_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variables], spelling: Spelling) -> list[Fault]:
@@ -103,7 +64,7 @@ def meaning_faults(specification: Mapping[str, Any], hosts: Mapping[str, Variabl
 
 def _faults(variable: str, value: Any, option: Mapping[str, Any], spelling: Spelling) -> Iterator[tuple[str, ...]]:
     declared: dict[str, tuple[Any, Rule]] = {}
-    for rule in rules_of(variable):
+    for rule in rules_of(option):
         if rule.syntax not in UNCHECKED:
             for path, part in _parts(variable, value, rule.part):
                 declared.setdefault(path, (part, rule))

@@ -1,9 +1,10 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Finding the inputs of all roles in their argument specifications."""
+"""The inputs of roles, as their argument specifications declare them. See "Inputs" in docs/design.md."""
 
 from __future__ import annotations
 
+import re
 from functools import cache
 from typing import Any
 
@@ -11,35 +12,26 @@ from ...module_utils._base.own_yaml import load_yaml
 from ...module_utils._components.records import ROLES, role_names
 from .answers import role_of
 
+# Ansible's tools refuse keys of our own, and Ansible would render a template. So these lines are comments to them.
+MARKER = re.compile(r"(?m)^( *)# \+")
 
-class RoleInputs:
-    """Finds inputs by name. Reads specifications only when they are needed."""
 
-    def __init__(self) -> None:
-        self.roles = role_names()
-        self.specifications: dict[str, dict[str, Any]] = {}
-
-    def option(self, name: str) -> dict[str, Any] | None:
-        """Return the specification of an input with its default, unless that is a template. None: no such input."""
-        role = role_of(name, self.roles)
-        if role is None:
-            return None
-        if role not in self.specifications:
-            self.specifications[role] = _options(role)
-        return self.specifications[role].get(name)
+def declarations(role: str) -> str:
+    """Return the text of a role's argument specification, with its markers as ordinary keys."""
+    return MARKER.sub(r"\1", (ROLES / role / "meta/argument_specs.yml").read_text(encoding="utf-8"))
 
 
 @cache
 def specification_of(role: str) -> dict[str, Any]:
-    """Return the inputs of a role, which must not be changed. They have no templates, and Ansible's loader is slow."""
-    entries = load_yaml((ROLES / role / "meta/argument_specs.yml").read_bytes())["argument_specs"]
-    options: dict[str, Any] = entries["main"]["options"]
-    return options
+    """Return the inputs of a role, which must not be changed. Each also has the syntax and marks of the whole role."""
+    entry = load_yaml(declarations(role))["argument_specs"]["main"]
+    return {
+        name: {"syntax": entry.get("syntax", {}), **one, "marks": [*entry.get("marks", ()), *one.get("marks", ())]}
+        for name, one in entry["options"].items()
+    }
 
 
-def _options(role: str) -> dict[str, Any]:
-    options = dict(specification_of(role))
-    for name, default in (load_yaml((ROLES / role / "defaults/main.yml").read_bytes()) or {}).items():
-        if "{{" not in str(default):
-            options[name] = {**options[name], "default": default}
-    return options
+def option_of(name: str) -> dict[str, Any] | None:
+    """Return the specification of an input, or None if there is no such input. Only reads that of its role."""
+    role = role_of(name, role_names())
+    return specification_of(role).get(name) if role else None

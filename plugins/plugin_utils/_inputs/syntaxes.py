@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The syntaxes that plugins/data/inputs.yml gives to inputs. Each accepts what the program that gets the value does."""
+"""The syntaxes that inputs can declare. Each accepts what the program that gets the value does."""
 
 from __future__ import annotations
 

@@ -10,6 +10,8 @@ argument_specs:
       api_proxy_servers:
         type: list
         elements: dict
+        # +derived: "{{ cluster_facts.topology.control_plane }}"
+        # +syntax: {"[].address": address}
         description: The API servers.
         options:
           name:
@@ -28,6 +30,9 @@ argument_specs:
             description: Failure domain of the host.
       api_proxy_check_interval:
         type: str
+        # +derived: "{{ 2 * __cluster_check_factor }}s"
+        # +syntax: haproxy_interval
+        # +marks: [tuning]
         description: >-
           Interval between health checks of a healthy API server. One that has failed a check is checked every second. After two failed checks
           it gets no connections until it has been ready for five seconds. With fewer than three servers, one successful check is enough.
@@ -36,4 +41,6 @@ argument_specs:
           and 200 while its state changes.
       api_proxy_maximum_connections:
         type: int
+        default: 4000
+        # +syntax: 0..
         description: Maximum number of concurrent connections.

@@ -5,12 +5,14 @@ argument_specs:
     description:
       - All variables of a cluster that you can set, in one place. The role validates them, and derives what all other roles need. It changes no host.
       - All mistakes in an inventory are reported at once, before anything changes.
+    # +syntax: checked_elsewhere
     options:
       plainkube_cluster_name:
         description:
           - Name of the cluster. It is used for the state directory, the subjects of the CAs and the kubectl context.
           - Destructive playbooks ask for it as a confirmation.
         type: str
+        default: plainkube
       plainkube_kubernetes_version:
         description:
           - Kubernetes release, including the patch number, such as V(1.37.3). The releases from 1.35 to 1.37 in the catalogue are supported.
@@ -18,55 +20,69 @@ argument_specs:
             A new cluster gets the newest release.
           - To use a newer patch release, add its checksums to O(plainkube_artifact_checksums).
         type: str
+        default: ""
+        # +marks: [one_run]
       plainkube_versions:
         description:
           - Releases of components, by name, if you do not want those that were tested with the Kubernetes release.
           - Unsupported releases are refused.
         type: dict
+        default: {}
       plainkube_etcd_group:
         description: Inventory group of the etcd members, which are 1, 3, 5 or 7 hosts. They can be the control-plane hosts or others.
         type: str
+        default: etcd
       plainkube_control_plane_group:
         description: Inventory group of the hosts that run the API server, the controller manager and the scheduler.
         type: str
+        default: control_plane
       plainkube_workers_group:
         description:
           - Inventory group of the hosts that run workloads.
           - A control-plane host gets a taint, unless it is in this group too.
         type: str
+        default: workers
       plainkube_ingress_group:
         description:
           - Inventory group of the nodes on which the ingress controller serves ports 80 and 443.
           - If there is no such group, or it is empty, no ingress controller is installed.
         type: str
+        default: ingress
       plainkube_edge_group:
         description: Inventory group of the load balancers in front of the cluster. Optional.
         type: str
+        default: edge
       plainkube_monitoring_group:
         description: Inventory group of the hosts that run Prometheus, inside or outside the cluster. Only used with O(plainkube_monitoring).
         type: str
+        default: monitoring
       plainkube_address:
         description: IPv4 address at which the other hosts of the cluster reach this host. Per host.
         type: str
+        # +derived: "{{ ansible_host | default(inventory_hostname) }}"
       plainkube_address_ipv6:
         description:
           - >-
             IPv6 address at which the other hosts of the cluster reach this host, on the same interface as O(plainkube_address). Required on every node if
             O(plainkube_pod_cidr_ipv6) is set. Per host.
         type: str
+        default: ""
       plainkube_zone:
         description:
           - >-
             Failure domain of a host, such as a room, a rack or a site. It becomes the label C(topology.kubernetes.io/zone), which Kubernetes uses to spread
             pods. Per host.
         type: str
+        default: ""
       plainkube_node_labels:
         description: Labels of a node, as a mapping of keys to quoted values. Per host or group.
         type: dict
+        default: {}
       plainkube_node_taints:
         description: Taints of a node. Per host or group.
         type: list
         elements: dict
+        default: []
         options:
           key:
             description: The taint's key.
@@ -85,14 +101,19 @@ argument_specs:
           - Network from which pods get their addresses. It must not overlap with the service network or the addresses of the hosts.
           - It cannot be changed later.
         type: str
+        default: 10.244.0.0/16
+        # +syntax: no_netmask
       plainkube_node_cidr_size:
         description: Prefix length of the part of O(plainkube_pod_cidr) that each node gets. It cannot be changed later.
         type: int
+        default: 24
       plainkube_service_cidr:
         description:
           - Network from which Services get their addresses. The first address is that of the API, the tenth that of cluster DNS.
           - It cannot be changed later.
         type: str
+        default: 10.96.0.0/16
+        # +syntax: no_netmask
       plainkube_pod_cidr_ipv6:
         description:
           - >-
@@ -100,25 +121,31 @@ argument_specs:
             set, the cluster is dual-stack. Otherwise, it does not use IPv6.
           - It cannot be set, changed or removed later.
         type: str
+        default: ""
       plainkube_node_cidr_size_ipv6:
         description: Prefix length of the part of O(plainkube_pod_cidr_ipv6) that each node gets. It cannot be changed later.
         type: int
+        default: 64
       plainkube_service_cidr_ipv6:
         description:
           - Network from which Services get an IPv6 address if they request one, from /108 to /120.
           - It cannot be changed later.
         type: str
+        default: ""
       plainkube_cluster_domain:
         description: DNS domain of Services. It cannot be changed later.
         type: str
+        default: cluster.local
       plainkube_api_port:
         description: Port of the API servers, and of the local proxy on 127.0.0.1 of each node.
         type: int
+        default: 6443
       plainkube_api_address:
         description:
           - Free IPv4 address in the network of the control-plane hosts, at which one of them serves the API. See C(docs/shared-addresses.md).
           - It is added to the certificates of the API servers. Kubeconfigs for people use it, unless O(plainkube_api_names) has an entry.
         type: str
+        default: ""
       plainkube_api_names:
         description:
           - Additional DNS names and addresses at which clients reach the API, for example those of a load balancer.
@@ -127,10 +154,12 @@ argument_specs:
             balancer.
         type: list
         elements: str
+        default: []
       plainkube_oidc_providers:
         description: OpenID providers whose ID tokens the API accepts. A change restarts the API servers, one at a time. See C(docs/access.md).
         type: list
         elements: dict
+        default: []
         options:
           issuer_url:
             description: The provider's URL with https://, exactly as in the claim C(iss) of its tokens.
@@ -174,20 +203,26 @@ argument_specs:
             Checksums are always verified. They never come from the mirror, but from the catalogue, O(plainkube_artifact_checksums) and the controller's
             O(plainkube_artifact_folder).
         type: str
+        default: upstream
+        # +marks: [not_installed]
       plainkube_artifact_folder:
         description:
           - Folder on the controller that C(tools/artifacts) fills.
           - Its checksums are trusted, so make sure that nobody else can write to it.
         type: path
+        # +derived: "{{ lookup('env', 'HOME') }}/.cache/plainkube/mirror"
+        # +marks: [not_installed]
       plainkube_artifact_checksums:
         description:
           - SHA-256 checksums of release files by name, version and architecture, as C(tools/artifacts pin) prints them. They override those in the catalogue.
           - Use them to add patch releases that the catalogue does not have yet, for example of Kubernetes. See C(docs/security.md).
         type: dict
+        default: {}
       plainkube_image_source:
         description: Where nodes get container images. V(registry) pulls them, V(archive) imports them from O(plainkube_artifact_source).
         type: str
         choices: [registry, archive]
+        default: registry
       plainkube_http_proxy:
         description:
           - >-
@@ -195,6 +230,7 @@ argument_specs:
             the controller reads checksums through it. Keep a password in a vault.
           - The package managers of the hosts and your pods have their own settings for a proxy. See C(docs/closed-network.md).
         type: str
+        default: ""
       plainkube_no_proxy:
         description:
           - >-
@@ -202,17 +238,21 @@ argument_specs:
             Loopback addresses, pods and Services always are.
         type: list
         elements: str
+        default: []
       plainkube_state_dir:
         description:
           - Folder on the controller for the keys of the CAs, shared secrets and the admin kubeconfig. Readable only for its owner.
           - Anybody who has it controls the cluster. Keep a copy in a safe place.
           - With O(plainkube_state_passphrase), each run restores it from the cluster, so it does not need to be permanent.
         type: path
+        # +derived: "{{ lookup('env', 'HOME') }}/.plainkube/{{ plainkube_cluster_name }}"
+        # +marks: [not_installed]
       plainkube_sealed_state:
         description:
           - Whether each etcd host and each backup has a copy of O(plainkube_state_dir), encrypted with O(plainkube_state_passphrase).
           - Without it, a backup can only be restored with the state directory, and the controller keeps no copy of a backup.
         type: bool
+        default: true
       plainkube_state_passphrase:
         description:
           - >-
@@ -222,70 +262,101 @@ argument_specs:
             Create it with C(openssl rand -hex 32). Weak passphrases are refused. Keep it in a vault, and a copy in a place that survives the loss of the
             cluster and the controller.
         type: str
+        default: ""
       plainkube_state_former_passphrase:
         description:
           - >-
             The previous passphrase, for the first run after you changed O(plainkube_state_passphrase). This run encrypts the state again and removes the old
             copies.
         type: str
+        default: ""
+        # +syntax: secret
+        # +marks: [one_run]
       plainkube_backup_repository:
         description:
           - >-
             Where backups of etcd are stored, in the syntax of restic, for example C(s3:https://host/bucket/folder), C(sftp:user@host:/folder) or
             C(rest:https://host/folder). A folder must be the same file system on all etcd hosts. If empty, each etcd host keeps a few snapshots.
         type: str
+        default: ""
       plainkube_backup_password:
         description: Password that encrypts the backups. Keep it in a vault, and a copy in a place that survives the loss of the cluster and the controller.
         type: str
+        default: ""
       plainkube_backup_environment:
         description:
           - Environment variables for the server of the repository, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY). Keep the values in a vault.
         type: dict
+        default: {}
+        # +syntax: {".*": secret}
       plainkube_twin_of:
         description: Name of the cluster whose twin this one is. Until it is activated, C(site.yml) applies no applications. See C(docs/twin.md).
         type: str
+        default: ""
       plainkube_twin_repository:
         description: The C(plainkube_backup_repository) of that cluster. It is only read.
         type: str
+        default: ""
+        # +marks: [not_installed]
       plainkube_twin_password:
         description: The C(plainkube_backup_password) of that cluster.
         type: str
+        default: ""
+        # +marks: [not_installed]
       plainkube_twin_environment:
         description: Environment variables for the server of its repository. Use an account that can only read.
         type: dict
+        default: {}
+        # +syntax: {"{}": environment_name, ".*": secret}
+        # +marks: [not_installed]
       plainkube_parent_ca:
         description: Whether your own CA signs the CA of the cluster, when that is created or rotated. See C(docs/certificates.md).
         type: bool
+        default: false
       plainkube_certificate_days:
         description: Lifetime in days of the certificates that the controller issues. A run renews them when less than a third is left.
         type: int
+        default: 365
       plainkube_kubelet_certificate_minutes:
         description: Lifetime in minutes of the kubelets' client certificates, which are renewed automatically. 129600 is 90 days.
         type: int
+        default: 129600
       plainkube_hardening:
         description: Whether C(site.yml) also applies the controls that could end a login or a route, or need packages. See C(docs/hardening.md).
         type: bool
+        default: false
       plainkube_firewall:
         description: Whether each host drops incoming connections that the cluster does not need. See C(docs/host-firewall.md).
         type: bool
+        default: true
       plainkube_confirm_seconds:
         description: Seconds after which a host rolls back a change of its firewall or hardening, unless the controller has logged in again.
         type: int
+        default: 60
+        # +syntax: 10..3600
+        # +marks: [tuning]
       plainkube_log_server:
         description: The URL of a server that gets the logs of all hosts, such as C(gelf+tls://logs.example.org:12201). See C(docs/logs.md).
         type: str
+        default: ""
       plainkube_drain_seconds:
         description: Time in seconds for a drain, and again for its pods to become ready. After it, the run fails and uncordons the node.
         type: int
+        default: 600
+        # +marks: [tuning]
       plainkube_drain_discard:
         description: Namespaces in which a drain may delete pods without a controller, and local data. Patterns such as C(test-*) work too.
         type: list
         elements: str
+        default: []
+        # +marks: [one_run]
       plainkube_fail_on_drift:
         description:
           - Whether a dry run of C(site.yml) fails if it would change something.
           - A certificate then only counts once less than a sixth of its lifetime is left, because the next run renews it in time.
         type: bool
+        default: false
+        # +marks: [one_run]
       plainkube_foreign_variables:
         description:
           - The extra variables that belong to other software, as names or as patterns such as V(pipeline_*).
@@ -293,6 +364,8 @@ argument_specs:
           - Also list a variable of other software here if it has the name of a removed input, such as C(audit_rules).
         type: list
         elements: str
+        default: []
+        # +marks: [one_run]
       plainkube_accept_risks:
         description:
           - The refusals that you overrule. Each refusal names its value.
@@ -309,6 +382,8 @@ argument_specs:
             V(in_use) turns safeguards on, although they cut something that is in use.
         type: list
         elements: str
+        default: []
+        # +marks: [one_run]
         choices:
           [api, ingress, edge, workers, budgets, webhooks, replicas, rebuild, downgrade, lost_passphrase, damaged_log, no_manifest, production_runs, in_use]
       plainkube_network:
@@ -319,6 +394,7 @@ argument_specs:
           - It cannot be changed later.
         type: str
         choices: [bridge, flannel, kube_router, none]
+        default: bridge
       plainkube_network_backend:
         description:
           - >-
@@ -327,20 +403,25 @@ argument_specs:
           - It cannot be changed later.
         type: str
         choices: [vxlan, host-gw, wireguard]
+        default: vxlan
       plainkube_kube_proxy:
         description: Whether nodes run kube-proxy. Turn it off if your own pod network serves Services, as Cilium can.
         type: bool
+        default: true
       plainkube_network_policy:
         description: Whether NetworkPolicies are enforced. With O(plainkube_network=none), your own network must do that.
         type: bool
+        default: true
       plainkube_pod_mtu:
         description:
           - MTU of pods in bytes. With V(0), each host calculates it from the MTU of its interface and the overhead of the pod network.
           - A value that is too large for a host is refused before anything changes.
         type: int
+        default: 0
       plainkube_bgp_as_number:
         description: Private AS number of all nodes. This and the following variables are only used with O(plainkube_network=kube_router).
         type: int
+        default: 64512
       plainkube_bgp_peers:
         description:
           - >-
@@ -348,6 +429,8 @@ argument_specs:
             a vault.
         type: list
         elements: dict
+        default: []
+        # +syntax: {"[].password": secret}
         options:
           address:
             description: IPv4 address of the router.
@@ -367,12 +450,15 @@ argument_specs:
             the routes to pods. A tunnel needs an O(plainkube_pod_mtu) that is 20 bytes less than the smallest MTU of the interfaces.
         type: str
         choices: [none, other_segments, all]
+        default: none
       plainkube_node_dns:
         description: Run a node-local DNS cache on every node, and configure new pods to use it. Existing pods keep their configuration.
         type: bool
+        default: true
       plainkube_node_dns_address:
         description: Link-local address of the DNS cache on every node.
         type: str
+        default: 169.254.20.10
       plainkube_node_dns_fallback:
         description:
           - Add cluster DNS after the cache to the resolv.conf of pods, so that names are resolved while a cache is down.
@@ -380,18 +466,22 @@ argument_specs:
             Programs with glibc or Go use it only in this case. Programs with musl (Alpine) query all servers at the same time, so the cache does not reduce
             their queries to cluster DNS unless this is V(false).
         type: bool
+        default: true
       plainkube_dns_servers:
         description:
           - Addresses of your name servers. If set, pods get no search domains from their host, but only those in C(node_search_domains).
           - If empty, each host's own resolver configuration is used. Per host or group.
         type: list
         elements: str
+        default: []
       plainkube_dns_zones:
         description: Zones with their own name servers, as a mapping of zones to lists of addresses (V(192.0.2.53) or V(192.0.2.53:5353)).
         type: dict
+        default: {}
       plainkube_dns_hosts:
         description: Names that pods can resolve without a name server, as a mapping of names to lists of addresses.
         type: dict
+        default: {}
       plainkube_dns_ndots:
         description:
           - >-
@@ -399,10 +489,12 @@ argument_specs:
             most names outside of the cluster. With V(2), names like C(service.namespace) still work.
           - With any value except V(0), an admission policy adds the option to new pods that do not set it. Needs Kubernetes 1.36 or newer.
         type: int
+        default: 0
       plainkube_edge_services:
         description: Services of the edge load balancer. C(docs/edge.md) has examples. Per host or group.
         type: list
         elements: dict
+        default: []
         options:
           name:
             description: Name of the service, and of its frontend and backend in haproxy.
@@ -516,14 +608,18 @@ argument_specs:
       plainkube_edge_address:
         description: IPv4 address that keepalived assigns to one of the edge hosts at a time. If empty, keepalived is not installed.
         type: str
+        default: ""
       plainkube_edge_interface:
         description: Interface of an edge host for O(plainkube_edge_address). Per host.
         type: str
+        default: ""
+        # +syntax: interface?
       plainkube_ingress_address:
         description:
           - Free IPv4 address in the network of the ingress hosts, at which one of them serves the ingress. See C(docs/shared-addresses.md).
           - With several instances of the ingress controller, it belongs to the first. Without a controller, no host holds it.
         type: str
+        default: ""
       plainkube_ingress:
         description:
           - >-
@@ -531,12 +627,15 @@ argument_specs:
             open-source NGINX Ingress Controller. With V(none), you install your own. See C(docs/ingress.md).
         type: str
         choices: [traefik, nginx, none]
+        default: traefik
       plainkube_ingress_instances:
         description:
           - Instances of the ingress controller, each with its own class, ports and hosts. An empty list means one instance with all defaults.
           - An instance that you remove from the list is removed from the cluster.
         type: list
         elements: dict
+        default: []
+        # +syntax: {"[].proxy_protocol[]": no_netmask, "[].trusted_proxies[]": no_netmask}
         options:
           name:
             description: Name of the instance and of its objects.
@@ -598,12 +697,15 @@ argument_specs:
       plainkube_ingress_default_class:
         description: Class of Ingresses that do not set one. If empty, the class of the only instance, and none if there are several.
         type: str
+        default: ""
       plainkube_applications:
         description:
           - Your applications, in the order in which they are applied. See C(docs/applications.md).
           - One that leaves the list is removed, unless it has volume claims or deletion hooks. Without the variable, all stay as they are.
         type: list
         elements: dict
+        # +syntax: {"[].password": secret, "[].username": secret}
+        # +marks: [not_installed]
         options:
           name: {type: str, required: true, description: "Name of the application, and of its Helm release."}
           namespace: {type: str, description: "Namespace of objects that name none, by default V(default). It is created if it is missing."}
@@ -637,36 +739,49 @@ argument_specs:
           - Each entry is an IPv4 address, a range such as V(192.0.2.8-192.0.2.15), or a network of which all addresses are used.
         type: list
         elements: str
+        default: []
       plainkube_storage:
         description: Whether to add a default StorageClass on the nodes' own disks. See C(docs/storage.md) for its limits.
         type: bool
+        default: false
       plainkube_nfs_clients:
         description: Whether to install what nodes need to mount NFS volumes.
         type: bool
+        default: false
       plainkube_iscsi_clients:
         description: Whether to install what nodes need to attach iSCSI volumes, such as those of Longhorn.
         type: bool
+        default: false
       plainkube_deletion_protection:
         description:
           - Whether a run stops if it lacks a variable that the last run of C(site.yml) had. See C(docs/options.md).
           - V(false) only counts for the runs that have it.
         type: bool
+        default: true
+        # +marks: [one_run]
       plainkube_remove_kept:
         description:
           - Components to remove that still run after you have turned their option off. Each run names them in a warning.
           - It has no effect on a component that is turned on. See C(docs/options.md).
         type: list
         elements: str
+        default: []
+        # +syntax: {"[]": kept_component}
+        # +marks: [one_run]
       plainkube_metrics:
         description:
           - Whether to serve the metrics of all components to a collector, and to run metrics-server, kube-state-metrics and node exporter.
           - By default, the same as O(plainkube_monitoring). See C(docs/monitoring.md).
         type: bool
+        # +derived: "{{ plainkube_monitoring }}"
       plainkube_monitoring:
         description: Whether to run Prometheus and Alertmanager with the collection's alerts on the hosts of O(plainkube_monitoring_group).
         type: bool
+        default: false
       plainkube_tenants:
         description:
           - >-
             The teams with their namespaces, quotas and isolation. Without it, tenants keep what they have. See C(docs/tenants.md).
         type: dict
+        default: {}
+        # +marks: [not_installed]

@@ -9,31 +9,43 @@ argument_specs:
       host_firewall_admin_networks:
         type: list
         elements: str
+        default: [0.0.0.0/0, "::/0"]
+        # +syntax: {"[]": network}
         description:
           - Addresses and networks that may connect to SSH and to the API, such as those of the controller, a bastion and administrators.
       host_firewall_client_networks:
         type: list
         elements: str
+        default: [0.0.0.0/0, "::/0"]
+        # +syntax: {"[]": network}
         description:
           - Addresses and networks that may connect to the API, the ingress, node ports and the services of the edge.
       host_firewall_pod_clients:
         type: list
         elements: str
+        default: []
+        # +syntax: {"[]": network}
         description:
           - Addresses and networks outside the cluster that may connect to the addresses of pods, through your routers.
       host_firewall_routed_networks:
         type: list
         elements: str
+        default: []
+        # +syntax: {"[]": network}
         description:
           - Networks whose packets the host may route, such as those of Docker or of virtual machines. They reach no pods.
       host_firewall_link_local:
         type: list
         elements: str
+        default: []
+        # +syntax: {"[]": network}
         description:
           - Link-local addresses and networks that all pods may reach, such as the metadata service of a cloud.
       host_firewall_ports:
         type: list
         elements: dict
+        default: []
+        # +syntax: {"[].from[]": firewall_source, "[].port": port_range, "[].purpose": line}
         description:
           - What else may enter, for programs on the host, pods with C(hostNetwork) or a C(hostPort), and Services with external addresses.
         options:

@@ -8,6 +8,7 @@ argument_specs:
     options:
       network_policy_enabled:
         type: bool
+        # +derived: "{{ cluster_facts.enforces_policies }}"
         description:
           - Enforce NetworkPolicies. With C(plainkube_network=none), your own network must do that.
           - Must be the same on all nodes.

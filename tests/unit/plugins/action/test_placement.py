@@ -25,7 +25,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._contract import
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import HOST_VARIABLES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import readers
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.read_inputs import ReadInputs
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import meanings
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import specification_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import Faults
 
 ROOT = ROLES.parent
@@ -45,12 +45,7 @@ def load(path: Path) -> Any:
     return yaml.load(path.read_bytes(), Loader=yaml.CSafeLoader) or {}
 
 
-OF_ROLES = {
-    name: role
-    for role in role_names()
-    for name in load(ROLES / role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
-    if role != "cluster"
-}
+OF_ROLES = {name: role for role in role_names() for name in specification_of(role) if role != "cluster"}
 
 
 def faults_of(source: Path) -> list[str]:
@@ -212,7 +207,7 @@ def tasks_in(tasks: Any, once: bool = False) -> Any:
 
 
 def test_no_input_that_only_a_task_for_the_whole_cluster_reads_can_differ():
-    """Remove such an input from per_host in plugins/data/inputs.yml."""
+    """Take the mark per_host from such an input."""
     words: dict[bool, set[str]] = {True: set(), False: set()}
     for path in ROLES.glob("*/tasks/*.yml"):
         for task, once in tasks_in(load(path)):
@@ -237,12 +232,6 @@ def test_every_input_is_read_by_its_role():
     assert not unread, " ".join(unread)
 
 
-def test_each_declared_place_is_that_of_an_input():
-    declared = load(meanings.DECLARATIONS)
-    for pattern in (pattern for heading in meanings.PLACES for pattern in declared[heading]):
-        assert any(re.fullmatch(pattern.replace("*", ".*"), name) for name in OF_ROLES), pattern
-
-
 def test_the_records_are_only_searched_for_inputs_that_differ():
     hosts = [f"node-{number}" for number in range(500)]
     values = {name: {host: [name] for host in hosts} for name in list(OF_ROLES)[:50]}
@@ -253,7 +242,7 @@ def test_the_records_are_only_searched_for_inputs_that_differ():
     assert (asked, fault.host.endswith(" and 494 more")) == (["dns_replicas"], True)
 
 
-DIRECTORIES = [rule.variable for rule in meanings.rules() if rule.syntax == "directory"]
+DIRECTORIES = [name for name, role in OF_ROLES.items() if "directory" in str(specification_of(role)[name]["syntax"])]
 USING_ALL = {"plainkube_storage": True, "plainkube_metrics": True}
 
 

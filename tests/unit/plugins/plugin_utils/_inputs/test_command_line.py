@@ -12,9 +12,8 @@ from ansible import constants
 from ansible.parsing.splitter import parse_kv
 from ansible.plugins import loader
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
-from ansible_collections.plainkube.cluster.plugins.module_utils._contract.faults import PREFIX
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import command_line, narrowing, uses
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import specification_of
 
 INPUTS = narrowing.inputs()
 PLAYBOOKS = narrowing.playbooks()
@@ -29,10 +28,8 @@ def outcome(playbooks, given):
 
 
 def test_the_quick_reader_finds_every_input():
-    specifications = RoleInputs()
     for role in role_names():
-        specifications.option(f"{PREFIX}x" if role == "cluster" else f"{role}_x")
-        assert set(INPUTS) >= set(specifications.specifications[role])
+        assert set(INPUTS) >= set(specification_of(role))
 
 
 def test_every_playbook_is_declared_and_reads_the_inputs_of_its_roles():

@@ -1,32 +1,31 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Deletion protection covers every input that plugins/data/inputs.yml does not mark."""
+"""Deletion protection covers every input without a mark."""
 
 from __future__ import annotations
 
 import re
 
+import yaml
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components.phases import phases
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import marks, protected
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.meanings import PLACES, UNPROTECTED, protected
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import declarations
 from recorded_cluster import defaults, inputs_of_roles
 
-INPUTS = [name for names in inputs_of_roles().values() for name in names]
+INPUTS = {name: option for options in inputs_of_roles().values() for name, option in options.items()}
 SITE = "".join((ROLES.parent / "playbooks" / name).read_text() for name in ("site.yml", "included/tasks/preflight.yml"))
 OF_SITE = set(re.findall(r"name: plainkube\.cluster\.(\w+)", SITE)).union(*(phase.roles for phase in phases().values()))
 
 
-def test_each_mark_is_an_input_or_a_whole_role_that_site_does_not_run() -> None:
-    whole_roles = [f"{role}_*" for role, names in inputs_of_roles().items() if names and role not in OF_SITE]
-    assert [mark for mark in marks() if mark not in (*INPUTS, *whole_roles)] == []
-    assert len(set(marks())) == len(marks())
+def test_each_mark_is_known() -> None:
+    assert {mark for option in INPUTS.values() for mark in option["marks"]} == {*UNPROTECTED, *PLACES}
 
 
-def test_a_new_input_is_protected_whatever_it_is_called() -> None:
+def test_a_new_input_of_a_role_that_site_runs_is_protected() -> None:
     assert {"cluster", "etcd", "host_firewall", "preflight"} <= OF_SITE
-    new = [f"{name}_new" for role in OF_SITE for name in inputs_of_roles()[role]]
-    new += [f"new_role_{name}" for name in INPUTS]
-    assert protected(new) == new
+    entries = {role: yaml.load(declarations(role), yaml.CSafeLoader)["argument_specs"]["main"] for role in OF_SITE}
+    assert [role for role, entry in entries.items() if {*entry.get("marks", ())} & {*UNPROTECTED}] == []
 
 
 def test_every_protected_input_has_a_default_with_which_it_can_be_given_up() -> None:

@@ -18,23 +18,18 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versi
     shipped_catalogue,
     version_faults,
 )
-from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES, role_names
+from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import role_names
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.contract import router_password_faults
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract.values import VALUE_CHECKS
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs import meanings
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.answers import changes
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import specification_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.spellings import Spellings
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import SYNTAXES
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.syntaxes import RANGE, SYNTAXES
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-
-def of_roles(path: str) -> list[dict[str, Any]]:
-    return [yaml.load((ROLES / role / path).read_bytes(), Loader=yaml.CSafeLoader) or {} for role in role_names()]
-
-
-SPECIFICATIONS = [one["argument_specs"]["main"].get("options", {}) for one in of_roles("meta/argument_specs.yml")]
-INPUTS = {name: option for options in SPECIFICATIONS for name, option in options.items()}
+INPUTS = {name: option for role in role_names() for name, option in specification_of(role).items()}
 
 
 def faults(text: str) -> list[str]:
@@ -42,18 +37,16 @@ def faults(text: str) -> list[str]:
     return [str(fault) for fault in meanings.meaning_faults(INPUTS, {"a": yaml.safe_load(text)}, spellings.place)]
 
 
-def test_every_input_is_declared_and_every_declaration_is_used() -> None:
-    """For a new input, add a line to plugins/data/inputs.yml."""
+def test_every_input_has_a_syntax_and_every_syntax_is_used() -> None:
+    """For a new input, see "Inputs" in docs/design.md."""
     open_ended = [name for name, option in INPUTS.items() if option.get("type") != "bool" and "choices" not in option]
-    assert [name for name in open_ended if not meanings.rules_of(name)] == []
-    used = {rule for name in INPUTS for rule in meanings.rules_of(name)}
-    assert [rule for rule in meanings.rules() if rule not in used] == []
-    assert set(SYNTAXES) <= {rule.syntax for rule in used}
+    assert [name for name in open_ended if not meanings.rules_of(INPUTS[name])] == []
+    used = {rule.syntax for option in INPUTS.values() for rule in meanings.rules_of(option)}
+    assert {name for name in used if not RANGE.fullmatch(name)} == {*SYNTAXES, *meanings.UNCHECKED}
 
 
 def test_the_defaults_are_valid() -> None:
-    defaults = {name: value for one in of_roles("defaults/main.yml") for name, value in one.items()}
-    plain = {name: value for name, value in defaults.items() if "{{" not in str(value)}
+    plain = {name: option["default"] for name, option in INPUTS.items() if "default" in option}
     assert len(plain) > 150
     assert faults(yaml.safe_dump(plain)) == []
 
@@ -163,11 +156,13 @@ LISTS = [name for name, option in INPUTS.items() if option.get("elements") in ("
 
 
 def test_a_list_is_split_at_spaces_unless_its_items_can_have_them() -> None:
-    """If the items of a new list can have spaces, give them a syntax such as line in plugins/data/inputs.yml."""
+    """If the items of a new list can have spaces, give them a syntax such as line."""
     split = {name: changes({name: "My Project/a, b\nc"}, {}, INPUTS.get)[name] for name in LISTS}
     whole = {name for name in LISTS if split[name] == ["My Project/a", "b", "c"]}
     assert all(split[name] == ["My", "Project/a", "b", "c"] for name in split.keys() - whole)
-    paths = {name for name in LISTS if re.search(r"\b(files|paths|directories)\b", str(INPUTS[name]).lower())}
+    paths = {
+        name for name in LISTS if re.search(r"\b(files|paths|directories)\b", str(INPUTS[name]["description"]).lower())
+    }
     assert {"workload_audit_manifests", "ingress_audit_manifests"} <= paths
     assert {"compare_clusters_ignore", "twin_exclude", "authorities_admin_organizations"} <= whole
     assert paths - whole <= {"preflight_kernel_modules"}
@@ -200,7 +195,7 @@ SECRETS = [
 @pytest.mark.parametrize("end", ["\n", "\r\n"])
 @pytest.mark.parametrize("path", sorted(set(SECRETS) - TRIMMED))
 def test_a_secret_with_a_line_end_is_refused(path: str, end: str) -> None:
-    """For a new secret, add a line below secret in plugins/data/inputs.yml."""
+    """Give a new secret the syntax secret."""
     name, _dot, key = path.partition(".")
     secret = {"heartbeat_url": "https://hush", "http_proxy": "http://hush:1", "state_passphrase": "hush" + "c0a1" * 4}
     text = secret.get("_".join(name.split("_")[-2:]), "hush")

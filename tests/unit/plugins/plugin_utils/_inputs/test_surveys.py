@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import RoleInputs
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inputs import option_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.surveys import SurveyError, survey_of
 
 
@@ -40,7 +40,7 @@ def test_the_first_sentence_is_the_question_and_the_rest_its_help() -> None:
 
 
 def test_inputs_that_must_be_answered_are_marked() -> None:
-    survey = survey_of(["reset_confirm", "reset_remove_state"], ["reset_confirm"], RoleInputs().option)
+    survey = survey_of(["reset_confirm", "reset_remove_state"], ["reset_confirm"], option_of)
     assert [(asked["variable"], asked["required"]) for asked in survey["spec"]] == [
         ("reset_confirm", True),
         ("reset_remove_state", False),
@@ -52,12 +52,12 @@ def test_inputs_that_must_be_answered_are_marked() -> None:
 )
 def test_what_is_no_input_is_named(names: list[str], required: list[str]) -> None:
     with pytest.raises(SurveyError, match="workload_audit_fail_no: not an input"):
-        survey_of(names, required, RoleInputs().option)
+        survey_of(names, required, option_of)
 
 
 def test_the_help_has_the_default_and_nothing_about_the_command_line_or_a_missing_answer():
     names = ["maintain_reboot", "reset_confirm", "plainkube_kubernetes_version", "rotate_keys_only"]
-    spec = survey_of(names, names[2:3], RoleInputs().option)["spec"]
+    spec = survey_of(names, names[2:3], option_of)["spec"]
     reboot, confirm, version, keys = (asked["question_description"] for asked in spec)
     assert (reboot.endswith("Default: due."), confirm, "If empty" in version) == (True, "", False)
     assert keys == "If empty, all of them."

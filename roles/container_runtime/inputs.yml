@@ -1,5 +1,0 @@
----
-file_name:
-  - container_runtime_drop_ins{}
-toml:
-  - container_runtime_drop_ins.*
