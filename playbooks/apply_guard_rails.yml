@@ -7,7 +7,7 @@
   ansible.builtin.import_playbook: included/require_work.yml
 
 - name: Apply the guard rails
-  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'cluster_groups') }}"
   strategy: linear
   gather_facts: false
   order: sorted

@@ -10,7 +10,7 @@
     __cluster_needed_group: "{{ '' if ingress_audit_manifests | default([]) else 'all' }}"
 
 - name: Audit Ingresses
-  hosts: "{{ query('plainkube.cluster._hosts') if groups.all else 'localhost' }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'cluster_groups') if groups.all else 'localhost' }}"
   strategy: linear
   gather_facts: false
   order: sorted

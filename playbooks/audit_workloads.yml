@@ -11,7 +11,7 @@
     __cluster_needed_group: "{{ '' if workload_audit_manifests | default([]) else 'all' }}"
 
 - name: Audit the workloads
-  hosts: "{{ query('plainkube.cluster._hosts') if groups.all else 'localhost' }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'cluster_groups') if groups.all else 'localhost' }}"
   strategy: linear
   gather_facts: false
   order: sorted

@@ -5,7 +5,7 @@
 # Changes: nothing.
 - name: Describe the cluster
   # Scripts read the first play, so the check of included/require_work.yml is part of this one.
-  hosts: "{{ query('plainkube.cluster._require_work', 'all') and query('plainkube.cluster._hosts') }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'require_work', 'all') and lookup('plainkube.cluster._compute', 'cluster_groups') }}"
   strategy: linear
   gather_facts: false
   tasks:
@@ -22,7 +22,7 @@
 
     - name: List what each host installs and opens
       ansible.builtin.set_fact:
-        __describe_artifacts: "{{ query('plainkube.cluster._record_entries', 'artifacts', 'archives') }}"
+        __describe_artifacts: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'artifacts', 'archives') }}"
         # With its own variables: only edge hosts have those of the edge.
         __describe_firewall: "{{ cluster_traffic | plainkube.cluster._compute('firewall_of_host', inventory_hostname) }}"
 

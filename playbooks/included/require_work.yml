@@ -2,7 +2,7 @@
 # The first play of every playbook. It ends a run without hosts or without tasks, for which Ansible would report success.
 # __cluster_needed_group: the group that must have hosts. Empty if the playbook needs no inventory.
 - name: Check that there are hosts and tasks
-  hosts: "{{ query('plainkube.cluster._require_work', __cluster_needed_group | default('all')) }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'require_work', __cluster_needed_group | default('all')) }}"
   gather_facts: false
   tasks:
     - name: Check the versions of Python and ansible-core

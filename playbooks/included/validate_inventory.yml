@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: require_work.yml
 
 - name: Validate the inventory and variables
-  hosts: "{{ query('plainkube.cluster._hosts') }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'cluster_groups') }}"
   gather_facts: false
   order: sorted
   any_errors_fatal: true

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cache
 from importlib import import_module
 from typing import Any
 
@@ -40,8 +41,53 @@ _value:
 """
 
 PACKAGE = "ansible_collections.plainkube.cluster.plugins"
+# A user's value as text in a program's file. The second argument is the name of the value in an error.
+WRITERS = {
+    "coredns": "plugin_utils._text.config_text.coredns",
+    "haproxy": "plugin_utils._text.config_text.haproxy",
+    "in_quotes": "plugin_utils._text.config_text.in_quotes",
+    "keepalived": "plugin_utils._text.config_text.keepalived",
+    "rest_of_line": "plugin_utils._text.unwritable.rest_of_line",
+    "shell": "plugin_utils._text.config_text.shell",
+    "systemd_argument": "plugin_utils._text.systemd_text.argument",
+    "systemd_setting": "plugin_utils._text.systemd_text.setting",
+    "systemd_variable": "plugin_utils._text.systemd_text.variable",
+    "systemd_word": "plugin_utils._text.systemd_text.word",
+}
+# For the lookup _compute.
+LOOKUPS = {
+    "alert_inhibitions": "plugin_utils._monitoring.alerts.inhibitions",
+    "alert_rules": "plugin_utils._lookups.monitoring.rules",
+    "alertmanager_settings": "plugin_utils._lookups.monitoring.alertmanager",
+    "alerts_page": "plugin_utils._lookups.monitoring.page",
+    "api_objects": "plugin_utils._lookups.api.objects",
+    "certificate_texts": "plugin_utils._lookups.certificate_sources.texts",
+    "cluster_groups": "plugin_utils._lookups.first_play.cluster_groups",
+    "edge_certificates": "plugin_utils._lookups.keys.edge_files",
+    "has_restarted": "plugin_utils._run.found_work.has_restarted",
+    "heartbeat_rules": "plugin_utils._lookups.monitoring.heartbeat",
+    "keys": "plugin_utils._lookups.keys.trusted",
+    "lasting_units": "module_utils._components.records.lasting_units",
+    "metrics_endpoints": "plugin_utils._lookups.monitoring.endpoints",
+    "pem": "plugin_utils._lookups.keys.pem_text",
+    "ports": "module_utils._components.records.ports",
+    "probe_jobs": "plugin_utils._lookups.monitoring.probes",
+    "record_entries": "plugin_utils._lookups.components.entries",
+    "registry_urls": "plugin_utils._lookups.monitoring.registries",
+    "rendered": "plugin_utils._lookups.components.rendered",
+    "require_work": "plugin_utils._lookups.first_play.require_work",
+    "rotated_phases": "plugin_utils._components.phases.rotated",
+    "scrape_jobs": "plugin_utils._lookups.monitoring.jobs",
+    "strict_instances": "plugin_utils._lookups.api.strict_instances",
+    "third_parties": "plugin_utils._lookups.certificate_sources.third_parties",
+    "third_party_names": "plugin_utils._lookups.certificate_sources.third_party_names",
+    "tls_ports": "plugin_utils._lookups.certificate_sources.ports",
+    "with_ports": "plugin_utils._lookups.components.with_ports",
+}
 # They are imported when they are used: ansible-doc must be able to list the filters without cryptography.
 FUNCTIONS = {
+    **WRITERS,
+    **LOOKUPS,
     "address_pool": "module_utils._contract.load_balancer.pool",
     "api_check": "plugin_utils._text.haproxy_text.api_check",
     "api_recovery": "plugin_utils._text.haproxy_text.api_recovery",
@@ -73,6 +119,7 @@ FUNCTIONS = {
     "ingress_address_check": "module_utils._contract.ingress_instances.address_check",
     "ingress_requests": "module_utils._contract.ingress_instances.requests",
     "kube_reserved": "module_utils._contract.node_resources.kube_reserved_mib",
+    "kubeconfig": "plugin_utils._text.kubeconfig_text.kubeconfig",
     "listeners": "module_utils._components.host_ports.listeners",
     "locked_out": "plugin_utils._pki.kubelet_certificate.locked_out",
     "nginx_config": "plugin_utils._text.nginx_text.config",
@@ -83,8 +130,10 @@ FUNCTIONS = {
     "registry_hosts_files": "module_utils._contract.registries.registry_hosts_files",
     "routers": "module_utils._contract.shared_addresses.routers",
     "running_versions": "plugin_utils._components.linked_versions.running_versions",
+    "sandbox": "plugin_utils._text.sandbox.sandbox",
     "sets_snapshotter": "module_utils._preflight.file_systems.sets_snapshotter",
     "shutdown_seconds": "module_utils._kubernetes.shutdown.shutdown_seconds",
+    "systemd_command": "plugin_utils._text.systemd_text.command",
     "text_values": "plugin_utils._text.yaml_text.text_values",
     "unix_lines": "module_utils._base.plain_text.unix_lines",
     "way_out": "module_utils._etcd_members.split.way_out",
@@ -92,18 +141,21 @@ FUNCTIONS = {
     "without_empty": "plugin_utils._text.yaml_text.without_empty",
     "workload_checks": "module_utils._checks.workload.workload_checks",
     "wrong_signer": "plugin_utils._pki.kubelet_certificate.wrong_signer",
+    "yaml_json": "plugin_utils._text.yaml_text.from_json",
+    "yaml_text": "plugin_utils._text.yaml_text.name_text",
 }
 
 
+@cache
 def function_named(name: str) -> Any:
     """Return one of FUNCTIONS."""
     module, _dot, function = FUNCTIONS[name].rpartition(".")
     return getattr(import_module(f"{PACKAGE}.{module}"), function)
 
 
-def compute(value: Any, name: str, *arguments: Any) -> Any:
+def compute(value: Any, name: str, /, *arguments: Any, **options: Any) -> Any:
     """Return what a function returns for a value and further arguments."""
-    return function_named(name)(value, *arguments)
+    return function_named(name)(value, *arguments, **options)
 
 
 class FilterModule:

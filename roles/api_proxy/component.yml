@@ -9,7 +9,7 @@ api-proxy:
   ports:
     - {port: "{api}", program: haproxy, purpose: local endpoint of the API}
   files:
-    - {path: /etc/kubernetes/pki/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/kubernetes/pki/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     - {template: etc/plainkube/api-proxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}
     - {template: etc/systemd/system/plainkube-api-proxy.service.j2, mode: "0600"}
   units:

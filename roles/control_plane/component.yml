@@ -68,12 +68,12 @@ kube-apiserver:
       days: "{{ control_plane_certificate_days }}"
   # CA certificates and shared secrets come from the controller: see the role authorities.
   files:
-    - {path: /etc/kubernetes/pki/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/kubernetes/pki/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     # Only API servers trust these CAs, because the key of the signer is on control-plane hosts. They reload the file when it changes.
     - {path: /etc/kubernetes/pki/client-ca.crt, content: "{{ lookup('plainkube.cluster.state_file', 'pki/trusted-clients.crt') }}", mode: "0644"}
-    - {path: /etc/kubernetes/pki/etcd-ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'etcd') }}", mode: "0644"}
-    - {path: /etc/kubernetes/pki/front-proxy-ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'front-proxy') }}", mode: "0644"}
-    - {path: /etc/kubernetes/pki/service-account.pub, content: "{{ lookup('plainkube.cluster._keys', 'service-account') }}", mode: "0644"}
+    - {path: /etc/kubernetes/pki/etcd-ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'etcd') }}", mode: "0644"}
+    - {path: /etc/kubernetes/pki/front-proxy-ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'front-proxy') }}", mode: "0644"}
+    - {path: /etc/kubernetes/pki/service-account.pub, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'service-account') }}", mode: "0644"}
     - path: /etc/kubernetes/pki/service-account.key
       content: "{{ lookup('plainkube.cluster.state_file', 'secrets/service-account.key') }}"
       mode: "0600"

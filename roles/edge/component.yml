@@ -25,7 +25,7 @@ edge:
   metrics:
     - {job: edge, port: "{{ cluster_ports.edge.metrics }}", address: "{{ edge_metrics_address }}"}
   files:
-    - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/plainkube/edge/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     - {path: /etc/plainkube/edge/certificates, state: directory, mode: "0700"}
     - {template: etc/systemd/system/plainkube-edge.service.j2, mode: "0600"}
     - {template: etc/plainkube/edge/haproxy.cfg.j2, mode: "0644", validate: /usr/sbin/haproxy -c -q -f %s}

@@ -46,7 +46,7 @@ etcd-files:
   files:
     # systemd creates the default one.
     - {path: "{{ etcd_data_dir | normpath }}", state: directory, owner: etcd, group: etcd, mode: "0700", when: "{{ __etcd_is_elsewhere }}"}
-    - {path: /etc/etcd/pki/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'etcd') }}", mode: "0644"}
+    - {path: /etc/etcd/pki/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'etcd') }}", mode: "0644"}
     - {template: etc/etcd/etcdctl.env.j2, mode: "0644"}
     - {template: etc/systemd/system/etcd.service.j2, mode: "0600"}
   explained:

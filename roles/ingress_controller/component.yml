@@ -59,7 +59,7 @@ ingress-guard:
       usages: [server, client]
       days: "{{ plainkube_certificate_days }}"
   files:
-    - {path: /etc/plainkube/ingress-guard/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/plainkube/ingress-guard/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     - {path: /usr/local/lib/plainkube/ingress-guard, entry_point: plugins/module_utils/_ingress/webhook.py}
     - {template: etc/plainkube/ingress-guard/configuration.json.j2, mode: "0644"}
     - {template: etc/systemd/system/plainkube-ingress-guard.service.j2, mode: "0600"}

@@ -31,7 +31,7 @@ metrics-proxy:
       usages: "{{ ['server', 'client'] if cluster_is_control_plane else ['server'] }}"
       days: "{{ kube_metrics_certificate_days }}"
   files:
-    - {path: /etc/plainkube/metrics/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/plainkube/metrics/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     - {template: etc/plainkube/metrics/proxy.cfg.j2, mode: "0644"}
     - {template: etc/systemd/system/plainkube-metrics-proxy.service.j2, mode: "0600"}
   units:

@@ -28,7 +28,7 @@ prometheus:
       days: "{{ kube_monitoring_certificate_days }}"
       owner: prometheus
   files:
-    - {path: /etc/plainkube/prometheus/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/plainkube/prometheus/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     - {template: etc/plainkube/prometheus/prometheus.yml.j2, mode: "0644", validate: promtool check config --syntax-only %s}
     - {template: etc/plainkube/prometheus/rules.yml.j2, mode: "0644", validate: promtool check rules %s}
     - {template: etc/plainkube/prometheus/pages/alerts.html.j2, mode: "0644"}

@@ -57,7 +57,7 @@ service-addresses:
       usages: [client]
       days: "{{ load_balancer_certificate_days }}"
   files:
-    - {path: /etc/plainkube/load-balancer/ca.crt, content: "{{ lookup('plainkube.cluster._keys', 'cluster') }}", mode: "0644"}
+    - {path: /etc/plainkube/load-balancer/ca.crt, content: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') }}", mode: "0644"}
     - {path: /usr/local/lib/plainkube/service-addresses, entry_point: roles/load_balancer/files/load_balancer.py}
     - {template: etc/plainkube/load-balancer/configuration.json.j2, mode: "0644"}
     - {template: etc/systemd/system/plainkube-service-addresses.service.j2, mode: "0600"}

@@ -19,15 +19,15 @@ log-shipping:
   files:
     - path: /etc/plainkube/log-shipping/ca.crt
       state: "{{ 'file' if log_shipping_ca else 'absent' }}"
-      content: "{{ log_shipping_ca and lookup('plainkube.cluster._pem', log_shipping_ca) }}\n"
+      content: "{{ log_shipping_ca and lookup('plainkube.cluster._compute', 'pem', log_shipping_ca) }}\n"
       mode: "0644"
     - path: /etc/plainkube/log-shipping/client.crt
       state: "{{ 'file' if log_shipping_certificate else 'absent' }}"
-      content: "{{ log_shipping_certificate and lookup('plainkube.cluster._pem', log_shipping_certificate) }}\n"
+      content: "{{ log_shipping_certificate and lookup('plainkube.cluster._compute', 'pem', log_shipping_certificate) }}\n"
       mode: "0644"
     - path: /etc/plainkube/log-shipping/client.key
       state: "{{ 'file' if log_shipping_certificate_key else 'absent' }}"
-      content: "{{ log_shipping_certificate_key and lookup('plainkube.cluster._pem', log_shipping_certificate_key, key=true) }}\n"
+      content: "{{ log_shipping_certificate_key and lookup('plainkube.cluster._compute', 'pem', log_shipping_certificate_key, key=true) }}\n"
       mode: "0600"
       secret: true
     - {template: etc/plainkube/log-shipping/apparmor.j2, mode: "0644"}

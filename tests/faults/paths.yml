@@ -11,7 +11,7 @@ groups:
   etcd: [roles/etcd, plugins/*etcd*, tests/faults/etcd_faults.py]
   hardening: [roles/host_hardening, roles/host_firewall, playbooks/harden_hosts.yml, plugins/*harden*, plugins/*firewall*]
   hosts: [roles/host, roles/preflight, plugins/*preflight*, plugins/module_utils/_host, plugins/*/_packages]
-  keys: [roles/authorities, plugins/*/_pki, plugins/*/authorities.py, plugins/*/certificates*, plugins/lookup/_keys.py]
+  keys: [roles/authorities, plugins/*/_pki, plugins/*/authorities.py, plugins/*/certificates*, plugins/*/_lookups/keys.py]
   life:
     [tests/faults/life*.py, tests/faults/limits.py, tests/faults/all_options.py, tests/faults/sick.py,
      tests/faults/drift.py, tests/faults/inventories/faults-life]

@@ -9,7 +9,7 @@ import subprocess
 from ast import literal_eval
 from pathlib import Path
 
-from ansible_collections.plainkube.cluster.plugins.filter._sandbox import sandbox
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.sandbox import sandbox
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 # systemd-analyze security: 0 is locked down, 10 is unprotected. Update the score here if you loosen a sandbox.
@@ -69,7 +69,7 @@ def test_no_sandbox_is_looser_than_it_was(tmp_path: Path) -> None:
         # Template variables are only names and numbers; no sandbox setting depends on them.
         text = re.sub(r"(?s){%.*?%}\n?", "", template.read_text(encoding="utf-8"))
         text = re.sub(
-            r"{{ (\{[^}]*\}) \| plainkube.cluster._sandbox }}", lambda call: sandbox(literal_eval(call[1])), text
+            r"{{ (\{[^}]*\}) \| plainkube.cluster._compute\('sandbox'\) }}", lambda call: sandbox(literal_eval(call[1])), text
         )
         paths.append(tmp_path / template.stem)
         paths[-1].write_text(re.sub(r"{{.*?}}", "1", text), encoding="utf-8")

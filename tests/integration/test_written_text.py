@@ -18,7 +18,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.plainkube.cluster.plugins.filter._text_for import text_for
+from ansible_collections.plainkube.cluster.plugins.filter._compute import compute
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import component_versions
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import parse_environment
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.unit_text import command_of, flag_value
@@ -52,7 +52,7 @@ def written(target, values):
     found = {}
     for value in values:
         try:
-            found[value] = text_for(value, target, "The value")
+            found[value] = compute(value, target, "The value")
         except Unwritable:
             assert target in ("keepalived", "coredns", "systemd_setting") or not value.isprintable()
     assert len(found) > len(values) / 4

@@ -20,7 +20,7 @@ LAYERS = {
     "_etcd_restore _etcd_backup _explain _checks _changes _reset _evidence _hardening _record _preflight _access "
     "_ingress _lifecycle _drills _twin _extras",
     "plugin_utils": "_text _run _inputs _pki _record _api _procedures _applications _components _expiry _monitoring "
-    "_evidence _drills _twin _safeguards _steps _extras",
+    "_evidence _drills _twin _safeguards _lookups _steps _extras",
 }
 EXTRAS = "_extras"
 # The plugins through which users reach the extras. The check of safeguards also reads the tenants.

@@ -120,7 +120,8 @@ def test_metrics_cover_the_certificates_that_clients_of_the_edge_see() -> None:
 def from_records(arguments: str, host: str, **variables: Any) -> Any:
     """Return the result of the lookup components on a host of the inventory with external etcd."""
     templar = Templar(loader=DataLoader(), variables={**variables_of("host", "ha-external-etcd")[host], **variables})
-    return templar.template(trust_as_template(f"{{{{ query('plainkube.cluster._record_entries', {arguments}) }}}}"))
+    call = f"lookup('plainkube.cluster._compute', 'record_entries', {arguments})"
+    return templar.evaluate_expression(trust_as_template(call))
 
 
 def test_a_host_gets_the_packages_of_its_own_components() -> None:

@@ -57,7 +57,7 @@ def rendered(
     documents: list[dict[str, Any]] = []
     for role in roles:
         source = (ROLES / role / f"templates/objects/{PARTS[role]}.yml.j2").read_text(encoding="utf-8")
-        source = re.sub(r"{{ (.[^{}]*) \| plainkube\.cluster\._(yaml_\w+) }}", r"{{ \2(\1) }}", source)
+        source = re.sub(r"{{ (.[^{}]*) \| plainkube\.cluster\._compute\('(yaml_\w+)'\) }}", r"{{ \2(\1) }}", source)
         source = re.sub(r"= (\w+) \| plainkube\.cluster\._compute\('(extra_\w+)',", r"= \2(\1,", source)
         text = trust_as_template(source)
         documents += yaml.safe_load_all(templar.template(text, escape_backslashes=False))

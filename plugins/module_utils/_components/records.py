@@ -14,7 +14,7 @@ from .._base.own_yaml import load_yaml
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 # The content of a file with the certificates of a CA.
-AUTHORITY = re.compile(r"""cluster\._keys['"], *['"](cluster|etcd|front-proxy)['"]\) *}}""")
+AUTHORITY = re.compile(r"""cluster\._compute['"], *['"]keys['"], *['"](cluster|etcd|front-proxy)['"]\) *}}""")
 
 
 def role_names() -> list[str]:

@@ -16,7 +16,7 @@ from .._components.records import records
 from .faults import Fault, Variables, shown, together
 from .groups import Inventory, members_of
 
-# ProtectHome and PrivateTmp in the filter _sandbox.
+# ProtectHome and PrivateTmp in plugin_utils/_text/sandbox.py.
 HIDDEN = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 VOLATILE = ("/dev", "/proc", "/run", "/sys", "/tmp", "/var/run", "/var/tmp")
 # Without the characters that patterns and Ansible's type path replace.

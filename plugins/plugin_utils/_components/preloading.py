@@ -16,23 +16,24 @@ from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar, trust_as_template
 
+from ...filter import _compute
 from ...module_utils._artifacts.versions import shipped_catalogue
 from ...module_utils._components import hooks
 from ...module_utils._components.records import ROLES, listed, records
 from .._run.host_calls import PACKAGE, sources_of
 from .._run.host_programs import files_of
 from .._run.own_templates import environment
-from .._run.rendering import OWN_LOOKUPS
+from .._run.rendering import COMPUTE, OWN_LOOKUPS, STATE_FILE
 from .._run.steps import function_named
 from .phases import phases
 from .records import of_all_roles, variables_of
 
 COLLECTION = "plainkube.cluster"
 # Those that every host uses, as templates name them: Ansible stores what it finds by that name.
-LOOKUPS = ("env", "ansible.builtin.file", *OWN_LOOKUPS)
+LOOKUPS = ("env", "ansible.builtin.file", COMPUTE, STATE_FILE)
 # To find one filter or test, Ansible imports all of its collection. It looks for those of Jinja in ansible.builtin.
 WITH_PLUGINS = f"({{}} | {COLLECTION}._compute('without_empty') | length) is number and '' is {COLLECTION}.ip_address"
-FILTER = re.compile(rf"(?:\||filter) ({COLLECTION}\.\w+)")
+FUNCTION = re.compile(r"\._compute\W+(\w+)")
 # With what they import, these are the files of module_utils that every host is sent.
 CALLED = ("_host.run_lock", "_changes.transaction", "_changes.host_facts", "_checks.health", "_preflight.preflight_io")
 
@@ -58,12 +59,13 @@ def preload() -> None:
 
 
 def _preload_for_nodes() -> None:
-    """Find the filters and read the programs that every node needs. Each search for a filter tries all our files."""
+    """Import the functions and read the programs that every node needs."""
     roles = ("cluster", "preflight", "host", *phases()["nodes"].roles)
     patterns = ("component.yml", "defaults/*.yml", "vars/*.yml", "templates/**/*.j2")
     paths = [path for role in roles for pattern in patterns for path in (ROLES / role).glob(pattern)]
-    for name in {name for path in paths for name in FILTER.findall(path.read_text(encoding="utf-8"))}:
-        environment().filters.get(name)
+    environment().filters.get(COMPUTE)
+    for name in {*OWN_LOOKUPS, *(name for path in paths for name in FUNCTION.findall(path.read_text("utf-8")))}:
+        _compute.function_named(name)
     own = [record for role in of_all_roles() if role.directory.name in roles for record in role.records.values()]
     for item in (item for record in own for item in listed(record, "files") if "entry_point" in item):
         files_of(item["path"], item["entry_point"])

@@ -91,6 +91,6 @@ def _in_plays() -> dict[str, frozenset[str]]:
 
 def _kinds(pattern: str) -> Iterable[str]:
     """Return the kinds of hosts in the pattern of a play. Any control-plane host can become the first."""
-    if "cluster._hosts" in pattern:
+    if "cluster_groups" in pattern:
         return [EVERY_HOST]
     return {kind.removeprefix("first_") for kind in KIND.findall(pattern)} - {"next", "leaving"}

@@ -25,11 +25,9 @@ COMMON = ("cluster_", "__cluster_")
 RESULTS = ("cluster_facts", "cluster_preflight", "__preflight_facts")
 ONLY_IN_ANSIBLE = ("hostvars", "now", "omit", "vars")
 LOOKUP_FUNCTIONS = ("lookup", "q", "query")
-# Every host uses these, and they only need variables.
-OWN_LOOKUPS = tuple(
-    f"plainkube.cluster.{name}"
-    for name in ("_components", "_keys", "_rendered", "_record_entries", "_ports", "state_file")
-)
+COMPUTE, STATE_FILE = "plainkube.cluster._compute", "plainkube.cluster.state_file"
+# Functions of the lookup _compute that every host uses, and that only need variables.
+OWN_LOOKUPS = ("has_restarted", "keys", "lasting_units", "ports", "record_entries", "rendered", "with_ports")
 CALL_LOOKUP = trust_as_template("lookup(*__terms, **__options)")
 SCALARS = (str, int, float, type(None))
 
@@ -143,7 +141,7 @@ class Renderer:
         given, options = _copied([terms, options], self._plain)
         if name == "vars" and len(given) == 1 and not (options or wantlist):
             return self._variable(given[0])
-        if name in OWN_LOOKUPS:
+        if name == STATE_FILE or (name == COMPUTE and given[0] in OWN_LOOKUPS):
             # If it fails, the whole template goes to Ansible, which knows what to do with errors.
             plugin = lookup_loader.get(name, templar=self._templar)
             found = plugin.run(given, self.variables, **{key: options[key] for key in options if key != "errors"})

@@ -68,3 +68,8 @@ def _is_other_in_go(text: str) -> bool:
 class _Dumper(yaml.SafeDumper):
     def represent_scalar(self, tag: str, value: Any, style: str | None = None) -> yaml.ScalarNode:
         return super().represent_scalar(tag, value, "'" if tag == TEXT and _is_other_in_go(value) else style)
+
+
+def name_text(name: Any) -> str:
+    """Return a name as YAML that is read as text, even if the inventory has it as a number."""
+    return scalar(str(name))

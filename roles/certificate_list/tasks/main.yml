@@ -12,15 +12,15 @@
 - name: Find the third parties that the host uses
   ansible.builtin.set_fact:
     __certificate_list_names: >-
-      {{ lookup('plainkube.cluster._certificate_sources', 'third_party_names') if 'third_parties' in certificate_list_sources else [] }}
+      {{ lookup('plainkube.cluster._compute', 'third_party_names') if 'third_parties' in certificate_list_sources else [] }}
   any_errors_fatal: true
 
 # A host that fails here or does not answer becomes a line of the list, which fails the run at its end.
 - name: Read the certificates of the host, and ask its ports
   plainkube.cluster.certificate_info:
-    paths: "{{ query('plainkube.cluster._record_entries', 'certificates') if 'hosts' in certificate_list_sources else [] }}"
-    endpoints: "{{ lookup('plainkube.cluster._certificate_sources', 'ports') if 'hosts' in certificate_list_sources else [] }}"
-    texts: "{{ lookup('plainkube.cluster._certificate_sources', 'texts') if 'third_parties' in certificate_list_sources else {} }}"
+    paths: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'certificates') if 'hosts' in certificate_list_sources else [] }}"
+    endpoints: "{{ lookup('plainkube.cluster._compute', 'tls_ports') if 'hosts' in certificate_list_sources else [] }}"
+    texts: "{{ lookup('plainkube.cluster._compute', 'certificate_texts') if 'third_parties' in certificate_list_sources else {} }}"
   register: __certificate_list_own
   ignore_errors: true
   ignore_unreachable: true
@@ -32,7 +32,7 @@
 
 - name: Ask each third party from the first host that uses it
   plainkube.cluster.certificate_info:
-    endpoints: "{{ lookup('plainkube.cluster._certificate_sources', 'third_parties', shared='__certificate_list_names') }}"
+    endpoints: "{{ lookup('plainkube.cluster._compute', 'third_parties', shared='__certificate_list_names') }}"
   register: __certificate_list_others
   ignore_errors: true
   ignore_unreachable: true

@@ -21,7 +21,7 @@ __cluster_release: >-
 cluster_hosts_are_complete: "{{ ansible_play_hosts is subset(cluster_preflight.complete_hosts | default([])) }}"
 
 # The fixed ports in the components' records, for example cluster_ports.etcd.peer.
-cluster_ports: "{{ lookup('plainkube.cluster._ports') }}"
+cluster_ports: "{{ lookup('plainkube.cluster._compute', 'ports') }}"
 
 # Hosts, addresses, endpoints and all else that is the same on every host: see the lookup's documentation.
 # tasks/validate.yml replaces this for the rest of a run, so only a role that runs alone calls the lookup.
@@ -122,7 +122,7 @@ cluster_traffic:
   edge_services: "{{ cluster_edge_services }}"
   _api_address: "{{ plainkube_api_address }}"
   _pool: "{{ __cluster_address_pool }}"
-  _states: "{{ lookup('plainkube.cluster._components', 'with_ports', found=__cluster_found, removed=__cluster_removed | default([])) }}"
+  _states: "{{ lookup('plainkube.cluster._compute', 'with_ports', found=__cluster_found, removed=__cluster_removed | default([])) }}"
 
 # Routing for pods, and the six values without which a kubelet with protectKernelDefaults does not start.
 __cluster_sysctls:

@@ -55,7 +55,7 @@ argument_specs:
       container_runtime_images:
         type: list
         elements: dict
-        # +derived: "{{ query('plainkube.cluster._record_entries', 'images') if plainkube_image_source == 'archive' else [] }}"
+        # +derived: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'images') if plainkube_image_source == 'archive' else [] }}"
         # +syntax: {"[].*": word}
         description: Images to import from archives, as names and versions of the catalogue. By default, those of the host's components.
         options:

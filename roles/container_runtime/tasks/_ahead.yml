@@ -10,6 +10,6 @@
 - name: Fetch programs and images in the background
   plainkube.cluster._step:
     do: packages.fetch_ahead
-    artifacts: "{{ query('plainkube.cluster._record_entries', 'artifacts', 'archives') }}"
-    pulls: "{{ [] if plainkube_image_source == 'archive' else query('plainkube.cluster._record_entries', 'pulls') }}"
+    artifacts: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'artifacts', 'archives') }}"
+    pulls: "{{ [] if plainkube_image_source == 'archive' else lookup('plainkube.cluster._compute', 'record_entries', 'pulls') }}"
     machine: "{{ __preflight_facts.facts.architecture }}"

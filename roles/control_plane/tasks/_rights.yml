@@ -3,4 +3,4 @@
   plainkube.cluster._objects:
     name: control-plane
     components: [kube-apiserver]
-    templates: "{{ query('plainkube.cluster._record_entries', 'rights') }}"
+    templates: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'rights') }}"

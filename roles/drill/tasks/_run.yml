@@ -35,7 +35,7 @@
     - name: Wait until every component of the host is healthy
       plainkube.cluster._step:
         do: drill_step.check
-        checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"
+        checks: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'verify') }}"
         rollbacks: __drill_undone
         accept_risks: "{{ plainkube_accept_risks }}"
       register: __drill_checked

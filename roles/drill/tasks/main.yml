@@ -12,7 +12,7 @@
 # The plan names what fails in these two with all other obstacles.
 - name: Check every component of the host
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"
+    checks: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'verify') }}"
     deadline: 15
   register: __drill_health
   failed_when: false

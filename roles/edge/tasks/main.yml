@@ -10,7 +10,7 @@
 
 - name: Read the target Services from the API
   ansible.builtin.set_fact:
-    __edge_found: "{{ query('plainkube.cluster._api_object', *__edge_titles) | select | list }}"
+    __edge_found: "{{ lookup('plainkube.cluster._compute', 'api_objects', *__edge_titles) | select | list }}"
   vars:
     __edge_titles: >-
       {{ __edge_cluster_services | map(attribute='namespace') | zip(__edge_cluster_services | map(attribute='service'))

@@ -4,4 +4,4 @@
 
 - name: Check the components of this host
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"
+    checks: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'verify') }}"

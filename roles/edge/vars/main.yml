@@ -53,4 +53,4 @@ __edge_backends:
   backends: "{{ edge_services | selectattr('dynamic') | map(attribute='watched') | list }}"
 
 # The certificates for clients, read on the controller, and unused ones to be removed.
-__edge_certificate_files: "{{ query('plainkube.cluster._edge_certificates', *edge_services, there=__edge_there.stdout_lines) }}"
+__edge_certificate_files: "{{ lookup('plainkube.cluster._compute', 'edge_certificates', *edge_services, there=__edge_there.stdout_lines) }}"

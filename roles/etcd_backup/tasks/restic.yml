@@ -3,4 +3,4 @@
 - name: Install restic
   ansible.builtin.import_role: {name: plainkube.cluster.host, tasks_from: packages, public: true}
   vars:
-    __host_packages: "{{ query('plainkube.cluster._record_entries', 'packages', component='etcd-backup-files') }}"
+    __host_packages: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'packages', component='etcd-backup-files') }}"

@@ -85,7 +85,7 @@
 
 - name: Give the API servers the keys of the restored Secrets
   ansible.builtin.include_role: {name: plainkube.cluster.rotate_keys, tasks_from: _before_api, rolespec_validate: false}
-  when: &has_rotated not ansible_check_mode and lookup('plainkube.cluster._keys', 'number') > 0
+  when: &has_rotated not ansible_check_mode and lookup('plainkube.cluster._compute', 'keys', 'number') > 0
 
 # The restore has already told them to start.
 - name: Start the API servers and wait until they are ready

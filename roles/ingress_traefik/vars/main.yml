@@ -3,7 +3,7 @@ __ingress_traefik_labels:
   app.kubernetes.io/name: traefik
   app.kubernetes.io/managed-by: plainkube
 
-__ingress_traefik_strict_instances: "{{ query('plainkube.cluster._strict_instances', ingress_traefik_instances, ingress_traefik_path_matching) }}"
+__ingress_traefik_strict_instances: "{{ lookup('plainkube.cluster._compute', 'strict_instances', ingress_traefik_instances, ingress_traefik_path_matching) }}"
 
 __ingress_traefik_gateways: "{{ ingress_traefik_instances | selectattr('gateway') | selectattr('host_names') }}"
 __ingress_traefik_gateway_artifacts:
@@ -12,7 +12,7 @@ __ingress_traefik_gateway_file: "/opt/plainkube/gateway-api/{{ ingress_traefik_g
 # The last object in the release's file: if it has a version, all objects before it have it too.
 __ingress_traefik_gateway_last: ValidatingAdmissionPolicyBinding safe-upgrades.gateway.networking.k8s.io
 __ingress_traefik_gateway_found: >-
-  {{ lookup('plainkube.cluster._api_object', __ingress_traefik_gateway_last).metadata.annotations['gateway.networking.k8s.io/bundle-version']
+  {{ lookup('plainkube.cluster._compute', 'api_objects', __ingress_traefik_gateway_last)[0].metadata.annotations['gateway.networking.k8s.io/bundle-version']
      | default('v0') }}
 
 # The Pod Security level "restricted", except for host ports.

@@ -1,5 +1,5 @@
 ---
-__kube_metrics_endpoints: "{{ lookup('plainkube.cluster._monitoring', 'endpoints') }}"
+__kube_metrics_endpoints: "{{ lookup('plainkube.cluster._compute', 'metrics_endpoints') }}"
 __kube_metrics_of_pods: "{{ __kube_metrics_endpoints | selectattr('namespace') | list }}"
 
 __kube_metrics_pod_targets:
@@ -26,7 +26,7 @@ __kube_metrics_annotations:
   # A drain would refuse to discard the emptyDir of metrics-server.
   cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
   # These pods only read the cluster's CA when they start, so they are replaced when it changes.
-  plainkube.io/trusts: "{{ lookup('plainkube.cluster._keys', 'cluster') | hash('sha256') }}"
+  plainkube.io/trusts: "{{ lookup('plainkube.cluster._compute', 'keys', 'cluster') | hash('sha256') }}"
 
 # What kube-state-metrics reads. Secrets and ConfigMaps are left out: it would be allowed to read their contents.
 __kube_metrics_state_resources:

@@ -49,7 +49,7 @@ argument_specs:
       kube_monitoring_registries:
         type: list
         elements: str
-        # +derived: "{{ lookup('plainkube.cluster._monitoring', 'registries') }}"
+        # +derived: "{{ lookup('plainkube.cluster._compute', 'registry_urls') }}"
         # +syntax: {"[]": url}
         description: URLs of registries that must answer. By default, C(/v2/) of the nodes' mirrors and private registries.
       kube_monitoring_rule_groups:

@@ -38,5 +38,5 @@
 # A Node stays Ready for a while after its host has gone.
 - name: Wait until every component of the host is healthy
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster._record_entries', 'verify') + (['node-reports'] if 'nodes' in cluster_kinds else []) }}"
+    checks: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'verify') + (['node-reports'] if 'nodes' in cluster_kinds else []) }}"
     deadline: "{{ maintain_reboot_seconds }}"

@@ -32,5 +32,5 @@ __node_registration_taints: "{{ node_taints + ([] if cluster_is_worker else [{'k
 
 __node_client_certificate: "{{ __preflight_facts.facts.identity.kubelet | default('') }}"
 __node_has_wrong_signer: "{{ __node_client_certificate | plainkube.cluster._compute('wrong_signer', plainkube_state_dir) }}"
-__node_token_generation: "{{ lookup('plainkube.cluster._keys', 'kubelets') }}"
+__node_token_generation: "{{ lookup('plainkube.cluster._compute', 'keys', 'kubelets') }}"
 __node_is_locked_out: "{{ __node_client_certificate | plainkube.cluster._compute('locked_out', plainkube_state_dir) }}"

@@ -4,9 +4,9 @@
 
 - name: Inspect the host
   plainkube.cluster._preflight_info:
-    host: "{{ lookup('plainkube.cluster._rendered', '__preflight_host') }}"
-    packages: "{{ query('plainkube.cluster._record_entries', 'packages') }}"
-    artifacts: "{{ query('plainkube.cluster._record_entries', 'artifacts', 'archives') }}"
+    host: "{{ lookup('plainkube.cluster._compute', 'rendered', '__preflight_host') }}"
+    packages: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'packages') }}"
+    artifacts: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'artifacts', 'archives') }}"
     set_facts: false
   register: __preflight_facts
   # Ansible skips a host that does not answer for the rest of the run. The next task ends the run if the cluster needs the host.
@@ -55,7 +55,7 @@
 # Detects a mirror without one of them before anything is changed.
 - name: Check that every artifact is available
   plainkube.cluster.artifacts:
-    items: "{{ query('plainkube.cluster._record_entries', 'artifacts') }}"
+    items: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'artifacts') }}"
     state: available
   when: __preflight_artifacts_missing | length > 0
   run_once: "{{ cluster_hosts_are_complete and __preflight_artifacts_missing | length == 0 }}"

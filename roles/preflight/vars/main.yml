@@ -13,10 +13,10 @@ __preflight_kinds: >-
   {{ (['etcd'] if cluster_is_etcd else []) + (['control_plane'] if cluster_is_control_plane else [])
      + (['worker'] if __preflight_is_node else []) + (['edge'] if cluster_is_edge else []) + (['monitoring'] if 'monitoring' in cluster_kinds else []) }}
 
-__preflight_ports: "{{ lookup('plainkube.cluster._rendered', 'cluster_traffic') | plainkube.cluster._compute('listeners', inventory_hostname) }}"
+__preflight_ports: "{{ lookup('plainkube.cluster._compute', 'rendered', 'cluster_traffic') | plainkube.cluster._compute('listeners', inventory_hostname) }}"
 
 __preflight_artifacts_missing: >-
-  {{ query('plainkube.cluster._record_entries', 'artifacts') | difference(__cluster_inspected['installed_artifacts'] | default([])) }}
+  {{ lookup('plainkube.cluster._compute', 'record_entries', 'artifacts') | difference(__cluster_inspected['installed_artifacts'] | default([])) }}
 
 # Folders that only some groups of hosts fill.
 __preflight_unused_folders: >-
@@ -64,7 +64,7 @@ __preflight_host:
   kernel_modules: "{{ preflight_kernel_modules }}"
   programs: >-
     {{ (preflight_programs if __preflight_is_node else preflight_edge_programs if cluster_is_edge else [])
-       + query('plainkube.cluster._record_entries', 'programs') }}
+       + lookup('plainkube.cluster._compute', 'record_entries', 'programs') }}
   resolv_conf: "{{ preflight_resolv_conf }}"
   dns_servers: "{{ plainkube_dns_servers }}"
   node_dns_address: "{{ plainkube_node_dns_address if plainkube_node_dns | bool and __preflight_is_node else '' }}"

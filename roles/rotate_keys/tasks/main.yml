@@ -34,7 +34,7 @@
 
 - name: Check that the cluster is healthy before a rotation begins
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"
+    checks: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'verify') }}"
   when: __rotate_keys_plan.begins
 
 - name: Show the plan

@@ -8,4 +8,4 @@ __shared_addresses_checks:
 # What may wait for each neighbour that does not answer. With half of the nodes off, that fills half of a socket's default buffer.
 __shared_addresses_waiting_bytes: "{{ [4096, 212992 // __cluster_peers.nodes | length] | min }}"
 
-__shared_addresses_interface: "{{ cluster_host_facts['_interface'] | plainkube.cluster._text_for('keepalived', 'The name of the interface') }}"
+__shared_addresses_interface: "{{ cluster_host_facts['_interface'] | plainkube.cluster._compute('keepalived', 'The name of the interface') }}"

@@ -4,6 +4,6 @@
 
 - name: Check every component of the host
   plainkube.cluster.health:
-    checks: "{{ query('plainkube.cluster._record_entries', 'verify') }}"
+    checks: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'verify') }}"
     deadline: "{{ verify_deadline }}"
   register: __verify_health

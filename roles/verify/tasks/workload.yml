@@ -12,7 +12,7 @@
         network_policies: "{{ cluster_facts.enforces_policies }}"
         nodes: "{{ __verify_nodes }}"
         deadline: "{{ verify_deadline }}"
-        maximum_age_hours: "{{ 0 if lookup('plainkube.cluster._components', 'restarted') else verify_maximum_age_hours }}"
+        maximum_age_hours: "{{ 0 if lookup('plainkube.cluster._compute', 'has_restarted') else verify_maximum_age_hours }}"
         state: running
       delegate_to: localhost
       run_once: true

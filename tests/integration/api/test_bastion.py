@@ -135,7 +135,7 @@ def test_actions_lookups_and_modules_reach_the_api(
     api_server.apply(node)
     dropped = {"command": "nft list table ip t", **HERE}
     own = {"kubeconfig": str(api_server.kubeconfig)}
-    lookup = f"lookup('plainkube.cluster._api_object', 'ConfigMap {namespace}/large')"
+    lookup = f"lookup('plainkube.cluster._compute', 'api_objects', 'ConfigMap {namespace}/large')[0]"
     made, before, same, read, service, quotas, smoke, deleted, grants, after = controller.run(
         applying(namespace),
         dropped,

@@ -67,7 +67,7 @@ def test_the_model_answers_as_traefik_does(tmp_path: Path, strict: bool) -> None
 
 def asked(folder: Path, kubeconfig: Path, *cases: tuple[list[str], str], check: bool = False) -> tuple[list[str], str]:
     """Return the strict instances for each case of names and setting, or FAILED, and Ansible's warnings."""
-    lookup = "{{ query('plainkube.cluster._strict_instances', instances, wanted) | join(',') }}"
+    lookup = "{{ lookup('plainkube.cluster._compute', 'strict_instances', instances, wanted) | join(',') }}"
     tasks = [
         {
             "ansible.builtin.debug": {"msg": f"strict={lookup};"},

@@ -14,7 +14,7 @@ def test_roles_call_exactly_the_functions_that_exist():
     paths = [
         path for pattern in ("roles/**/*.yml", "roles/**/*.j2", "playbooks/**/*.yml") for path in ROOT.glob(pattern)
     ]
-    called = {name for path in paths for name in re.findall(r"cluster\._compute\('(\w+)'", path.read_text())}
+    called = {name for path in paths for name in re.findall(r"cluster\._compute(?:\(|', )'(\w+)'", path.read_text())}
     assert called == set(FUNCTIONS)
     assert [name for name in called if "return" not in function_named(name).__annotations__] == []
 

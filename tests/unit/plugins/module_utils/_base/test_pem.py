@@ -13,8 +13,7 @@ import pytest
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.plainkube.cluster.plugins.lookup import _edge_certificates
-from ansible_collections.plainkube.cluster.plugins.lookup._pem import LookupModule
+from ansible_collections.plainkube.cluster.plugins.lookup._compute import LookupModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._base import pem
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.user_files import FileError
 from ansible_collections.plainkube.cluster.plugins.module_utils._contract import oidc, registries
@@ -43,7 +42,7 @@ FORMS = {**HARMLESS, **HARMFUL}
 
 
 def of_edge(pair, loader, there=()):
-    return _edge_certificates.LookupModule(loader).run([{"certificates": [pair]}], there=there)
+    return LookupModule(loader).run(["edge_certificates", {"certificates": [pair]}], there=there)[0]
 
 
 def audited(certificate, key):
@@ -61,7 +60,7 @@ def test_every_form_is_accepted_and_written_clean(form, tmp_path):
     (tmp_path / "site.pem").write_text(file["content"])
     ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(tmp_path / "site.pem")
     # As the lookup file returns a clean file, so that no Secret changes.
-    assert LookupModule(DataLoader()).run([pair["certificate"]], {}) == [CHAIN.rstrip()]
+    assert LookupModule(DataLoader()).run(["pem", pair["certificate"]], {}) == [CHAIN.rstrip()]
 
 
 @pytest.mark.parametrize("is_encrypted", [False, True])
@@ -71,8 +70,8 @@ def test_one_file_with_both_gives_each_input_only_its_part(text, is_encrypted, t
     loader.set_vault_secrets(secrets)
     (tmp_path / "both").write_bytes(VaultLib(secrets).encrypt(text) if is_encrypted else text.encode())
     assert list(pair_faults(path, path, NOW, loader)) == []
-    assert LookupModule(loader).run([path], {}) == [CHAIN.rstrip()]
-    assert LookupModule(loader).run([path], {}, key=True) == [KEY.rstrip()]
+    assert LookupModule(loader).run(["pem", path], {}) == [CHAIN.rstrip()]
+    assert LookupModule(loader).run(["pem", path], {}, key=True) == [KEY.rstrip()]
     assert of_edge({"certificate": path, "key": path, "path": "/new"}, loader, ["/old", "/new"]) == [
         {"path": "/new", "content": CHAIN + KEY, "mode": "0600", "secret": True},
         {"path": "/old", "state": "absent"},

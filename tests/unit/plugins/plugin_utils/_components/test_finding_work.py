@@ -26,7 +26,7 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import base
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.base_action import ActionBase, BaseAction
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.rendering import Renderer
 
-HAS_KEYS = re.compile(r"^  certificates:|cluster\._keys|cluster\.state_file|/pki/", re.MULTILINE)
+HAS_KEYS = re.compile(r"^  certificates:|_compute', 'keys'|cluster\.state_file|/pki/", re.MULTILINE)
 WORKER = ["and_edge", "hosts", "nodes", "workers"]
 NODE = ["container_runtime", "api_proxy", "node_dns", "node", "kube_proxy", "network", "kube_router"]
 
@@ -113,7 +113,7 @@ def test_every_role_with_keys_is_rotated_unless_its_option_is_off():
     with_keys = {path.parent.name for path in ROLES.glob("*/component.yml") if HAS_KEYS.search(path.read_text())}
     for record in ROLES.glob("*/component.yml"):
         files = [*record.parent.glob("vars/*.yml"), *record.parent.rglob("*.j2")]
-        with_keys |= {record.parent.name for path in files if "cluster._keys" in path.read_text()}
+        with_keys |= {record.parent.name for path in files if "_compute', 'keys'" in path.read_text()}
     assert set().union(*rotated(records()).values()) >= with_keys | {*NODE}
     assert rotated(["metrics-proxy", "log-shipping"])["services"] == [*rotated([])["services"], "kube_metrics"]
 

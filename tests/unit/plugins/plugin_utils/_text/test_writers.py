@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.filter._text_for import WRITERS, text_for
+from ansible_collections.plainkube.cluster.plugins.filter._compute import WRITERS, compute
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.unit_file import data_directory
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_backup.backup import parse_environment
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.systemd_text import command
@@ -72,7 +72,7 @@ def test_the_value_of_one_of_our_flags_stays_one_word():
     ],
 )
 def test_what_needs_no_quotes_gets_none_so_that_nothing_restarts(target, text):
-    assert text_for(text, target, "a") == text
+    assert compute(text, target, "a") == text
 
 
 @pytest.mark.parametrize(
@@ -86,7 +86,7 @@ def test_what_needs_no_quotes_gets_none_so_that_nothing_restarts(target, text):
 )
 def test_what_a_format_cannot_carry_is_refused(target, text):
     with pytest.raises(Unwritable, match=r"^the_input "):
-        text_for(text, target, "the_input")
+        compute(text, target, "the_input")
 
 
 @pytest.mark.parametrize("value", ["a${b}c", "two words", "it's", "'a'", '"a b"', "'", "''", "a\\"])

@@ -1,40 +1,12 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Filter _sandbox: the sandbox of a systemd service."""
+"""The sandbox that all systemd services of the collection share."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Any
+from collections.abc import Mapping
 
-from ansible.errors import AnsibleFilterError
-
-DOCUMENTATION = r"""
-name: _sandbox
-short_description: "[INTERNAL] The sandbox of a systemd service"
-version_added: 1.0.0
-author: Plainkube contributors (@plainkube)
-description:
-  - All services of this collection share one sandbox. A unit's template names only its exceptions.
-options:
-  _input:
-    description: Settings with another value for this service. An empty value leaves the setting out.
-    type: dict
-    required: true
-"""
-
-EXAMPLES = r"""
-- name: Show the text
-  ansible.builtin.debug:
-    msg: >-
-      {{ {'MemoryDenyWriteExecute': ''} | plainkube.cluster._sandbox }}
-"""
-
-RETURN = r"""
-_value:
-  description: The lines.
-  type: str
-"""
+from ...module_utils._base.errors import PlainkubeError
 
 # In the order of the units. Those without a value are for services that can bear them.
 SANDBOX = {
@@ -66,13 +38,7 @@ SANDBOX = {
 
 
 def sandbox(exceptions: Mapping[str, str]) -> str:
+    """Return its lines. exceptions: the settings with another value for this service. An empty one is left out."""
     if unknown := sorted(set(exceptions) - set(SANDBOX)):
-        raise AnsibleFilterError(f"{', '.join(unknown)}: not a setting of the sandbox. Write it into the unit.")
+        raise PlainkubeError(f"{', '.join(unknown)}: not a setting of the sandbox. Write it into the unit.")
     return "\n".join(f"{name}={value}" for name, value in {**SANDBOX, **exceptions}.items() if value)
-
-
-class FilterModule:
-    """Registers the filter."""
-
-    def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"_sandbox": sandbox}
