@@ -3,7 +3,6 @@ requires_ansible: ">=2.22.0"
 # To set common options once: module_defaults: {group/plainkube.cluster.etcd: {endpoints: ..., ca_cert: ...}}
 action_groups:
   etcd:
-    - _etcd_alarm
     - etcd_defragment
     - etcd_info
     - etcd_member

@@ -21,7 +21,7 @@
     __defragment_part: "{{ defragment_min_fragmentation | default(0.45, true) | float }}"
     __defragment_bytes: "{{ (defragment_min_megabytes | default(100, true) | int) * 1024 * 1024 }}"
   module_defaults:
-    group/plainkube.cluster.etcd:
+    group/plainkube.cluster.etcd: &connection
       endpoints: "{{ cluster_facts.etcd_endpoints }}"
       ca_cert: /etc/etcd/pki/ca.crt
       client_cert: /etc/etcd/pki/health.crt
@@ -84,7 +84,9 @@
       when: __defragment_claim is not skipped
 
     - name: Allow writes again if a full database has room now
-      plainkube.cluster._etcd_alarm:
+      plainkube.cluster._step:
+        do: etcd.alarm
+        connection: *connection
         quota: "{{ etcd_quota_bytes | default(8589934592) }}"
         must_end: true
       run_once: true

@@ -129,7 +129,8 @@ class Host:
             "transaction.switch": lambda *orders: [unit for order in orders for unit in self._switch(order)],
             "guarded_transaction.guarded_switch": self._guarded_switch,
             "guard.confirm": lambda _component, _run: guard.CONFIRMED,
-            "_sealed_state": self._sealed_state,
+            "sealed_copies.newest": lambda _folder: {"name": "", **self.sealed},
+            "sealed_copies.store": self._store_sealed,
             "condition.inspect": lambda *_schedule: {"fault": "", "lacks_keys": False},
             "condition.newest_local": dict,
             "replaced_units.retire": lambda _items: None,
@@ -210,9 +211,9 @@ class Host:
         self.texts = {**kept, **self.texts}
         return True
 
-    def _sealed_state(self, given: Mapping[str, Any]) -> Answer:
-        before, self.sealed = self.sealed, given.get("copy") or self.sealed
-        return {"changed": before.get("name") != self.sealed.get("name"), "name": "", **self.sealed}
+    def _store_sealed(self, _folder: str, name: str, text: str, *_options: Any) -> bool:
+        before, self.sealed = self.sealed, {"name": name, "text": text}
+        return before.get("name") != name
 
     # Components
 

@@ -8,7 +8,6 @@ replaced, by replayed_hosts.py. Modules that run on the controller itself run as
 
 from __future__ import annotations
 
-import ast
 import base64
 import json
 import re
@@ -18,7 +17,6 @@ from pathlib import Path
 from typing import Any
 
 CALLS = re.compile(rb'^ARGUMENTS = .*?"calls": "([^"]+)"', re.MULTILINE)
-PARAMETERS = re.compile(rb"^\s*params=(.*),$", re.MULTILINE)
 
 
 def calls_in(program: bytes) -> list[tuple[str, list[Any]]]:
@@ -37,12 +35,7 @@ def stand_in(folder: Path) -> None:
     from replayed_hosts import answers
 
     def replay(self: Any, cmd: Any, in_data: Any, sudoable: bool = True, checkrc: bool = True) -> Any:
-        program = in_data or b""
-        if not CALLS.search(program) and b"modules._sealed_state" in program:
-            given = json.loads(ast.literal_eval(PARAMETERS.findall(program)[-1].decode()))["ANSIBLE_MODULE_ARGS"]
-            [result] = answers(folder, self.host, [("_sealed_state", [given])])
-        else:
-            result = {"answers": answers(folder, self.host, calls_in(program))}
+        result = {"answers": answers(folder, self.host, calls_in(in_data or b""))}
         return 0, json.dumps(result).encode(), b""
 
     ssh.Connection._bare_run = replay

@@ -7,24 +7,20 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import jinja2
+from ansible_collections.plainkube.cluster.plugins.filter._compute import compute
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 
 
 def plain_jinja(**options: Any) -> jinja2.Environment:
-    """Return Jinja with the collection's internal filters, for templates that need nothing else of Ansible."""
+    """Return Jinja with the collection's filter _compute, for templates that need nothing else of Ansible."""
     environment = jinja2.Environment(trim_blocks=True, **options)
     environment.filters["bool"] = bool
-    for path in (CHECKOUT / "plugins/filter").glob("_*.py"):
-        filters = (
-            import_module(f"ansible_collections.plainkube.cluster.plugins.filter.{path.stem}").FilterModule().filters()
-        )
-        environment.filters.update({f"plainkube.cluster.{name}": function for name, function in filters.items()})
+    environment.filters["plainkube.cluster._compute"] = compute
     return environment
 
 

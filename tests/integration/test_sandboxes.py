@@ -69,7 +69,9 @@ def test_no_sandbox_is_looser_than_it_was(tmp_path: Path) -> None:
         # Template variables are only names and numbers; no sandbox setting depends on them.
         text = re.sub(r"(?s){%.*?%}\n?", "", template.read_text(encoding="utf-8"))
         text = re.sub(
-            r"{{ (\{[^}]*\}) \| plainkube.cluster._compute\('sandbox'\) }}", lambda call: sandbox(literal_eval(call[1])), text
+            r"{{ (\{[^}]*\}) \| plainkube.cluster._compute\('sandbox'\) }}",
+            lambda call: sandbox(literal_eval(call[1])),
+            text,
         )
         paths.append(tmp_path / template.stem)
         paths[-1].write_text(re.sub(r"{{.*?}}", "1", text), encoding="utf-8")

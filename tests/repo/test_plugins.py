@@ -111,3 +111,28 @@ def test_no_result_has_a_name_whose_value_ansible_converts() -> None:
         documented = re.search(r'(?s)\nRETURN = r"""(.*?)"""', path.read_text(encoding="utf-8"))
         results = (documented and yaml.safe_load(documented[1])) or {}
         assert [name for name in types.keys() & results if results[name]["type"] != types[name]] == [], path.name
+
+
+# docs/design.md gives the reason for each, in "From a task to Python".
+INTERNAL = {
+    "modules": "_step _call _component _objects _validate_contract _preflight _preflight_info _verify_workload",
+    "lookup": "_compute _phase _require_versions",
+    "filter": "_compute",
+}
+
+
+def test_the_list_of_internal_plugins_is_closed() -> None:
+    """Write a step, or a function of _compute, instead."""
+    wanted = {f"{kind}/{name}.py" for kind, names in INTERNAL.items() for name in names.split()}
+    found = [path.relative_to(ROOT / "plugins") for path in ROOT.glob("plugins/*/_*.py")]
+    assert {str(path).replace("action/", "modules/") for path in found} == wanted
+    design = (ROOT / "docs/design.md").read_text(encoding="utf-8")
+    section = design.partition("## From a task to Python")[2].partition("\n## ")[0]
+    assert [name for name in " ".join(INTERNAL.values()).split() if f"`{name}`" not in section] == []
+
+
+def test_roles_and_playbooks_name_only_internal_plugins_that_exist() -> None:
+    paths = [*ROOT.glob("roles/**/*.yml"), *ROOT.glob("roles/**/*.j2"), *ROOT.glob("playbooks/**/*.yml")]
+    named = {(name, path) for path in paths for name in re.findall(r"\bcluster\.(_\w+)", path.read_text("utf-8"))}
+    assert len(named) > 100
+    assert [(name, str(path)) for name, path in named if name not in " ".join(INTERNAL.values()).split()] == []

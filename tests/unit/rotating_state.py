@@ -7,10 +7,10 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 
 import jinja2
-from ansible_collections.plainkube.cluster.plugins.plugin_utils._lookups.keys import value_of
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import ROLES
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import identity
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.rotation import AUTHORITIES, KEYS
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._lookups.keys import value_of
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import cluster_identity, key_store, lost_keys
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki.authorities import (
     AdminSpec,
@@ -104,7 +104,9 @@ class State:
         return {
             **{path: folder.read(name).decode() for path, name in copies.items()},
             **{path: value_of(folder, kind, False) for kind, path in bundles.items()},
-            identity.ENCRYPTION: ENCRYPTION.render(lookup=lambda _plugin, _function, term: value_of(folder, term, False)),
+            identity.ENCRYPTION: ENCRYPTION.render(
+                lookup=lambda _plugin, _function, term: value_of(folder, term, False)
+            ),
             identity.GENERATION: f"{folder.generations.number}\n",
         }
 

@@ -6,22 +6,13 @@ from __future__ import annotations
 
 import fcntl
 import os
+import shutil
 from pathlib import Path
 from typing import Any
 
 from .._base.atomic_files import write_atomically
 from .._base.errors import PlainkubeError
 
-# Arguments of the action plugin and its module.
-ARGUMENTS: dict[str, dict[str, Any]] = {
-    "state": {"type": "str", "choices": ["opened", "sealed", "absent"], "required": True},
-    "state_dir": {"type": "str"},
-    "cluster_name": {"type": "str"},
-    "folder": {"type": "path", "required": True},
-    "known": {"type": "str", "default": ""},
-    "replace": {"type": "bool", "default": False},
-    "keep": {"type": "int", "default": 9},
-}
 SUFFIX = ".vault"
 
 
@@ -53,3 +44,27 @@ def set_aside(directory: Path) -> None:
     """Rename all copies, whose passphrase is lost, so that they no longer count."""
     for path in copies(directory):
         path.rename(path.with_name(f"former-{path.name}"))
+
+
+def newest(folder: str) -> dict[str, Any]:
+    """Return the name and the text of the newest copy. Without one, the name is empty."""
+    found = copies(Path(folder))
+    return {"name": found[0].stem, "text": found[0].read_text("utf-8", "replace")} if found else {"name": ""}
+
+
+def store(folder: str, name: str, text: str, former: int, replace: bool, check_mode: bool) -> bool:
+    """Add a copy unless it is there, and return whether it was missing. replace: set the others aside."""
+    is_missing = not Path(folder, name + SUFFIX).exists()
+    if is_missing and not check_mode:
+        if replace:
+            set_aside(Path(folder))
+        keep(Path(folder), name, text, former)
+    return is_missing
+
+
+def remove(folder: str, check_mode: bool) -> bool:
+    """Remove all copies, and return whether their directory was there."""
+    exists = Path(folder).exists()
+    if exists and not check_mode:
+        shutil.rmtree(folder)
+    return exists

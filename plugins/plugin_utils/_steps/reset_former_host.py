@@ -11,6 +11,7 @@ from ...module_utils._changes.optional_components import find
 from ...module_utils._components.records import authority_files, cleanups
 from ...module_utils._host.identity import of_this_host
 from ...module_utils._record import record_io
+from ...module_utils._reset.removals import remove_all
 from .._components.component_removal import traces, traces_of_other_kinds
 from .._pki import x509
 from .._pki.cluster_identity import HostIdentity, format_faults, read_host
@@ -47,5 +48,4 @@ def run(task: Task, *, state_dir: str, keep_settings: bool = False) -> Result:
         warning = f"Monitoring is turned off, but nothing was removed from {name}. {reason} See docs/options.md."
         return {"changed": False, "removed": [], "warnings": [warning]}
     task.locked_call(*([partial(record_io.keep_settings)] if keep_settings and not task.check_mode else []))
-    arguments = {"leavings": cleanups(with_data=False), "claim": task.run_id}
-    return task.action.on_host("_reset", arguments, task.variables)
+    return dict(*task.call(partial(remove_all, cleanups(with_data=False), task.run_id, task.check_mode, task.diff)))

@@ -26,7 +26,8 @@
     - cluster_preflight['_record'].founding is defined
 
 - name: Recover shared secrets that the state directory has lost
-  plainkube.cluster._lost_secrets:
+  plainkube.cluster._step:
+    do: lost_secrets
     state_dir: "{{ authorities_state_dir }}"
     cluster_name: "{{ authorities_cluster_name }}"
     hosts: "{{ __authorities_hosts }}"

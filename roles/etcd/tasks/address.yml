@@ -10,13 +10,15 @@
     quiet: true
 
 - name: Tell the other members the new peer URL
-  plainkube.cluster._etcd_peer_url: &peer_url
+  plainkube.cluster._step:
+    do: etcd.peer_url
     name: "{{ etcd_name }}"
-    peer_url: "{{ __etcd_peer_url }}"
-    endpoints: "{{ cluster_facts.etcd_endpoints }}"
-    ca_cert: /etc/etcd/pki/ca.crt
-    client_cert: /etc/etcd/pki/health.crt
-    client_key: /etc/etcd/pki/health.key
+    url: "{{ __etcd_peer_url }}"
+    connection: &connection
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
+      ca_cert: /etc/etcd/pki/ca.crt
+      client_cert: /etc/etcd/pki/health.crt
+      client_key: /etc/etcd/pki/health.key
   when: etcd_members | length > 1
 
 - name: Restart the member at its new address
@@ -28,5 +30,5 @@
 
 # It may not have been running before: it cannot start with an address that its host no longer has.
 - name: Update the peer URL of the only member
-  plainkube.cluster._etcd_peer_url: *peer_url
+  plainkube.cluster._step: {do: etcd.peer_url, name: "{{ etcd_name }}", url: "{{ __etcd_peer_url }}", connection: *connection}
   when: etcd_members | length == 1 and not ansible_check_mode

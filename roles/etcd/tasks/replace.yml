@@ -85,10 +85,11 @@
 
 # The alarm CORRUPT outlives the member for which it was raised.
 - name: Allow writes again if all members hold the same data
-  plainkube.cluster._etcd_alarm:
+  plainkube.cluster._step:
+    do: etcd.alarm
+    connection: "{{ __cluster_etcd_connection }}"
     quota: "{{ etcd_quota_bytes }}"
     must_end: true
-  module_defaults: {plainkube.cluster._etcd_alarm: "{{ __cluster_etcd_connection }}"}
   run_once: true
   when: not ansible_check_mode
 

@@ -1,7 +1,8 @@
 ---
 # Takes one step, then the next. A failure on one host does not end the run: the next decision rolls back all hosts.
 - name: Decide on the next step
-  plainkube.cluster._etcd_restore_step:
+  plainkube.cluster._step:
+    do: etcd_restore_step
     answers: __etcd_restore_host
     results: __etcd_restore_result
     backups: __etcd_backup_match

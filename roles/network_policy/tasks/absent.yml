@@ -9,8 +9,7 @@
 
 # The rules contain pod addresses, and must not apply to the next pods that get these addresses.
 - name: Remove its rules from the kernel
-  plainkube.cluster._network_policy_rules:
-    state: absent
+  plainkube.cluster._step: {do: policy_rules.remove}
   when: not __cluster_inspected or 'kube-router' in __cluster_found
 
 # Last, because its files tell the next run that a killed one may have left rules.

@@ -11,8 +11,7 @@
   run_once: true
 
 - name: Read which cluster the host belongs to
-  plainkube.cluster._reset_info:
-    ask_etcd: false
+  plainkube.cluster._step: {do: reset.inspect}
   register: __remove_node_facts
   when: __remove_node_leaves
   # The plan decides whether it may be lost, so the summary does not list it as a host that needs attention.

@@ -3,20 +3,23 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
 - name: Read which cluster each host belongs to
-  plainkube.cluster._reset_info:
+  plainkube.cluster._step:
+    do: reset.inspect
     ask_etcd: "{{ cluster_is_etcd }}"
-    endpoints: "{{ cluster_facts.etcd_endpoints }}"
-    ca_cert: /etc/etcd/pki/ca.crt
-    client_cert: /etc/etcd/pki/health.crt
-    client_key: /etc/etcd/pki/health.key
-    # A member that is busy for a moment must not count as lost.
-    timeout: 15
+    connection:
+      endpoints: "{{ cluster_facts.etcd_endpoints }}"
+      ca_cert: /etc/etcd/pki/ca.crt
+      client_cert: /etc/etcd/pki/health.crt
+      client_key: /etc/etcd/pki/health.key
+      # A member that is busy for a moment must not count as lost.
+      timeout: 15
   register: __reset_facts
 
 - name: Check that the hosts belong to this cluster and that etcd keeps its quorum
-  plainkube.cluster._confirm_reset:
+  plainkube.cluster._step:
+    do: reset.confirm
     facts: __reset_facts
-    confirm: "{{ reset_confirm }}"
+    answer: "{{ reset_confirm }}"
     cluster_name: "{{ plainkube_cluster_name }}"
     state_dir: "{{ reset_state_dir }}"
     remove_state: "{{ reset_remove_state }}"
@@ -54,13 +57,15 @@
   when: __reset_kept.kept | default([]) | length > 0
 
 - name: Remove everything that was installed
-  plainkube.cluster._reset:
+  plainkube.cluster._step:
+    do: reset
+    network: "{{ plainkube_network }}"
     claim: "{{ __reset_claim.claim }}"
 
 # A host that leaves the cluster must not keep its copy, except for the last one: the state would be lost.
 - name: Remove the sealed state
-  plainkube.cluster._sealed_state:
-    state: absent
+  plainkube.cluster._step:
+    do: sealed_state.remove
     folder: "{{ cluster_sealed_state }}"
   when:
     - cluster_is_etcd
@@ -83,10 +88,12 @@
 
 # Another controller, or a job of AWX, only learns from it that the next cluster needs new keys.
 - name: Note the reset in the sealed state that stays
-  plainkube.cluster._sealed_state:
+  plainkube.cluster._step:
+    do: sealed_state
     state: sealed
     folder: "{{ cluster_sealed_state }}"
     known: "{{ __cluster_opened_state.name }}"
+    cluster_name: "{{ plainkube_cluster_name }}"
     state_dir: "{{ reset_state_dir }}"
   when:
     - __cluster_opened_state.name | default('') | length > 0

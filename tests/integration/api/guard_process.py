@@ -105,7 +105,9 @@ class GuardProcess:
 
     def _rendered(self, name: str) -> str:
         text = (
-            (ROLE / "templates" / name).read_text().replace("lookup('plainkube.cluster._compute', 'keys', 'cluster')", "authority")
+            (ROLE / "templates" / name)
+            .read_text()
+            .replace("lookup('plainkube.cluster._compute', 'keys', 'cluster')", "authority")
         )
         return Templar(loader=DataLoader(), variables=self._variables).template(trust_as_template(text))
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._checks.etcd import attempt_etcd_members
 from etcd_servers import V3_7, Member, cluster, wait_until
-from run_module import run_module
+from run_step import run_step
 
 
 def new_urls(member: Member) -> tuple[str, str]:
@@ -27,8 +27,8 @@ def restart_at_new_address(member: Member, endpoints: list[str]) -> None:
 
 
 def update(member: Member, endpoints: list[str], check: bool = False) -> dict[str, Any]:
-    arguments = {"name": member.name, "peer_url": new_urls(member)[1], "endpoints": endpoints}
-    return run_module("_etcd_peer_url", arguments, check=check)
+    arguments = {"name": member.name, "url": new_urls(member)[1], "connection": {"endpoints": endpoints}}
+    return run_step("etcd.peer_url", check, **arguments)
 
 
 def may_restart(member: Member, endpoints: list[str]) -> bool:

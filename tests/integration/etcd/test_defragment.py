@@ -16,6 +16,7 @@ from etcd_servers import V3_3, V3_4, V3_5_OLD, V3_7, EtcdServers, Member, cluste
 from private_etc import CHECKOUT, PLAYBOOK
 from quick_python import quick_python
 from run_module import run_module
+from run_step import run_step
 
 Answer = dict[str, Any]
 # Small databases keep the tests fast.
@@ -112,9 +113,9 @@ def test_a_cluster_of_one_out_of_space_gets_its_room_back(tmp_path: Path) -> Non
         assert not answer.get("failed"), answer["msg"]
         assert (answer["changed"], answer["leader_moved_to"]) == (True, "")
         assert sizes(servers)["m0"] < before["m0"] / 2
-        alarm = servers.arguments(quota=6_000_000)
-        assert run_module("_etcd_alarm", alarm, check=True)["changed"] and "NOSPACE" in str(member.status())
-        assert [run_module("_etcd_alarm", alarm)["changed"] for _again in range(2)] == [True, False]
+        alarm = {"connection": servers.arguments(), "quota": 6_000_000}
+        assert run_step("etcd.alarm", check=True, **alarm)["changed"] and "NOSPACE" in str(member.status())
+        assert [run_step("etcd.alarm", **alarm)["changed"] for _again in range(2)] == [True, False]
         servers.put("one", "more")
 
 

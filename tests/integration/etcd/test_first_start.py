@@ -4,25 +4,31 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from etcd_servers import V3_7, EtcdServers, Member, Pki, cluster, wait_until
-from module_processes import start_module
 from run_module import run_module
+from run_step import run_step
 
 
-def question(servers: EtcdServers, member: Member, **more: Any) -> dict[str, Any]:
-    """Return the arguments that the role passes for a member without data, after it has inspected the other hosts."""
-    return {
-        "cluster": "tests",
-        "name": member.name,
-        "members": {one.name: one.peer_url for one in servers.members},
-        "with_data": [one.name for one in servers.members if (one.data_dir / "member/wal").exists()],
-        "environment_file": str(servers.folder / "members.env"),
-        **(servers.pki.client_arguments() if servers.pki else {}),
+def ask(servers: EtcdServers, member: Member, **more: Any) -> Any:
+    """Take the role's step for a member without data, after it has inspected all hosts."""
+    seen = {one.name: (one.data_dir / "member/wal").exists() for one in servers.members}
+    hostvars = {name: {"facts": {"inspected": {"etcd_has_data": found}}} for name, found in seen.items()}
+    return run_step(
+        "etcd.first_start",
+        variables={"hostvars": hostvars, "ansible_play_hosts_all": list(hostvars)},
+        cluster="tests",
+        name=member.name,
+        members={one.name: one.peer_url for one in servers.members},
+        facts="facts",
+        looked_variable="looked",
+        environment_file=str(servers.folder / "members.env"),
+        connection=servers.pki.client_arguments() if servers.pki else {},
         **more,
-    }
+    )
 
 
 def never_without_data(member: Member) -> None:
@@ -47,12 +53,13 @@ def test_two_members_without_data_found_no_cluster_while_the_third_restarts(pki:
         for member in lost:
             member.wipe()
 
-        # Run the module while the survivor is down, and again while it starts up without a quorum.
-        deaf = run_module("_etcd_first_start", question(servers, lost[0], deadline=0))
+        # Ask while the survivor is down, and again while it starts up without a quorum.
+        deaf = ask(servers, lost[0], deadline=0)
         assert "m0 has data, but etcd does not answer there" in deaf["msg"]
-        asking = start_module("_etcd_first_start", question(servers, lost[0], deadline=10))
-        survivor.start(wait=False)
-        said, _errors = asking.communicate(timeout=60)
+        with ThreadPoolExecutor() as pool:
+            asking = pool.submit(ask, servers, lost[0], deadline=10)
+            survivor.start(wait=False)
+            said = asking.result()["msg"]
         assert "plainkube.cluster.restore_etcd -e confirm=tests -e etcd_restore_from_member=m0" in said, said
 
         # The hosts boot without a playbook run: the two empty members must not form a quorum.
@@ -66,7 +73,7 @@ def test_a_cluster_is_founded_and_its_members_restart(tmp_path: Path) -> None:
     with cluster(V3_7, folder=tmp_path, start=False) as servers:
         # Simulate a run that was killed after it started the first member.
         for number, member in enumerate(servers.members):
-            start = run_module("_etcd_first_start", question(servers, member, deadline=30))
+            start = ask(servers, member, deadline=30)
             assert (start.get("state"), start.get("initial_cluster")) == ("new", servers.initial_cluster), start
             if number == 0:
                 member.start(wait=False)
@@ -88,17 +95,17 @@ def test_a_member_that_lost_its_data_is_rebuilt_and_joins(tmp_path: Path) -> Non
         never_without_data(lost)
         lost.kill()
         lost.wipe()
-        refused = run_module("_etcd_first_start", question(servers, lost))
+        refused = ask(servers, lost)
         assert f"plainkube.cluster.replace_etcd_member -e confirm=tests -e member={lost.name}" in refused["msg"]
-        looked = run_module("_etcd_first_start", question(servers, lost), check=True)
+        looked = ask(servers, lost, check=True)
         assert not looked.get("failed") and looked["warnings"]
 
         wish = {"name": lost.name, "wait": 30}
         assert run_module("etcd_member", servers.arguments(state="absent", **wish))["changed"]
-        missing = run_module("_etcd_first_start", question(servers, lost))
+        missing = ask(servers, lost)
         assert f"{lost.name} is not in etcd's member list" in missing["msg"]
         assert run_module("etcd_member", servers.arguments(peer_urls=[lost.peer_url], **wish))["changed"]
-        start = run_module("_etcd_first_start", question(servers, lost))
+        start = ask(servers, lost)
         assert start["state"] == "existing", start
         lost.flags = {"initial-cluster-state": start["state"], "initial-cluster": start["initial_cluster"]}
         lost.start(wait=False)

@@ -25,8 +25,8 @@ NAMES = ["n1", "n2", "n3"]
 CONTRACT = {"ansible.builtin.import_role": {"name": "plainkube.cluster.cluster", "tasks_from": "contract"}}
 AUTHORITIES = [
     CONTRACT,
-    # reset_facts reports the host facts needed here like preflight_facts does, but takes fewer inputs.
-    {"plainkube.cluster._reset_info": {}, "register": "__preflight_facts"},
+    # This step reports the host facts needed here like preflight does, but takes fewer inputs.
+    {"plainkube.cluster._step": {"do": "reset.inspect"}, "register": "__preflight_facts"},
     {"ansible.builtin.import_role": {"name": "plainkube.cluster.authorities"}},
 ]
 TEMPLATE = CONTROL_PLANE / "templates/etc/kubernetes/encryption.yml.j2"

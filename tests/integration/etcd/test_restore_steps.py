@@ -12,8 +12,6 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.plainkube.cluster.plugins.action._etcd_restore_step import ARGUMENTS as DECISION_ARGUMENTS
-from ansible_collections.plainkube.cluster.plugins.action._etcd_restore_step import Decision
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd.bbolt import open_database
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore import member_data
@@ -26,6 +24,8 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._host import uni
 from ansible_collections.plainkube.cluster.plugins.module_utils._host.units import Unit
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore, etcd_restore_info
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._pki import x509
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import specification
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import etcd_restore_step
 from etcd_servers import V3_7, EtcdServers, Member, binaries, cluster, wait_until
 
 ETCD, API = "etcd.service", "kube-apiserver.service"
@@ -135,10 +135,12 @@ class Hosts:
                 except PlainkubeError as error:
                     hostvars[name]["answers"] = {"failed": True, "msg": str(error)}
             arguments = {**wish, **names, "memory": step["memory"]}
-            checked = ArgumentSpecValidator(DECISION_ARGUMENTS).validate(arguments).validated_parameters
+            checked = (
+                ArgumentSpecValidator(specification(etcd_restore_step.run)).validate(arguments).validated_parameters
+            )
             task_vars = {"hostvars": hostvars, "ansible_play_hosts_all": [*members]}
             # An immediate refusal is not a step, so "over" defaults to True.
-            step = {"over": True, **Decision(checked, task_vars, False).result()}
+            step = {"over": True, **etcd_restore_step.Decision(checked, task_vars, False).result()}
             for name in step["hosts"] if not step["over"] else ():
                 hostvars[name]["results"] = self.take(members[name], step, snapshot, checked["undo"])
             yield step

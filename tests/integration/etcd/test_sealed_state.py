@@ -29,7 +29,7 @@ def role(name: str, **options: Any) -> dict[str, Any]:
 OPEN = [role("cluster")]
 MAKE = [
     role("cluster", tasks_from="contract"),
-    {"plainkube.cluster._reset_info": {}, "register": "__preflight_facts"},
+    {"plainkube.cluster._step": {"do": "reset.inspect"}, "register": "__preflight_facts"},
     role("authorities"),
     role("cluster", tasks_from="seal_state"),
 ]

@@ -15,13 +15,14 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action import _etcd_restore_step as etcd_restore_step
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     FINISHED,
     OPEN,
     UNDO,
     RestoreError,
 )
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import specification
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import etcd_restore_step
 from simulation.frame import End, PowerCut, Run, Step, World
 from simulation.restore_machine import API, ETCD, LIVE, Data, Machine, simulate_hosts
 
@@ -39,7 +40,7 @@ WISHES: dict[str, dict[str, Any]] = {
     # With the token that was the latest when the operator first typed it.
     "file again": {"snapshot": str(FILE)},
 }
-DEFAULTS = {name: option.get("default") for name, option in etcd_restore_step.ARGUMENTS.items()}
+DEFAULTS = {name: option.get("default") for name, option in specification(etcd_restore_step.run).items()}
 SILENCE = {"unreachable": True, "msg": "no route to host"}
 
 

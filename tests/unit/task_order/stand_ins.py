@@ -22,7 +22,7 @@ REAL_ROLES = {
     "shared_addresses",
 }
 # It only computes, from variables.
-REAL_ACTIONS = {"_etcd_restore_step"}
+REAL_STEP = re.compile(r"_step(?=:\s+do: etcd_restore_step\b)")
 # A task with a module of Ansible, unless that only directs the run.
 BUILTIN = re.compile(r"ansible\.builtin\.(?!include_|import_|(?:add_host|group_by|assert|fail|meta|set_fact):)(\w+):")
 ACTION = "from ansible_collections.plainkube.cluster.plugins.action.stand_in import ActionModule\n"
@@ -35,7 +35,9 @@ def build(collection: Path) -> None:
     actions |= {f"builtin_{name}" for text in files.values() for name in BUILTIN.findall(text)}
     # Nothing can take the place of a name in ansible.builtin, so this is the one edit of the real files.
     files = {name: BUILTIN.sub(r"plainkube.cluster.builtin_\1:", text) for name, text in files.items()}
-    files |= {f"plugins/action/{name}.py": ACTION for name in actions - REAL_ACTIONS}
+    files |= {f"plugins/action/{name}.py": ACTION for name in actions}
+    files = {name: REAL_STEP.sub("real_step", text) for name, text in files.items()}
+    files["plugins/action/real_step.py"] = (ROOT / "plugins/action/_step.py").read_text("utf-8")
     for kind in ("action", "connection"):
         files[f"plugins/{kind}/stand_in.py"] = Path(__file__).with_name(f"stand_in_{kind}.py").read_text("utf-8")
     for name, text in files.items():

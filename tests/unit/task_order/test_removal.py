@@ -33,7 +33,7 @@ def remove(play, faults=None, lost=False, components=()):
         "members": [PEER_URLS],
         "outcome": host_removal.outcome([host], []),
     }
-    answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_info": SILENT if lost else {}}
+    answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset:inspect": SILENT if lost else {}}
     answers["validate_contract"] = validation("abc", leaving="a")
     answers["find_components"] = {"components": {name: {} for name in components}}
     return play("remove_node", "abc", answers, faults, fails=bool(faults), host="a", confirm="lab")
@@ -77,7 +77,7 @@ def test_a_lost_host_is_removed_without_its_help(play):
 
 def test_two_lost_hosts_are_removed_together(play):
     plan = {"lines": [], "stages": ["member", "node", "others"], "members": [["of a"], ["of b"]], "outcome": ""}
-    answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset_info": SILENT}
+    answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset:inspect": SILENT}
     answers["validate_contract"] = validation("abcw", leaving="a,b")
     calls = play("remove_node", "abcw", answers, host="a,b", confirm="lab").calls
     assert calls.values("etcd_member:absent c", "peer_urls") == plan["members"]

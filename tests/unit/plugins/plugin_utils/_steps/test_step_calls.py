@@ -71,11 +71,6 @@ def test_every_call_is_found_and_every_step_is_called():
     assert steps == {call.values[0] for call in CALLS}
 
 
-def test_no_task_calls_an_internal_action_that_does_not_exist():
-    called = set(re.findall(r"plainkube\.cluster\.(_\w+):", ALL_TEXT))
-    assert called <= {path.stem for path in ROOT.glob("plugins/modules/*.py")}
-
-
 def private_names_in(*folders):
     texts = [path.read_text() for folder in folders for path in ROOT.glob(f"plugins/{folder}/*.py")]
     return set(re.findall(f'"({PRIVATE_NAME})"', "".join(texts)))

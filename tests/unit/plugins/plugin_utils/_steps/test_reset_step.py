@@ -8,8 +8,9 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action._reset import ActionModule
 from ansible_collections.plainkube.cluster.plugins.module_utils._host import facts
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import removals
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps import reset
 
 
 @pytest.mark.parametrize(("network", "warned"), [("none", [True]), ("bridge", [])])
@@ -18,8 +19,7 @@ def test_only_your_own_network_is_named(
 ) -> None:
     (tmp_path / "05-cilium.conflist").touch()
     monkeypatch.setattr(facts, "NETWORK_DIRECTORY", str(tmp_path))
-    action = Mock(on_host=lambda *_call: {"changed": True}, call=lambda _variables, function: [function()])
-    action._task.args, action._templar.template = {}, str
-    assert ActionModule.answer(action, {"plainkube_network": network}) == {"changed": True}
-    said = [call.args[0] for call in action._display.warning.call_args_list]
-    assert ["05-cilium.conflist" in text and "reboot" in text for text in said] == warned
+    monkeypatch.setattr(removals, "remove_all", lambda *_arguments: {"changed": True})
+    result = reset.run(Mock(call=lambda function: [function()]), claim="", network=network)
+    assert result["changed"]
+    assert ["05-cilium.conflist" in text and "reboot" in text for text in result.get("warnings", ())] == warned

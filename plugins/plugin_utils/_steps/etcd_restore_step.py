@@ -1,23 +1,23 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action _etcd_restore_step: decides on the next step of an etcd restore, from the state of all hosts."""
+"""Decides on the next step of an etcd restore, from the state of all hosts."""
 
 from __future__ import annotations
 
 import hashlib
 import secrets
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, fields, replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any
 
-from ..module_utils._base.errors import PlainkubeError, printable
-from ..module_utils._contract.booleans import TRUE
-from ..module_utils._etcd_restore.options import SOURCES, RestoreOptions
-from ..module_utils._etcd_restore.restore_journal import OPEN, UNDO, RestoreError
-from ..module_utils._etcd_restore.source_choice import best_backup
-from ..module_utils._etcd_restore.state_machine import (
+from ...module_utils._base.errors import PlainkubeError, printable
+from ...module_utils._contract.booleans import TRUE
+from ...module_utils._etcd_restore.options import SOURCES, RestoreOptions
+from ...module_utils._etcd_restore.restore_journal import OPEN, UNDO, RestoreError
+from ...module_utils._etcd_restore.source_choice import best_backup
+from ...module_utils._etcd_restore.state_machine import (
     ANY,
     CLAIM,
     COMMANDS,
@@ -35,51 +35,51 @@ from ..module_utils._etcd_restore.state_machine import (
     next_step,
     steps_ahead,
 )
-from ..module_utils._preflight.preflight import missing_members
-from ..plugin_utils._pki.cluster_identity import foreign_host_faults, read_host
-from ..plugin_utils._pki.state_directory import StateDirectory
-from ..plugin_utils._run.base_action import BaseAction
-from ..plugin_utils._run.task_arguments import validated
-from ..plugin_utils._run.this_run import who
+from ...module_utils._preflight.preflight import missing_members
+from .._pki.cluster_identity import foreign_host_faults, read_host
+from .._pki.state_directory import StateDirectory
+from .._procedures.task import Task
+from .._run.steps import Registered, Result
+from .._run.this_run import who
 
-NAMES = {"type": "list", "elements": "str"}
-ARGUMENTS: dict[str, dict[str, Any]] = {
-    "answers": {"type": "str", "required": True},
-    "results": {"type": "str", "required": True},
-    "backups": {"type": "str", "default": ""},
-    "preparations": {**NAMES, "default": []},
-    "memory": {"type": "dict", "default": {}},
-    "cluster": {"type": "str", "required": True},
-    "confirm": {"type": "str", "default": ""},
-    "state_dir": {"type": "str", "required": True},
-    "members": {**NAMES, "required": True},
-    "addresses": {**NAMES, "default": []},
-    "control_plane": {**NAMES, "required": True},
-    "nodes": {**NAMES, "default": []},
-    "absent": {**NAMES, "default": []},
-    "proof": {"type": "str", "default": ""},
-    "lost_nodes": {**NAMES, "default": []},
-    "source": {"type": "str", "choices": list(SOURCES), "default": "controller"},
-    "snapshot": {"type": "str", "default": ""},
-    "cluster_id": {"type": "str", "default": ""},
-    "member": {"type": "str", "default": ""},
-    "undo": {"type": "bool", "default": False},
-    "again": {"type": "str", "default": ""},
-    "folder": {"type": "str", "default": ""},
-}
 # The parts of a host's state on which the decision is based. After a step, only some of them are known.
 OF_MEMBER = tuple(field.name for field in fields(Member))
 SAID = (*OF_MEMBER, "writing", "run", "kept", "cluster_id")
 AFTER_STEPS = tuple(key for key in SAID if key not in ("kept_revision", "revision", "cluster_id"))
 
 
-class ActionModule(BaseAction):
-    """Uses the results of earlier tasks, without connecting to hosts."""
+def run(
+    task: Task,
+    *,
+    answers: Registered,
+    results: Registered,
+    backups: Registered = "",
+    proof: Registered = "",
+    preparations: Sequence[Registered] = (),
+    memory: dict[str, Any],
+    cluster: str,
+    confirm: str = "",
+    state_dir: str,
+    members: Sequence[str],
+    addresses: Sequence[str] = (),
+    control_plane: Sequence[str],
+    nodes: Sequence[str] = (),
+    absent: Sequence[str] = (),
+    lost_nodes: Sequence[str] = (),
+    source: Annotated[str, ("choices", list(SOURCES))] = "controller",
+    snapshot: str = "",
+    cluster_id: str = "",
+    member: str = "",
+    undo: bool = False,
+    again: str = "",
+    folder: str = "",
+) -> Result:
+    """Return the next step. It follows from the results of earlier tasks, so no host is asked.
 
-    _requires_connection = False
-
-    def answer(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return Decision(validated(self._task.args, ARGUMENTS), task_vars, self._task.check_mode).result()
+    answers: each host's state. results: of the previous step. backups: what each host has found in its repository.
+    proof: that the keys decrypt the snapshot. preparations: the tasks that bring the snapshot to the hosts, in order.
+    """
+    return Decision(locals(), task.variables, task.check_mode).result()
 
 
 class Decision:

@@ -9,18 +9,19 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.plainkube.cluster.plugins.action._etcd_restore_step import ARGUMENTS, Decision
 from ansible_collections.plainkube.cluster.plugins.module_utils._etcd_restore.restore_journal import (
     SWAPPING,
     Journal,
     layout,
 )
 from ansible_collections.plainkube.cluster.plugins.modules import etcd_restore_info
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.steps import specification
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._steps.etcd_restore_step import Decision, run
 
 
 def decision(**task_vars: Any) -> Decision:
     """Return the first decision of a restore from the backups on the only etcd host in the inventory."""
-    given: dict[str, Any] = {name: option.get("default") for name, option in ARGUMENTS.items()}
+    given: dict[str, Any] = {name: option.get("default") for name, option in specification(run).items()}
     given.update(cluster="lab", confirm="lab", answers="answers", results="results", memory={}, source="repository")
     given.update(members=["alpha"], addresses=["192.0.2.11"], control_plane=[], state_dir="/nothing")
     return Decision(given, {"hostvars": {"alpha": {}}, "ansible_play_hosts_all": ["alpha"], **task_vars}, False)
@@ -69,7 +70,7 @@ def test_a_file_that_was_replaced_is_not_taken_for_the_former_one(tmp_path: Path
         params = {name: option.get("default") for name, option in etcd_restore_info.ARGUMENTS.items()}
         params.update(data_dir=str(data), snapshot=str(snapshot), endpoints=[], timeout=1)
         hostvars = {"alpha": {"answers": etcd_restore_info.gather(params)}}
-        given: dict[str, Any] = {name: option.get("default") for name, option in ARGUMENTS.items()}
+        given: dict[str, Any] = {name: option.get("default") for name, option in specification(run).items()}
         given.update(cluster="lab", answers="answers", results="results", memory={}, source="hosts")
         given.update(snapshot=str(snapshot), members=["alpha"], control_plane=[])
         return Decision(given, {"hostvars": hostvars, "ansible_play_hosts_all": ["alpha"]}, False).begin().source
