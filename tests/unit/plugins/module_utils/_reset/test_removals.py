@@ -6,11 +6,9 @@ import json
 from typing import Any
 
 import pytest
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.plainkube.cluster.plugins.module_utils._components.records import cleanups
-from ansible_collections.plainkube.cluster.plugins.module_utils._reset import reset_io
+from ansible_collections.plainkube.cluster.plugins.module_utils._reset import removals, reset_io
 from ansible_collections.plainkube.cluster.plugins.module_utils._reset.reset import DirectoryFact, Facts, UnitFact
-from ansible_collections.plainkube.cluster.plugins.modules import _reset as reset
 
 INSTALLED = Facts(
     units=[UnitFact("etcd.service", running=True)],
@@ -39,27 +37,25 @@ class Host:
         return ["a complaint"]
 
 
-def outcome(host: Host, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], **args: Any) -> Any:
+def outcome(host: Host, monkeypatch: pytest.MonkeyPatch, check: bool = False, diff: bool = False) -> Any:
     monkeypatch.setattr(reset_io, "gather", host.gather)
     monkeypatch.setattr(reset_io, "_do", host.do)
     monkeypatch.setattr(reset_io, "_prune", lambda: None)
     monkeypatch.setattr(reset_io.units_io, "systemctl", lambda *_arguments, **_options: None)
     monkeypatch.setattr(reset_io, "run", lambda *_arguments, **_options: "")
-    with patch_module_args({"leavings": cleanups(), **args}), pytest.raises(SystemExit):
-        reset.main()
-    return json.loads(capsys.readouterr().out)
+    return json.loads(json.dumps(removals.remove_all(cleanups(), "", check, diff)))
 
 
-def test_nothing_to_remove_is_no_change(monkeypatch: Any, capsys: Any) -> None:
+def test_nothing_to_remove_is_no_change(monkeypatch: Any) -> None:
     host = Host(Facts())
-    answer = outcome(host, monkeypatch, capsys, _ansible_diff=True)
+    answer = outcome(host, monkeypatch, diff=True)
     assert (answer["changed"], answer["removed"], host.done) == (False, [], [])
     assert "diff" not in answer
 
 
-def test_check_mode_lists_and_does_nothing(monkeypatch: Any, capsys: Any) -> None:
+def test_check_mode_lists_and_does_nothing(monkeypatch: Any) -> None:
     host = Host(INSTALLED)
-    answer = outcome(host, monkeypatch, capsys, _ansible_check_mode=True, _ansible_diff=True)
+    answer = outcome(host, monkeypatch, check=True, diff=True)
     assert answer["changed"]
     assert [row["target"] for row in answer["removed"]] == [
         "etcd.service",
@@ -70,27 +66,27 @@ def test_check_mode_lists_and_does_nothing(monkeypatch: Any, capsys: Any) -> Non
     assert host.done == []
 
 
-def test_each_stage_is_planned_from_what_is_left(monkeypatch: Any, capsys: Any) -> None:
+def test_each_stage_is_planned_from_what_is_left(monkeypatch: Any) -> None:
     # Anything that disappeared when the pods stopped is not removed again.
     stopped = Facts(header_files=INSTALLED.header_files, units=[UnitFact("etcd.service")])
     host = Host(INSTALLED, INSTALLED, *[stopped] * 6, Facts())
-    answer = outcome(host, monkeypatch, capsys)
+    answer = outcome(host, monkeypatch)
     assert answer["changed"]
     assert host.done == ["stop etcd.service", "remove /etc/systemd/system/etcd.service"]
 
 
-def test_what_does_not_go_is_said_with_the_reason(monkeypatch: Any, capsys: Any) -> None:
-    answer = outcome(Host(STUCK), monkeypatch, capsys)
+def test_what_does_not_go_is_said_with_the_reason(monkeypatch: Any) -> None:
+    answer = outcome(Host(STUCK), monkeypatch)
     assert answer["failed"] and answer["changed"]
     for words in ("Still there", "running unit etcd.service", "a complaint"):
         assert words in answer["msg"]
 
 
-def test_a_foreign_file_system_stops_everything_before_the_first_change(monkeypatch: Any, capsys: Any) -> None:
+def test_a_foreign_file_system_stops_everything_before_the_first_change(monkeypatch: Any) -> None:
     host = Host(
         Facts(units=INSTALLED.units, folders=INSTALLED.folders, mounts=["/var/lib/etcd/wal"], leavings=cleanups()),
     )
-    answer = outcome(host, monkeypatch, capsys)
+    answer = outcome(host, monkeypatch)
     assert answer["failed"] and not answer["changed"]
     assert "/var/lib/etcd/wal" in answer["msg"]
     assert host.done == []
