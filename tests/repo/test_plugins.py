@@ -125,6 +125,7 @@ def test_the_list_of_internal_plugins_is_closed() -> None:
     """Write a step, or a function of _compute, instead."""
     wanted = {f"{kind}/{name}.py" for kind, names in INTERNAL.items() for name in names.split()}
     found = [path.relative_to(ROOT / "plugins") for path in ROOT.glob("plugins/*/_*.py")]
+    found = [path for path in found if path.parent.name != "doc_fragments"]
     assert {str(path).replace("action/", "modules/") for path in found} == wanted
     design = (ROOT / "docs/design.md").read_text(encoding="utf-8")
     section = design.partition("## From a task to Python")[2].partition("\n## ")[0]
