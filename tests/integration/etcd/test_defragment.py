@@ -123,6 +123,7 @@ def play(servers: EtcdServers, quota: int) -> tuple[int, str]:
     """Run the last play of defragment_etcd.yml on these servers, and return its exit status and output."""
     last = yaml.safe_load((CHECKOUT / "playbooks/defragment_etcd.yml").read_bytes())[-1]
     last |= {"hosts": "all", "module_defaults": {"group/plainkube.cluster.etcd": servers.arguments(timeout=30)}}
+    last["tasks"][-1]["plainkube.cluster._step"]["connection"] = servers.arguments(timeout=30)
     last["vars"] |= {"ansible_python_interpreter": quick_python(), "etcd_quota_bytes": quota}
     last["vars"]["cluster_facts"] = {"topology": {"etcd": servers.endpoints}}
     (servers.folder / "play.yml").write_text(json.dumps([last]))
