@@ -110,10 +110,14 @@ mutants: dev ## Run mutation tests on the code that protects quorum, data and ke
 	@$(VENV)/python tests/mutants/run.py $(FILE)
 
 .PHONY: bench
-bench: dev ## Measure each job, labs of 1, 3 and 6 hosts, and 83 replayed ones, beside the latest release or COMPARE=<commit>
+bench: dev ## Measure each job, labs of 1, 3 and 6 hosts, and 83 replayed ones, beside kubeadm and the latest release or COMPARE=<commit>
 	@$(VENV)/python tests/bench/bench_jobs.py
 	@$(VENV)/python tests/bench/bench.py
 	@$(VENV)/python tests/bench/bench_replay.py
+
+.PHONY: reference
+reference: dev ## Show which rendered files and objects differ from those of the latest release or COMPARE=<commit>
+	@$(VENV)/python tests/bench/reference.py
 
 .PHONY: bench-etcd
 bench-etcd: dev ## Compare etcd snapshots and v2 migrations with etcdctl: time and memory, as lines of JSON

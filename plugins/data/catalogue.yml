@@ -232,6 +232,15 @@ artifacts:
       module: github.com/restic/rest-server
       packages: {rest-server: github.com/restic/rest-server/cmd/rest-server}
 
+  # Only for make bench.
+  - names: [kubeadm]
+    versions: ["1.37.3"]
+    on_demand: true
+    for_tests: true
+    kind: file
+    file: linux/{arch}/kubeadm
+    build: *kubernetes
+
   - names: [coredns]
     versions: ["1.14.7"]
     kind: image

@@ -59,6 +59,8 @@ def environment(checkout: Path) -> dict[str, str]:
     paths = [str(checkout / "collections"), os.environ.get("ANSIBLE_COLLECTIONS_PATH", "")]
     return {
         **os.environ,
+        # As on a user's machine, Python compiles the plugins only once.
+        "PYTHONDONTWRITEBYTECODE": "",
         "ANSIBLE_FORCE_COLOR": "0",
         "ANSIBLE_CONFIG": str(checkout / "ansible.cfg"),
         "ANSIBLE_COLLECTIONS_PATH": ":".join(filter(None, paths)),

@@ -69,17 +69,20 @@ def image_config(image: dict[str, Any], arch: str, layer_digest: str) -> dict[st
     }
 
 
-def write_image(stream: BinaryIO, image: dict[str, Any], arch: str, executable: bytes) -> None:
+def write_image(
+    stream: BinaryIO, image: dict[str, Any], arch: str, executable: bytes, others: Iterable[Entry] = ()
+) -> None:
     """Write an OCI archive with one static executable in an empty root. containerd imports it under its reference.
 
     image: the description in the catalogue, with reference, entrypoint, and optionally command, user and capabilities.
+    others: more files for that root.
     """
     path = image["entrypoint"][0].lstrip("/")
     attributes = {}
     if image.get("capabilities"):
         attributes[path] = {"SCHILY.xattr.security.capability": file_capabilities(image["capabilities"])}
     layer = io.BytesIO()
-    write_tar(layer, [("tmp", None, 0o1777), (path, executable, 0o755)], attributes)
+    write_tar(layer, [("tmp", None, 0o1777), (path, executable, 0o755), *others], attributes)
 
     blobs: dict[str, bytes] = {}
 

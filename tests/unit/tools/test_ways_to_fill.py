@@ -13,7 +13,7 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
 from mirror import command, fill, publishers
 
 ENTRIES = entries(load())
-FOR_TESTS = {"versitygw", "rest-server"}
+FOR_TESTS = {"versitygw", "rest-server", "kubeadm"}
 ONLY_BUILT = set(FOR_TESTS)
 ONLY_DOWNLOADED = {"nginx-ingress"}
 

@@ -30,7 +30,7 @@ EVERYTHING = [
 
 
 # Upstream publishes no checksums for these. The last two are only used by tests.
-BUILT_ONLY = {"rest-server", "versitygw"}
+BUILT_ONLY = {"rest-server", "versitygw", "kubeadm"}
 
 
 # Not available as a Go module.
