@@ -93,7 +93,9 @@ class ActionModule(ChangingAction):
             return {"changed": False, "deferred": True, "changes": [], "units": []}
         facts_cache.forget(self._host)
         done = {unit["name"]: unit for unit in self._change(due)}
-        if any(unit["action"] == "restart" for unit in done.values()):
+        # The smoke test covers a new host anyway, and the others do not depend on it yet.
+        is_new = self._host in self._task_vars.get("cluster_preflight", {}).get("_new_hosts", ())
+        if not is_new and any(unit["action"] == "restart" for unit in done.values()):
             found_work.note_restart()
         units = [done.get(unit["name"], unit) for unit in planned]
         return {**answer, "changed": any(one.took_effect(units) for one in changed), "deferred": False, "units": units}

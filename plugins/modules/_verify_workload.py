@@ -83,6 +83,11 @@ options:
     type: list
     elements: str
     default: []
+  partial:
+    description: With O(state=proven), the RV(partial) that O(state=running) has returned.
+    type: bool
+    default: false
+    version_added: 2.0.0
   deadline:
     description: Maximum duration of each step in seconds.
     type: int
@@ -95,6 +100,7 @@ options:
     description:
       - With O(state=running), nothing is created if the last successful test of this cluster is more recent than this.
       - The test is repeated earlier if nodes or versions have changed, or if a node has rebooted or was not ready.
+      - If nodes were only added, only these and one other get pods.
     type: int
     default: 0
   state:
@@ -145,6 +151,17 @@ pods:
     ip: {description: Its address., type: str}
     ipv6: {description: "Its IPv6 address, empty if it has none.", type: str}
     kind: {description: "V(probe), which is behind the Service, or V(probe-neighbour).", type: str}
+nodes:
+  description: The nodes that have pods, as for O(nodes).
+  returned: if the workload was started
+  type: list
+  elements: str
+  version_added: 2.0.0
+partial:
+  description: Whether these are only the new nodes and one other.
+  returned: if the workload was started
+  type: bool
+  version_added: 2.0.0
 node_port:
   description: Node port of the Service.
   returned: state is running or proven
@@ -190,6 +207,7 @@ class Workload:
         self.uid: str = options["uid"]
         self.dual_stack = options["dual_stack"]
         self.wanted = options["nodes"]
+        self.is_partial: bool = options["partial"]
         self.deadline = time.monotonic() + options["deadline"]
         self.options = options
 
@@ -258,18 +276,25 @@ class Workload:
         names = [node["metadata"]["name"] for node in self.node_objects()]
         return [name for name in names if not self.wanted or name in self.wanted]
 
-    def still_proven(self, maximum_age_hours: int) -> bool:
-        """Return whether the last smoke test is recent enough and the cluster has not changed since."""
-        if maximum_age_hours <= 0:
-            return False
+    def _note(self) -> dict[str, str]:
         found = self.api.get(RESOURCES["ConfigMap"].path(workload.PROOF_NAMESPACE, workload.PROOF_NAME))
-        note = (found or {}).get("data")
-        digest = workload.cluster_digest(self.node_objects())
-        return workload.still_proven(note, digest, maximum_age_hours, datetime.now(timezone.utc))
+        return dict((found or {}).get("data") or {})
+
+    def choose_nodes(self) -> bool:
+        """Leave out the nodes that the last smoke test still covers. Return whether there is anything to test."""
+        every, digest = self.nodes(), workload.cluster_digest(self.node_objects())
+        hours, now = self.options["maximum_age_hours"], datetime.now(timezone.utc)
+        chosen = workload.to_test(self._note(), digest, every, hours, now)
+        if {*chosen} != {*every}:
+            self.wanted, self.is_partial = chosen, True
+        return bool(chosen) or not every
 
     def note_proof(self) -> None:
-        """Record the successful smoke test in the cluster."""
+        """Record the successful smoke test in the cluster. One of some nodes does not postpone the next of all."""
         nodes = self.node_objects()
+        data = workload.proof(workload.cluster_digest(nodes), len(nodes), datetime.now(timezone.utc))
+        if self.is_partial:
+            data["provenAt"] = self._note().get("provenAt", "")
         body = {
             "apiVersion": "v1",
             "kind": "ConfigMap",
@@ -278,7 +303,7 @@ class Workload:
                 "namespace": workload.PROOF_NAMESPACE,
                 "labels": {"app.kubernetes.io/managed-by": "plainkube"},
             },
-            "data": workload.proof(workload.cluster_digest(nodes), len(nodes), datetime.now(timezone.utc)),
+            "data": data,
         }
         # Forced, because its fields belong to another manager if release 0.3.0 has written it.
         self.api.apply(body, FIELD_MANAGER, force=True)
@@ -377,11 +402,12 @@ def act(run: Workload) -> dict[str, Any]:
     if state == "running":
         # Always remove what an interrupted run has left.
         run.remove()
-        if run.still_proven(run.options["maximum_age_hours"]):
+        if not run.choose_nodes():
             return {"proven": True, **NOTHING}
         run.create()
     run.give_way()
     answer = {"proven": state == "proven", "pods": run.wait_until_running(), **run.service()}
+    answer.update(nodes=run.wanted, partial=run.is_partial)
     if state == "proven":
         run.prove(answer["pods"])
         run.note_proof()
@@ -412,6 +438,7 @@ def main(make_module: type[AnsibleModule] = AnsibleModule) -> None:
             "network_policies": {"type": "bool", "default": False},
             "domain": {"type": "str", "default": "cluster.local"},
             "nodes": {"type": "list", "elements": "str", "default": []},
+            "partial": {"type": "bool", "default": False},
             "deadline": {"type": "int", "default": 120},
             "lifetime": {"type": "int", "default": LIFETIME_SECONDS},
             "maximum_age_hours": {"type": "int", "default": 0},

@@ -124,7 +124,7 @@ def register_nodes(checkout: Path, server: ApiServer, workers: int) -> None:
     metadata = {"name": workload.PROOF_NAME, "namespace": workload.PROOF_NAMESPACE}
     variables = {**compare.environment(checkout), "PYTHONPATH": str(checkout / "collections")}
     digest = subprocess.check_output([BIN / "python", "-c", DIGEST], input=json.dumps(nodes), env=variables, text=True)
-    data = workload.proof(digest.strip(), len(nodes), now)
+    data = workload.proof(digest.removesuffix("\n"), len(nodes), now)
     server.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
 
 

@@ -135,23 +135,23 @@ def _ingress(namespace: str, class_name: str, labels: Mapping[str, str]) -> dict
 
 
 def cluster_digest(nodes: list[dict[str, Any]]) -> str:
-    """Return a digest of everything that a smoke test depends on: the nodes, their boots, software and addresses.
+    """Return a line for each node, with a digest of what a smoke test depends on: its boot, software and addresses.
 
     nodes: items of a NodeList, as plain data.
     """
-    told = ("bootID", "kubeletVersion", "containerRuntimeVersion")
+    return "".join(sorted(f"{node['metadata']['name']} {_digest(node)}\n" for node in nodes))
+
+
+def _digest(node: dict[str, Any]) -> str:
     facts = [
-        [
-            node["metadata"]["uid"],
-            node["spec"].get("podCIDR"),
-            node["status"].get("addresses"),
-            {key: node["status"]["nodeInfo"].get(key) for key in told},
-            # The time when a node became ready: a node that was not ready has to be tested again.
-            [c["lastTransitionTime"] for c in node["status"].get("conditions", []) if c["type"] == "Ready"],
-        ]
-        for node in sorted(nodes, key=lambda node: str(node["metadata"]["name"]))
+        node["metadata"]["uid"],
+        node["spec"].get("podCIDR"),
+        node["status"].get("addresses"),
+        [node["status"]["nodeInfo"].get(key) for key in ("bootID", "kubeletVersion", "containerRuntimeVersion")],
+        # The time when a node became ready: a node that was not ready has to be tested again.
+        [c["lastTransitionTime"] for c in node["status"].get("conditions", []) if c["type"] == "Ready"],
     ]
-    return hashlib.sha256(json.dumps(facts, sort_keys=True).encode()).hexdigest()
+    return hashlib.sha256(json.dumps(facts, sort_keys=True).encode()).hexdigest()[:16]
 
 
 def proof(digest: str, nodes: int, now: datetime) -> dict[str, str]:
@@ -159,15 +159,22 @@ def proof(digest: str, nodes: int, now: datetime) -> dict[str, str]:
     return {"provenAt": now.astimezone(timezone.utc).strftime(TIME_FORMAT), "nodes": str(nodes), "cluster": digest}
 
 
-def still_proven(note: dict[str, str] | None, digest: str, maximum_age_hours: int, now: datetime) -> bool:
-    """Return whether the recorded test is valid for the present cluster and recent enough."""
-    if not note or note.get("cluster") != digest:
-        return False
+def to_test(note: Mapping[str, str], digest: str, wanted: Sequence[str], hours: int, now: datetime) -> list[str]:
+    """Return those of the wanted nodes that a smoke test needs, given the note of the last one.
+
+    If a recent test has passed, and nodes were only added since, these are the new nodes and one other, for the ways
+    between nodes. Any other change can affect all of them: a node that has rebooted or left may have served the others.
+    """
     try:
-        proven_at = datetime.strptime(note.get("provenAt", ""), TIME_FORMAT).replace(tzinfo=timezone.utc)
+        age = now - datetime.strptime(note.get("provenAt", ""), TIME_FORMAT).replace(tzinfo=timezone.utc)
     except ValueError:
-        return False
-    return timedelta(0) <= now - proven_at < timedelta(hours=maximum_age_hours)
+        return list(wanted)
+    tested, present = ({*text.splitlines()} for text in (note.get("cluster", ""), digest))
+    if not (timedelta(0) <= age < timedelta(hours=hours) and tested <= present):
+        return list(wanted)
+    names = {line.split()[0] for line in present - tested}
+    new = [name for name in wanted if name in names]
+    return new and [*new, *[name for name in wanted if name not in names][:1]]
 
 
 def ipv6_of(addresses: Sequence[str]) -> str:

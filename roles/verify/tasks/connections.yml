@@ -15,7 +15,8 @@
     dual_stack: "{{ cluster_facts.dual_stack }}"
     network_policies: "{{ cluster_facts.enforces_policies }}"
     domain: "{{ plainkube_cluster_domain }}"
-    nodes: "{{ __verify_nodes }}"
+    nodes: "{{ __verify_pods.nodes }}"
+    partial: "{{ __verify_pods.partial }}"
     deadline: "{{ verify_deadline }}"
     state: proven
   delegate_to: localhost

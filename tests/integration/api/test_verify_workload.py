@@ -134,6 +134,30 @@ def test_an_older_run_gives_way_to_a_newer_one(controlled: ApiServer) -> None:
     until(lambda: not left(controlled), "the newer run cannot remove its own workload")
 
 
+def test_after_a_recent_test_only_a_new_node_and_one_other_get_pods(controlled: ApiServer) -> None:
+    def node(name):
+        return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}}
+
+    note = RESOURCES["ConfigMap"].path(workload.PROOF_NAMESPACE, workload.PROOF_NAME)
+    # There are no kubelets here, so a test only passes if it waits for no node's pods.
+    passing = {"kubeconfig": str(controlled.kubeconfig), "nodes": ["none"], "state": "proven"}
+    try:
+        controlled.apply(node("a"), node("b"))
+        assert start(controlled, nodes=["none"]).code == 0
+        assert run_module("_verify_workload", passing).code == 0
+        assert start(controlled, maximum_age_hours=24).result["proven"]
+        first = controlled.api().get(note)["data"]
+        controlled.apply(node("c"))
+        until(lambda: not controlled.api().get(RESOURCES["Namespace"].path(name=NAMESPACE)), "it stays")
+        waiting = start(controlled, maximum_age_hours=24, deadline=2).message
+        assert [name for name in "abc" if f"{name}: no pod probe yet" in waiting] == ["a", "c"]
+        assert run_module("_verify_workload", {**passing, "partial": True}).code == 0
+        second = controlled.api().get(note)["data"]
+        assert (second["nodes"], second["provenAt"]) == ("3", first["provenAt"])
+    finally:
+        controlled.kubectl("delete", "nodes", "a", "b", "c", "--ignore-not-found")
+
+
 def blocks_deletion(server: ApiServer) -> bool:
     """Return whether the namespace controller has noticed an API that is down, and keeps an empty namespace."""
     name = f"probe-{time.monotonic_ns()}"

@@ -88,16 +88,35 @@ def test_missing_pods_are_named_with_how_far_they_got() -> None:
     ]
 
 
-def test_a_young_proof_of_the_same_cluster_holds() -> None:
-    digest = workload.cluster_digest(NODES)
-    note = workload.proof(digest, 2, NOW)
-    assert workload.still_proven(note, digest, 24, NOW + timedelta(hours=23))
-    assert not workload.still_proven(note, digest, 24, NOW + timedelta(hours=24))
-    # The result is not valid if the clock was set back.
-    assert not workload.still_proven(note, digest, 24, NOW - timedelta(minutes=1))
-    assert not workload.still_proven(note, "other", 24, NOW)
-    assert not workload.still_proven(None, digest, 24, NOW)
-    assert not workload.still_proven({"cluster": digest, "provenAt": "yesterday"}, digest, 24, NOW)
+def named(*names):
+    return [{**NODES[0], "metadata": {"name": name, "uid": name}} for name in names]
+
+
+@pytest.mark.parametrize(
+    ("tested", "present", "wanted", "age", "expected"),
+    [
+        ("abc", "abc", "abc", 23, ""),
+        ("abc", "abc", "abc", 24, "abc"),
+        # The clock was set back.
+        ("abc", "abc", "abc", -1, "abc"),
+        ("abc", "abcd", "abcd", 1, "da"),
+        ("abc", "abcde", "bcde", 1, "deb"),
+        ("abc", "abcd", "abcd", 24, "abcd"),
+        # Somebody else's node.
+        ("abc", "abcd", "abc", 1, ""),
+        ("abc", "ab", "ab", 1, "ab"),
+        ("abc", "abde", "abde", 1, "abde"),
+    ],
+)
+def test_a_recent_proof_leaves_only_new_nodes_to_test(tested, present, wanted, age, expected):
+    note = workload.proof(workload.cluster_digest(named(*tested)), len(tested), NOW)
+    digest = workload.cluster_digest(named(*present))
+    assert workload.to_test(note, digest, [*wanted], 24, NOW + timedelta(hours=age)) == [*expected]
+
+
+@pytest.mark.parametrize("note", [{}, {"provenAt": "yesterday"}, workload.proof("f" * 64, 3, NOW)])
+def test_without_a_readable_proof_all_nodes_are_tested(note):
+    assert workload.to_test(note, workload.cluster_digest(named(*"abc")), [*"abc"], 24, NOW) == [*"abc"]
 
 
 @pytest.mark.parametrize(
