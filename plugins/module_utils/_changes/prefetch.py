@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fetching a new host's artifacts and images in the background, while the run goes on.
+"""Fetching the artifacts and images that a host will need in the background, while the run goes on.
 
 Nothing depends on it. Whoever needs an artifact waits for its lock, fetches it if it is still missing, and reports what
 is wrong.
@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from .._artifacts import artifacts_io
+from .._artifacts.artifacts import version_directory
 from .._base import commands
 from .._base.errors import PlainkubeError
 
@@ -32,7 +33,7 @@ def start(root: str, items: Sequence[dict[str, Any]], arch: str, pulls: Sequence
     os.umask(0o022)
     Path(root).mkdir(parents=True, exist_ok=True)
     # What is in use only changes in the host's turn.
-    new = [item for item in items if item["reference"] or not any(Path(root, item["name"]).glob("*"))]
+    new = [item for item in items if item["reference"] or not Path(version_directory(root, item)).exists()]
     if child := os.fork():
         os.waitpid(child, 0)
         return

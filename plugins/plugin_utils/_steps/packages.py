@@ -43,9 +43,9 @@ def run(
     return answer
 
 
-def fetch_ahead(task: Task, *, artifacts: list[dict[str, Any]], pulls: list[str], machine: str) -> Result:
+def fetch_ahead(task: Task, *, artifacts: list[dict[str, Any]], machine: str, pulls: Sequence[str] = ()) -> Result:
     """Let a host with containerd fetch artifacts and images, without waiting for them."""
-    if calls := _fetching(task, artifacts, machine, pulls):
+    if calls := _fetching(task, artifacts, machine, list(pulls)):
         facts_cache.forget(task.host)
         task.call(*calls)
     return {"changed": bool(calls)}

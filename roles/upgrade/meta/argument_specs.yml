@@ -15,10 +15,11 @@ argument_specs:
         choices: [snapshot, control_plane, soak, finalize, canary, nodes]
       upgrade_soak_seconds:
         type: int
-        default: 300
+        # +derived: "{{ 0 if __upgrade_plan.patch | default('') else 300 }}"
         # +syntax: 0..
         description:
           - Seconds for which the new control plane must run without a fault. They count from its start, so a pause counts too.
+          - By default 300, and 0 for a patch release, from which you can always go back.
       upgrade_batch_size:
         type: int
         default: 1

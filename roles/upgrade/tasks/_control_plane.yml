@@ -7,6 +7,16 @@
   plainkube.cluster._step: {do: versions.note, target: "{{ __upgrade_plan.patch }}"}
   when: cluster_is_control_plane and __upgrade_plan.patch | length > 0
 
+# Otherwise each host would download them in its turn, while all others wait.
+- name: Fetch the new programs in the background
+  plainkube.cluster._step:
+    do: packages.fetch_ahead
+    artifacts: "{{ lookup('plainkube.cluster._compute', 'record_entries', 'artifacts') }}"
+    machine: "{{ __preflight_facts.facts.architecture }}"
+  vars: {__cluster_release: {control_plane: "{{ __upgrade_plan.target }}", node: "{{ __upgrade_plan.target }}"}}
+  changed_when: false
+  when: inventory_hostname in __upgrade_plan.nodes
+
 - name: Take a snapshot
   ansible.builtin.include_tasks: _snapshot.yml
   when: "'snapshot' in __upgrade_plan.stages"

@@ -17,7 +17,10 @@ VARIABLES = {
     "plainkube_cluster_name": "lab",
     "plainkube_monitoring": True,
     # What the procedures read of the results of preflight, which is a stand-in.
-    "__preflight_facts": {"facts": {"kubernetes_version": OLD}, "inspected": {"etcd_inspected_folder": ""}},
+    "__preflight_facts": {
+        "facts": {"kubernetes_version": OLD, "architecture": "x86_64"},
+        "inspected": {"etcd_inspected_folder": ""},
+    },
     "cluster_preflight": {"_active": []},
 }
 

@@ -38,9 +38,7 @@ def run_upgrade(play, releases, faults=None, roll_back=False, batch_size=1, **va
         "outcome": upgrade.outcome(plan, []),
     }
     answers = {"upgrade_plan": answer}
-    return play(
-        "upgrade_cluster", "".join(hosts), answers, faults, fails=bool(faults), upgrade_soak_seconds=77, **variables
-    )
+    return play("upgrade_cluster", "".join(hosts), answers, faults, fails=bool(faults), **variables)
 
 
 def changes(calls):
@@ -79,6 +77,13 @@ def test_claims_and_a_verified_snapshot_come_before_any_change(whole):
     assert start.values("etcd_snapshot", "dest") == ["/srv/snapshots/upgrade"]
 
 
+def test_all_nodes_fetch_the_new_programs_before_the_first_turn(whole):
+    fetching = whole.calls.before("role:control_plane").only("packages:fetch_ahead")
+    versions = {call.host: {item["name"]: item["version"] for item in call.arguments["artifacts"]} for call in fetching}
+    assert {host: own["kubelet"] for host, own in versions.items()} == dict.fromkeys("abcw", NEW)
+    assert versions["a"]["kube-apiserver"] == NEW
+
+
 def test_a_control_plane_host_stays_healthy_before_the_next_one_restarts(whole):
     for turn in whole.calls.before("drain").split("role:control_plane"):
         assert turn[0].host in turn.hosts("soak")
@@ -88,7 +93,7 @@ def test_the_way_back_stays_open_until_soak_and_smoke_test_have_passed(whole):
     trial = whole.calls.before("role:verify")
     assert changes(trial) == [f"role:control_plane {host} {NEW} {minor(OLD)}" for host in "abc"]
     watched = trial.after("role:control_plane").only("soak")
-    assert [call.host for call in watched if call.arguments["seconds"] == 77] == list("abc")
+    assert [call.host for call in watched if call.arguments["seconds"] == 300] == list("abc")
     assert whole.calls.only("role:verify")[0].arguments["verify_maximum_age_hours"] == 0
 
 
@@ -108,6 +113,8 @@ def test_a_patch_upgrade_is_noted_for_as_long_as_it_lasts(play):
     calls = run_upgrade(play, {"a": Release("1.37.1", "", "1.37.1"), "w": Release(node="1.37.1")}).calls
     assert calls.before("role:control_plane").values("versions:note a", "target") == [NEW]
     assert calls.after("role:verify").values("versions:note a", "target") == [""]
+    # Only the time for each host to settle, and no soak.
+    assert calls.before("role:verify").values("soak", "seconds") == [10, 0]
 
 
 def test_success_is_reported_after_a_last_verification(whole):

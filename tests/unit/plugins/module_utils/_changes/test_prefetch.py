@@ -35,6 +35,8 @@ def test_a_slow_download_only_delays_who_needs_it_and_is_not_repeated(tmp_path):
             self.wfile.write(PROGRAM)
 
     item = {**describe(shipped_catalogue(), "kubelet", "1.37.3"), "links": str(tmp_path / "bin")}
+    # As before an upgrade.
+    Path(root, "kubelet/1.37.1").mkdir(parents=True)
     digest = hashlib.sha256(PROGRAM).hexdigest()
     with HTTPServer(("127.0.0.1", 0), Slow) as server, ThreadPoolExecutor() as pool:
         server.timeout = 60
