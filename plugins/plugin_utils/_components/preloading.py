@@ -9,6 +9,7 @@ each would read the components' records and import the collection's plugins agai
 from __future__ import annotations
 
 import contextlib
+import inspect
 import re
 
 from ansible.errors import AnsibleError
@@ -56,6 +57,8 @@ def preload() -> None:
         for name in LOOKUPS:
             lookup_loader.get(name, class_only=True)
         _preload_for_nodes()
+    # Ansible inspects the stack for each task that it skips. The first time, Python resolves the paths of all modules.
+    inspect.getmodule(None, "a file of no module")
 
 
 def _preload_for_nodes() -> None:

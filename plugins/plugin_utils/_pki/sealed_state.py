@@ -82,7 +82,7 @@ def unseal(text: str, passphrases: Sequence[str]) -> State | None:
     """Return the state in a copy, or None if no passphrase decrypts it. Raises SealedStateError for other files."""
     secrets = [("default", VaultSecret(passphrase.encode())) for passphrase in passphrases if passphrase]
     try:
-        content = yaml.safe_load(VaultLib(secrets).decrypt(text))
+        content = yaml.load(VaultLib(secrets).decrypt(text), yaml.CSafeLoader)
     except AnsibleError:
         return None
     where = "The sealed state"
