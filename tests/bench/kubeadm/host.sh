@@ -55,8 +55,9 @@ settle() {
   kubectl rollout status daemonset/traefik --timeout 200s
 }
 
-upgrade_first() { kubeadm upgrade apply "v$version" --yes --certificate-renewal=false --etcd-upgrade=false --ignore-preflight-errors=all --skip-phases=preflight; }
-upgrade() { kubeadm upgrade node --certificate-renewal=false --etcd-upgrade=false --skip-phases=preflight; }
+# As with the collection, a patch release changes neither etcd nor CoreDNS.
+upgrade_first() { kubeadm upgrade apply "v$version" --yes --certificate-renewal=false --etcd-upgrade=false --ignore-preflight-errors=all --skip-phases=preflight,addon/coredns; }
+upgrade() { kubeadm upgrade node --certificate-renewal=false --etcd-upgrade=false --skip-phases=preflight,addon/coredns; }
 
 restart_kubelet() {
   install_kubernetes
