@@ -207,7 +207,8 @@ class Act:
                 raise UnitError("\n".join(self._not_ready(*found, "stay" if stay else "become") for found in left))
             waiting = [wait for wait, *_details in left]
             if waiting:
-                time.sleep(next(pause))
+                proven = [since + stay - time.monotonic() for _invocation, since in self._ready.values()]
+                time.sleep(min([next(pause), *(seconds for seconds in proven if seconds > 0)]))
 
     def _ready_for(self, name: str, unit: Unit, ready: bool) -> float:
         """Return for how many seconds the unit's present process has been ready without a break, or -1."""

@@ -408,11 +408,11 @@ def attempt(definition: Definition) -> Result:
 
 
 def pauses() -> Any:
-    """Yield the seconds to wait between attempts. The first pauses are short, since most things become ready soon."""
+    """Yield the seconds to wait between attempts. Each is about a fifth of the wait so far, which bounds the delay."""
     pause = FIRST_PAUSE
     while True:
         yield pause
-        pause = min(pause * 1.5, LONGEST_PAUSE)
+        pause = min(pause * 1.2, LONGEST_PAUSE)
 
 
 def wait_for(definitions: dict[str, Any], deadline: float) -> dict[str, Result]:

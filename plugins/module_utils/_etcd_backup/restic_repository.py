@@ -44,7 +44,7 @@ SPARE_BYTES = 128 << 20
 LEASE_SECONDS = 60
 # How long a host waits for the one that is working, so that it can take over if that one fails.
 TURN_SECONDS = 1800.0
-TURN_PAUSE_SECONDS = 2.0
+TURN_PAUSE_SECONDS = 0.25
 
 REPLACED = "If it was replaced on purpose, run site.yml once with -e '{\"etcd_backup_new_repository\": true}'"
 FSTAB, MOUNTS = "/etc/fstab", "/proc/self/mountinfo"

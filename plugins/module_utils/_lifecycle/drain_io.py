@@ -17,7 +17,7 @@ from .obstacles import Object, blocking_webhooks, how_to_accept, is_ready
 
 # It owns only the cordon and its annotation, so applying nothing takes both away.
 FIELD_MANAGER = workloads_io.FIELD_MANAGER
-PAUSE_SECONDS = 1.0
+PAUSE_SECONDS = 0.5
 # How long a budget that refuses now may take to recover, and how long a ready replica waits for one that never was.
 PATIENCE_SECONDS = 60.0
 # In characters.

@@ -23,7 +23,7 @@ from .workloads import Workload
 FIELD_MANAGER = "plainkube-drain"
 NAMESPACE = "kube-system"
 NOTE = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "plainkube-interrupted", "namespace": NAMESPACE}}
-PAUSE_SECONDS = 2.0
+PAUSE_SECONDS = 0.5
 
 
 def noted(api: Api) -> tuple[list[str], list[Workload]]:

@@ -20,8 +20,11 @@ ARP = struct.Struct("!HHBBH6s4s6s4s")
 ROUNDS, ROUND_SECONDS = 3, 0.3
 
 
-def answering(interface: str, addresses: Collection[str]) -> dict[str, set[str]]:
-    """Return the MAC addresses that answer for each address. Probes change no cache (RFC 5227). Raises OSError."""
+def answering(interface: str, addresses: Collection[str], every: bool = True) -> dict[str, set[str]]:
+    """Return the MAC addresses that answer for each address. Probes change no cache (RFC 5227). Raises OSError.
+
+    every: also wait for further answers when each address has one.
+    """
     found: dict[str, set[str]] = {address: set() for address in addresses}
     with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM) as link:
         link.bind((interface, ETH_P_ARP))
@@ -37,6 +40,8 @@ def answering(interface: str, addresses: Collection[str]) -> dict[str, set[str]]
                 operation, mac, sender = ARP.unpack(link.recv(ARP.size).ljust(ARP.size))[4:7]
                 if operation == REPLY and socket.inet_ntoa(sender) in found:
                     found[socket.inet_ntoa(sender)].add(mac.hex(":"))
+                if not every and all(found.values()):
+                    return found
     return found
 
 

@@ -121,7 +121,7 @@ def send(probes: Sequence[Numbered], interface: str) -> list[int]:
     of_pods = [probe for probe in probes if probe["protocol"] not in ("tcp", "udp")]
     macs: dict[str, set[str]] = {}
     with contextlib.suppress(OSError):
-        macs = answering(interface, {probe["address"] for probe in of_pods}) if of_pods else {}
+        macs = answering(interface, {probe["address"] for probe in of_pods}, every=False) if of_pods else {}
     untried = [probe["number"] for probe in of_pods if not macs.get(probe["address"])]
     with ThreadPoolExecutor(64) as pool:
         list(pool.map(lambda probe: _send(probe, interface, macs), (p for p in probes if p["number"] not in untried)))
@@ -144,9 +144,9 @@ def _send(probe: Numbered, interface: str, macs: Mapping[str, set[str]]) -> None
 
 def _repeat(family: int, data: bytes, place: tuple[Any, ...]) -> None:
     with socket.socket(family, socket.SOCK_DGRAM) as channel:
-        for _attempt in range(REPEATS):
+        for attempt in range(REPEATS):
+            time.sleep(PAUSE_SECONDS if attempt else 0)
             channel.sendto(data, place)
-            time.sleep(PAUSE_SECONDS)
 
 
 def _between_pods(network: str, data: bytes) -> bytes:

@@ -21,7 +21,7 @@ from .objects import Key, key
 
 # The API serves a new kind a few seconds after its definition.
 ESTABLISHED_SECONDS = 60
-POLL_SECONDS = 1.0
+POLL_SECONDS = 0.3
 
 
 @dataclass

@@ -31,7 +31,7 @@ RESTARTED_FOR = "plainkube.io/restarted-for-"
 RESTARTED = f"{RESTARTED_FOR}ca"
 # Extension API servers, such as metrics-server, learn from it whom to trust. API servers add to it, but never remove.
 EXTENSIONS = RESOURCES["ConfigMap"].path("kube-system", "extension-apiserver-authentication")
-PAUSE_SECONDS = 2
+PAUSE_SECONDS = 0.5
 SECRET_PAGE = 100
 
 

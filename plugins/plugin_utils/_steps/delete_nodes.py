@@ -18,7 +18,7 @@ from .._run.task_arguments import argument_or_variable
 DETACH_SECONDS = 120
 # A kubelet reports every ten seconds, and Kubernetes gives it up after fifty.
 REPORT_SECONDS = 60
-PAUSE_SECONDS = 2
+PAUSE_SECONDS = 0.5
 
 
 def run(task: Task, *, names: list[str], lost: bool = False) -> Result:

@@ -25,7 +25,7 @@ from .._run.no_log import without_logging
 from .._run.rendering import Renderer
 from .._run.steps import Result
 
-PAUSE_SECONDS = 3
+PAUSE_SECONDS = 1
 
 
 def faults_of(directory: StateDirectory, found: Mapping[str, Any], authorities: Mapping[str, str]) -> Iterator[str]:

@@ -13,6 +13,7 @@
 - name: Load or remove the firewall's rules, one host first
   plainkube.cluster._component:
     name: firewall
-    take_turns: "firewall of {{ plainkube_cluster_name }}"
+    # A new host serves nobody yet.
+    take_turns: "{{ '' if __cluster_inspected['_is_new'] | default(false) else 'firewall of ' ~ plainkube_cluster_name }}"
     at_once: growing
     confirm_within: "{{ plainkube_confirm_seconds }}"
