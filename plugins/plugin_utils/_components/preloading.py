@@ -49,6 +49,7 @@ def preload() -> None:
     hooks.functions("validators", "certificates")
     shipped_catalogue()
     sources_of(f"{PACKAGE}.{name}" for name in CALLED)
+    sources_of(function.__module__ for function in hooks.functions("preflight", "inspect"))
     for direction in Direction:
         get_module_encoder("legacy", direction)
     # Tools that only read this collection's documentation import it without Ansible's search for collections.

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import marshal
 from collections.abc import Callable, ItemsView, Iterable, Iterator, KeysView, Mapping, ValuesView
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,7 @@ from ansible.plugins.loader import filter_loader, test_loader
 from jinja2.nativetypes import NativeEnvironment
 
 from ...module_utils._components.records import ROLES
+from .shared_files import made_once
 
 # Jinja has filters with these names too, but they give other results.
 REPLACED_BY_ANSIBLE = ("groupby", "random", "unique")
@@ -108,7 +110,6 @@ class _Environment(NativeEnvironment):
 def environment() -> jinja2.Environment:
     """Return the environment."""
     made = _Environment(
-        bytecode_cache=jinja2.FileSystemBytecodeCache(C.DEFAULT_LOCAL_TMP),
         trim_blocks=True,
         undefined=_Undefined,
         # Both keep Jinja from evaluating constant expressions while it compiles, which would turn them into text.
@@ -130,8 +131,9 @@ def render(text: str, names: Any) -> Any:
 
 @functools.cache
 def _template(text: str) -> jinja2.Template:
-    name = hashlib.sha256(text.encode()).hexdigest()
-    return jinja2.DictLoader({name: text}).load(environment(), name)
+    place = Path(C.DEFAULT_LOCAL_TMP, f"template-{hashlib.sha256(text.encode()).hexdigest()}")
+    code = marshal.loads(made_once(place, lambda: marshal.dumps(environment().compile(text))))
+    return environment().template_class.from_code(environment(), code, environment().globals)
 
 
 def _final_newlines(text: str) -> int:

@@ -11,8 +11,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ...module_utils._base.atomic_files import write_atomically
-
 
 def _note(directory: str, kind: str, host: str) -> Path:
     return Path(directory, f"{kind}-{hashlib.sha256(host.encode()).hexdigest()[:16]}")
@@ -21,7 +19,10 @@ def _note(directory: str, kind: str, host: str) -> Path:
 def note_holder(directory: str, host: str, holder: Mapping[str, Any]) -> None:
     """Record who has a host's run lock now. The run's next change there takes the lock again."""
     _note(directory, "entered", host).unlink(missing_ok=True)
-    write_atomically(str(_note(directory, "seen", host)), str(holder.get("number", 0)).encode(), 0o600)
+    # Other workers read it. It need not outlast the run, and so is not synced.
+    temporary = _note(directory, "seeing", host)
+    temporary.write_text(str(holder.get("number", 0)))
+    temporary.replace(_note(directory, "seen", host))
 
 
 def identity(directory: str, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:

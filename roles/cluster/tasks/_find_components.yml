@@ -4,3 +4,5 @@
   plainkube.cluster._step: {do: find_components}
   register: __cluster_search
   when: not __cluster_inspected
+  # site.yml skips it on all hosts. Doing that once saves a process for each of the others.
+  run_once: "{{ __cluster_skips_idle is defined }}"

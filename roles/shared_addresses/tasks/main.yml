@@ -5,6 +5,8 @@
 - name: Prepare the host if this role runs alone
   ansible.builtin.include_role: {name: plainkube.cluster.host, tasks_from: _alone, rolespec_validate: false}
   when: __cluster_prepared is undefined
+  # site.yml skips it on all hosts. Doing that once saves a process for each of the others.
+  run_once: "{{ __cluster_skips_idle is defined }}"
 
 # Its packet rules keep other listeners from answering in the pool, so it comes before the addresses, and goes after them.
 - name: Give Services the addresses of the pool
