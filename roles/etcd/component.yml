@@ -210,3 +210,14 @@ etcd-watch:
   units:
     - name: plainkube-etcd-watch.service
       inputs: [/etc/systemd/system/plainkube-etcd-watch.service, /usr/local/lib/plainkube/etcd-watch]
+
+etcd-reserve:
+  purpose: keeps disk space for etcd if pods write to its file system
+  hosts: etcd
+  phase: etcd
+  run_by: etcd/_member
+  files:
+    - {path: /usr/local/lib/plainkube/etcd-reserve, entry_point: plugins/module_utils/_host/etcd_reserve.py}
+    - {template: etc/systemd/system/plainkube-etcd-reserve.service.j2, mode: "0600"}
+  units:
+    - {name: plainkube-etcd-reserve.service}

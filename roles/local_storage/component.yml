@@ -43,6 +43,19 @@ volume-expiry:
   cleanup:
     folders: [/etc/plainkube/volume-expiry]
 
+volume-sizes:
+  purpose: limits local volumes to their size, and measures them
+  hosts: nodes
+  phase: services
+  when: "{{ plainkube_storage | bool }}"
+  option: "`plainkube_storage`"
+  when_off: remove
+  files:
+    - {path: /usr/local/lib/plainkube/volume-sizes, entry_point: plugins/module_utils/_host/volume_sizes.py}
+    - {template: etc/systemd/system/plainkube-volume-sizes.service.j2, mode: "0600"}
+  units:
+    - {name: plainkube-volume-sizes.service}
+
 nfs-clients:
   purpose: lets the kubelet mount NFS volumes
   hosts: nodes

@@ -169,8 +169,8 @@ def test_every_metric_of_the_rules_exists(lab):
         use_everything(lab, core, "used")
         # Two scrapes.
         time.sleep(65)
-        # This lab has no log server. The life test has one.
-        assert missing().keys() == {"LogQueueFilling", "LogsLost"}
+        # This lab has no log server and no volume. The life test has the first, and test_full_disks.py the second.
+        assert missing().keys() == {"LogQueueFilling", "LogsLost", "VolumeAlmostFull", "VolumeOverItsSize"}
     finally:
         core.delete_namespace("used")
 

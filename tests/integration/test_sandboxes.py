@@ -35,6 +35,7 @@ EXPOSURES = {
     "plainkube-api-proxy": 2.8,
     "plainkube-base-hardening": 9.6,
     "plainkube-etcd-proxy": 2.8,
+    "plainkube-etcd-reserve": 2.1,
     "plainkube-etcd-watch": 2.4,
     "plainkube-blackbox-exporter": 1.7,
     "plainkube-edge": 2.8,
@@ -57,6 +58,7 @@ EXPOSURES = {
     "plainkube-undo": 1.9,
     "plainkube-unit-metrics": 1.7,
     "plainkube-volume-expiry": 2.0,
+    "plainkube-volume-sizes": 2.8,
     "pod-routes": 2.0,
 }
 # Scores vary slightly between systemd releases.

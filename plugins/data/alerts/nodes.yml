@@ -61,3 +61,21 @@ groups:
           summary: The file system on {{ $labels.device }} of {{ $labels.node }} is more than 90% full.
           description: When it is full, whatever writes to it fails, such as etcd, image pulls and backups.
           action: Find its mount point with `df -h` on the host. Remove files, or enlarge it.
+
+      - alert: VolumeOverItsSize
+        expr: max by (cluster, node, namespace, persistentvolumeclaim) (plainkube_volume_used_bytes > plainkube_volume_size_bytes)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} on {{ $labels.node }} has more data than its size.
+          description: It takes space that other volumes count on. If it fills the node's own disk, all pods are evicted.
+          action: Remove data, or raise the size. See "Sizes" in docs/storage.md.
+
+      - alert: VolumeAlmostFull
+        expr: max by (cluster, node, namespace, persistentvolumeclaim) (plainkube_volume_used_bytes / (plainkube_volume_limit_bytes > 0)) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} on {{ $labels.node }} is more than 90% full.
+          description: At its limit, its pod's writes fail.
+          action: Remove data, or raise the size. See "Sizes" in docs/storage.md.

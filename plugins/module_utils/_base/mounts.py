@@ -6,8 +6,33 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import NamedTuple
 
 from .text_files import text_of
+
+MOUNTINFO = "/proc/self/mountinfo"
+
+
+class Mount(NamedTuple):
+    """A mount. root: the directory of the file system that it shows. options: those of the file system."""
+
+    device: str
+    root: str
+    point: str
+    kind: str
+    options: list[str]
+
+
+def mounts_in(mountinfo: str) -> list[Mount]:
+    """Return the mounts in the content of /proc/self/mountinfo."""
+    rows = [line.split(" ") for line in mountinfo.split("\n") if line]
+    return [Mount(row[2], _plain(row[3]), _plain(row[4]), row[-3], row[-1].split(",")) for row in rows]
+
+
+def mount_of(path: str, mounts: list[Mount]) -> Mount:
+    """Return the mount that a path is on."""
+    resolved = Path(path).resolve()
+    return max((one for one in reversed(mounts) if resolved.is_relative_to(one.point)), key=lambda one: len(one.point))
 
 
 def _plain(field: str) -> str:

@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Writes whether the cluster's units run, and how full their proxies are, for node_exporter's textfile collector.
+"""Writes whether the cluster's units run, and how full proxies and volumes are, for node_exporter's textfile collector.
 
 Its own collector for systemd needs D-Bus, and cannot see a unit that somebody has stopped and disabled.
 """
@@ -16,7 +16,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from .._base.atomic_files import write_atomically
-from .._base.text_files import is_ours
+from .._base.text_files import is_ours, text_of
 from .units import OWN_FILES, Unit
 from .units_io import show
 
@@ -53,6 +53,7 @@ def metrics_text(units: Mapping[str, Unit], now: float, run: Path = Path("/run")
         ),
         "# TYPE plainkube_units_checked_timestamp_seconds gauge",
         f"plainkube_units_checked_timestamp_seconds {now:.0f}",
+        *text_of(str(run / "plainkube-volume-sizes/metrics")).splitlines(),
     ]
     return "\n".join(lines) + "\n"
 

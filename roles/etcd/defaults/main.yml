@@ -9,6 +9,7 @@ etcd_data_dir: /var/lib/etcd
 etcd_snapshot_dir: /var/lib/etcd-snapshots
 etcd_allow_downgrade: false
 etcd_quota_bytes: 8589934592
+etcd_reserved_bytes: 1073741824
 etcd_heartbeat_milliseconds: 100
 etcd_election_milliseconds: 1000
 etcd_certificate_days: "{{ plainkube_certificate_days }}"

@@ -75,6 +75,12 @@ argument_specs:
         # +syntax: -1..
         description:
           - Size in bytes at which the database refuses writes. etcd's authors recommend 8 GiB at most.
+      etcd_reserved_bytes:
+        type: int
+        default: 1073741824
+        # +syntax: 0..
+        description:
+          - Disk space that is kept for etcd if pods write to its file system, at most 4 % of that. With V(0), nothing is reserved. See C(docs/etcd.md).
       etcd_heartbeat_milliseconds:
         type: int
         default: 100

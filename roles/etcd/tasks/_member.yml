@@ -12,6 +12,6 @@
     take_turns: "etcd of {{ plainkube_cluster_name }}"
   when: __etcd_member.deferred
 
-- name: Watch the member's peers
+- name: Watch the member's peers, and reserve its disk space
   plainkube.cluster._component:
-    name: etcd-watch
+    name: [etcd-watch, etcd-reserve]

@@ -15,6 +15,10 @@ argument_specs:
         default: DeleteLater
         description: What happens to a volume's data when its claim is deleted. V(DeleteLater) keeps it for seven days, and V(Retain) for ever.
         choices: [DeleteLater, Delete, Retain]
+      local_storage_enforce_sizes:
+        type: bool
+        default: true
+        description: Whether a volume is limited to its size, on a file system that is mounted with C(prjquota).
       local_storage_is_default:
         type: bool
         default: true

@@ -11,7 +11,7 @@ node_resolv_conf: "{{ '/etc/kubernetes/resolv.conf' if plainkube_dns_servers els
 node_search_domains: []
 node_system_reserved: {cpu: 200m, memory: 512Mi, ephemeral-storage: 1Gi}
 node_kube_reserved: {cpu: 200m, memory: "{{ __node_kube_memory }}", ephemeral-storage: 1Gi}
-node_eviction_hard: {memory.available: 200Mi, nodefs.available: 10%, nodefs.inodesFree: 5%, imagefs.available: 15%}
+node_eviction_hard: {memory.available: 200Mi, nodefs.available: 10%, nodefs.inodesFree: 5%, imagefs.available: 15%, imagefs.inodesFree: 5%}
 node_shutdown_grace_period: 60s
 node_shutdown_grace_period_critical_pods: 20s
 node_extra_config: {}

@@ -96,7 +96,7 @@ argument_specs:
             on the host. On control-plane hosts, 768 MiB and 400 MiB for every 25 nodes are added. It is never more than a third of the host's memory.
       node_eviction_hard:
         type: dict
-        default: {memory.available: 200Mi, nodefs.available: 10%, nodefs.inodesFree: 5%, imagefs.available: 15%}
+        default: {memory.available: 200Mi, nodefs.available: 10%, nodefs.inodesFree: 5%, imagefs.available: 15%, imagefs.inodesFree: 5%}
         # +syntax: {".*.inodesFree": count_or_percent, ".pid.available": count_or_percent, ".*.available": bytes_or_percent, "{}": eviction_signal}
         description:
           - Thresholds at which the kubelet evicts pods immediately.

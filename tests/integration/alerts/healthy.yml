@@ -132,6 +132,12 @@ node_nf_conntrack_entries{node="b"}: 70
 node_nf_conntrack_entries_limit{node="b"}: 100
 
 # Units and logs
+plainkube_volume_used_bytes{node="a", namespace="shop", persistentvolumeclaim="limited"}: 80
+plainkube_volume_size_bytes{node="a", namespace="shop", persistentvolumeclaim="limited"}: 100
+plainkube_volume_limit_bytes{node="a", namespace="shop", persistentvolumeclaim="limited"}: 100
+plainkube_volume_used_bytes{node="b", namespace="shop", persistentvolumeclaim="measured"}: 95
+plainkube_volume_size_bytes{node="b", namespace="shop", persistentvolumeclaim="measured"}: 100
+plainkube_volume_limit_bytes{node="b", namespace="shop", persistentvolumeclaim="measured"}: 0
 plainkube_units_checked_timestamp_seconds{node="HOST"}: "+30"
 plainkube_unit_running{node="b", unit="plainkube-firewall.service"}: 1
 plainkube_unit_restarts_total{node="b", unit="plainkube-load-balancer.service"}: 4

@@ -172,6 +172,14 @@ a node runs out of disk space and memory:
     NodeUnderPressure{node="b", condition="MemoryPressure"}: 1
     HostDiskAlmostFull{node="b", device="/dev/vda"}: 5
 
+volumes grow:
+  series:
+    plainkube_volume_used_bytes{node="a"}: 95
+    plainkube_volume_used_bytes{node="b"}: 101
+  fires:
+    VolumeAlmostFull{node="a", namespace="shop", persistentvolumeclaim="limited"}: 5
+    VolumeOverItsSize{node="b", namespace="shop", persistentvolumeclaim="measured"}: 5
+
 # etcd and the control plane
 an etcd member stops:
   series:
