@@ -1,6 +1,6 @@
 ---
 # Shows the cluster's name, versions, hosts, endpoints, kubeconfig, firewall ports and artifacts, for people and scripts.
-# The artifacts are those that a mirror needs (tools/artifacts fill --only ...).
+# The artifacts are those that a mirror needs.
 # See docs/ports.md.
 # Changes: nothing.
 - name: Describe the cluster

@@ -1,5 +1,5 @@
-# A web page behind the ingress controller, which shows which pod answers and how many requests are lost. `make cluster` installs it
-# in the lab. On other clusters: kubectl apply -f docs/examples/demo.yml
+# A web page behind the ingress controller, which shows which pod answers and how many requests are lost. A checkout installs it
+# in its lab. On other clusters: kubectl apply -f docs/examples/demo.yml
 apiVersion: v1
 kind: Namespace
 metadata:

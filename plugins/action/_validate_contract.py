@@ -18,8 +18,10 @@ from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 from ansible.utils.vars import load_extra_vars
 
+from ..module_utils._artifacts import pins
 from ..module_utils._artifacts.catalogue import checksum_faults, with_checksums
 from ..module_utils._artifacts.versions import shipped_catalogue, version_faults
+from ..module_utils._base.errors import PlainkubeError
 from ..module_utils._base.plain_text import number_of
 from ..module_utils._components import hooks
 from ..module_utils._components.records import ROLES, role_names
@@ -42,6 +44,7 @@ from ..module_utils._contract.specification import role_input_faults, unknown_in
 from ..module_utils._contract.topology import topology
 from ..module_utils._record import sources
 from ..plugin_utils._components import readers
+from ..plugin_utils._components.artifact_supply import OF_CHECKSUMS
 from ..plugin_utils._components.preloading import preload
 from ..plugin_utils._components.read_inputs import ReadInputs
 from ..plugin_utils._inputs import old_names, selection, tags, unrendered
@@ -114,7 +117,7 @@ class ActionModule(ActionBase):
         hosts = {name: self._rendered(name, everywhere, given[name], specification, errors) for name in given}
         playing = frozenset(task_vars["ansible_play_hosts_all"]) if require_complete else None
 
-        catalogue, wrong_checksums = _catalogue(own.get("plainkube_artifact_checksums"))
+        catalogue, wrong_checksums = _catalogue(own, task_vars.get("ansible_inventory_sources") or ())
         beyond_hosts = {name for name in old_names.successors() if name in task_vars and name not in given_here}
         present = {host: beyond_hosts.union(variables) for host, variables in given.items()}
         faults = list(old_names.faults(present, own.get(old_names.FOREIGN)))
@@ -425,9 +428,13 @@ def _differ(one: Any, other: Any) -> bool:
     return one is not other and bool(one != other)
 
 
-def _catalogue(checksums: Any) -> tuple[dict[str, Any], list[Fault]]:
+def _catalogue(own: Mapping[str, Any], inventory_sources: Iterable[str]) -> tuple[dict[str, Any], list[Fault]]:
     """Return the catalogue with the user's checksums, or without them if they have faults, and those faults."""
-    catalogue = shipped_catalogue()
+    catalogue, (given, kubernetes, overrides, file) = shipped_catalogue(), map(own.get, OF_CHECKSUMS)
+    try:
+        checksums = pins.of_inventory(given, kubernetes, overrides, file, inventory_sources)
+    except PlainkubeError as error:
+        return catalogue, [Fault(INVENTORY, "plainkube_checksums_file", "", str(error), "")]
     if not isinstance(checksums, Mapping):  # the contract reports the wrong type
         return catalogue, []
     faults = [

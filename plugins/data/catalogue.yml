@@ -429,7 +429,7 @@ compatibility:
     etcd: ["3.6.14"]
 
 # SHA-256 checksums of release files, as published by their publishers (collected 2026-12). Missing are kube-router, flannel, and etcd 3.5.35
-# for arm64, so a mirror cannot provide these without further checksums. `tools/artifacts pin` prints them on a machine that can reach the publishers.
+# for arm64, so a mirror cannot provide these without further checksums. The playbook fill_mirror pins them.
 checksums:
   kube-apiserver:
     "1.37.3":

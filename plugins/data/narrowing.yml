@@ -80,6 +80,8 @@ harmless:
   explain_service: {<<: *explain, reads: [explain_*, service]}
   export_drills: {reads: [drill_*]}
   export_monitoring: {reads: [export_monitoring_*]}
+  fill_mirror: &mirror {reads: [mirror_architectures]}
   list_certificates: {reads: [certificate_list_*]}
+  pin_checksums: *mirror
   restore_keys: {reads: [etcd_restore_snapshot]}
   verify_cluster: {}

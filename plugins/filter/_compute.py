@@ -96,6 +96,7 @@ FUNCTIONS = {
     "awx_ids": "plugin_utils._inputs.awx_objects.with_ids",
     "base_hardening": "plugin_utils._inputs.hardening_data.base",
     "check_factor": "plugin_utils._text.haproxy_text.check_factor",
+    "checksums": "module_utils._artifacts.pins.of_inventory",
     "closing_connections": "plugin_utils._text.haproxy_text.closing_connections",
     "component_versions": "module_utils._artifacts.versions.shipped_versions",
     "containerd_drop_ins": "plugin_utils._text.containerd_text.drop_ins",

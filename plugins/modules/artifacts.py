@@ -42,7 +42,7 @@ options:
         publishers do not offer them as files.
       - V(push) copies files from O(folder) on the controller.
       - With a URL V(http://...) or V(https://...), each host downloads from this mirror. V(file:///...) is a mirror
-        folder on each host. C(tools/artifacts fill) fills both kinds of mirrors.
+        folder on each host. The playbook C(fill_mirror) fills both kinds of mirrors.
       - By default, the variable C(plainkube_artifact_source) is used, or V(upstream) if it is not set.
     type: str
   folder:
@@ -54,7 +54,7 @@ options:
     description:
       - SHA-256 checksums by name, version and architecture. They take precedence over those in the catalogue, and can
         add patch releases to it.
-      - By default, the variable C(plainkube_artifact_checksums) is used.
+      - By default, those of C(plainkube_artifact_checksums) and C(plainkube_checksums_file) are used.
     type: dict
   root:
     description: Folder on the host for all versions.

@@ -80,7 +80,6 @@ last:
     before: PATH="$PWD/builder/bin:$PATH"
     values: {build --tag registry.example.org/plainkube-ee: create}
   - {command: export CONTROLLER_HOST=https://awx.example.org CONTROLLER_OAUTH_TOKEN=..., values: {...: secret}}
-  - {command: tools/artifacts pin --mirror /media/mirror, values: {/media/mirror: $CACHE/mirror}}
   - {command: helm template, add: tests/faults/charts/shop --set password=any}
   - command: kubectl kustomize
     before: "mkdir blog; cd blog; echo 'configMapGenerator: [{name: page}]' > kustomization.yaml"
@@ -317,15 +316,15 @@ elsewhere:
     - systemctl stop kubelet containerd
   tests/faults/test_installed_collection.py::test_the_installed_collection_builds_a_cluster:
     - ansible-galaxy collection install <source>
-  tests/unit/tools/test_artifacts_tool.py::test_a_new_patch_release_is_pinned_and_filled_by_what_its_publisher_says:
-    - tools/artifacts pin --kubernetes 1.37.9 --arch amd64
-    - tools/artifacts pin --only containerd=2.3.9
-    - tools/artifacts fill --kubernetes 1.37.9
-    - tools/artifacts fill --mirror <directory>
-  tests/integration/test_downloads.py::test_the_guide_fills_and_pins_a_mirror_that_hosts_accept:
-    - tools/artifacts fill --all --mirror /media/mirror
-  tests/unit/tools/test_ways_to_fill.py::test_every_entry_is_planned_or_refused_with_a_reason:
-    - tools/artifacts fill --only nginx-ingress
+  tests/faults/test_installed_collection.py::test_a_patch_release_needs_only_its_number:
+    - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.9
+  tests/integration/test_patch_day.py::test_checksums_can_be_pinned_for_review_and_then_never_change:
+    - ansible-playbook -i <inventory> playbooks/pin_checksums.yml -e plainkube_kubernetes_version=1.37.9
+  tests/integration/test_patch_day.py::test_a_mirror_is_filled_and_pinned_and_hosts_accept_only_its_files:
+    - ansible-playbook -i <inventory> playbooks/fill_mirror.yml -e plainkube_artifact_folder=/media/mirror
+  tests/faults/test_full_disks.py::test_a_claim_over_its_size_is_in_the_metrics:
+    - >-
+      kubectl patch pv <volume> --patch '{"spec": {"capacity": {"storage": "20Gi"}}}'
   tests/faults/test_etcd_backup.py::test_a_lost_cluster_comes_back_after_its_successor_was_backed_up:
     - ansible-playbook -i <inventory> playbooks/reset.yml -e confirm=<cluster name>
   tests/integration/etcd/test_reset.py::test_silence_is_refused_until_somebody_names_the_host:
@@ -404,7 +403,6 @@ never:
     - make scale NODES=20 PODS=1000
   It needs a server on the Internet:
     - ansible-galaxy collection install awx.awx
-    - curl -L https://dl.k8s.io/v1.37.9/bin/linux/amd64/kubelet.sha256
     - make pins
     - make sanity
   The lab's hosts do not have the program:

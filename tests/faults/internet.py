@@ -29,6 +29,7 @@ REDIRECTS = {
     r"/v2/docker\.io/.*/blobs/": LAYERS_OF_HUB,
 }
 NAMES = ["dl.k8s.io", "github.com", "api.github.com", "registry.k8s.io", HUB, TOKENS, *REDIRECTS.values()]
+NAMES += ["get.helm.sh", "raw.githubusercontent.com"]
 
 
 def _content_of(artifact):

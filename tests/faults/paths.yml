@@ -51,6 +51,7 @@ files:
   test_evidence.py: [roles/evidence, playbooks/collect_evidence.yml, plugins/*evidence*]
   test_examples.py: [plugins/*/units.py, plugins/*/files.py, tests/docs/plugin_examples.py]
   test_explain_node.py: [nodes, versions, roles/explain, playbooks/explain_node.yml, plugins/*/_explain, plugins/*/_steps/node_*]
+  test_full_disks.py: [nodes, roles/etcd, roles/local_storage, plugins/*/etcd_reserve.py, plugins/*/volume_sizes.py, plugins/*/unit_metrics.py]
   test_habits.py: [hosts, hardening, network, tests/faults/habits.py]
   test_host_python.py: [plugins/modules, plugins/module_utils, roles/*/files]
   test_hosts_come_and_go.py:
@@ -58,12 +59,15 @@ files:
   test_ingress_controllers.py:
     [roles/ingress_*, roles/shared_addresses, plugins/*ingress*, plugins/*nginx*, plugins/*/_api, versions, tests/load,
      tests/faults/ingress_cases.py, tests/faults/nginx_corrections.py]
-  test_installed_collection.py: [meta, playbooks/site.yml, roles/cluster, roles/*/meta, roles/*/tasks, tools/collection, docs/roles.md]
+  test_installed_collection.py:
+    [meta, playbooks/site.yml, roles/cluster, roles/*/meta, roles/*/tasks, tools/collection, docs/roles.md,
+     plugins/*artifact*, plugins/*/mirror.py]
   test_leaving_ingress_nginx.py: [edge, versions, roles/ingress_*, playbooks/*ingress.yml, plugins/*ingress*]
   test_log_shipping.py: [roles/log_shipping]
   # Its subjects reach from wrong inputs to restores.
   test_long_integration.py: [product, tests/integration]
-  test_machine_1_kernel.py: [roles/log_shipping, roles/host]
+  test_machine_1_kernel.py:
+    [roles/log_shipping, roles/host, roles/local_storage, plugins/*/volume_sizes.py, plugins/*/project_quotas.py, tests/faults/quota_cases.py]
   test_machine_2_maintenance.py:
     [procedures, roles/maintain, playbooks/maintain_hosts.yml, plugins/*maintenance*, plugins/*/updates.py, plugins/*/packages*, plugins/*/_packages]
   test_machine_3_hardening.py: [hardening, roles/host]

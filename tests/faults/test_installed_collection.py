@@ -7,6 +7,7 @@ Only the built tarball, the documented ansible.cfg and the lab's inventory are t
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import shutil
@@ -18,10 +19,26 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries, load
 from documented_commands import printed
-from faults_lab import CHECKOUT, FOLDER, RUN_AT_MOST, Lab, Run, api_at, program, run_command
+from faults_lab import (
+    CHECKOUT,
+    FOLDER,
+    RUN_AT_MOST,
+    Lab,
+    Run,
+    api_at,
+    fetch_kubernetes,
+    installed,
+    program,
+    run_command,
+    wait_for,
+)
+from imitated_publishers import before_release
+from internet import Internet, serving
 from single_roles import ALONE, play
 
+NEW, OLD = entries(load())["kubelet"]["versions"][:2]
 # This inventory has hosts in every group.
 INVENTORY = "faults-documentation"
 TENANTS = {
@@ -54,7 +71,7 @@ class Project:
     """A folder with the installed collection and an inventory, in which playbooks can be run."""
 
     def __init__(self, folder: Path, lab: Lab) -> None:
-        self.folder, self.lab = folder, lab
+        self.folder, self.lab, self.prefix = folder, lab, list[str]()
         shutil.copytree(lab.inventory, folder / "inventory")
         (folder / "ansible.cfg").write_text(printed("docs/install.md", "ini")[0])
         foreign = [name for name in os.environ if name.startswith("ANSIBLE_") or name == "PYTHONPATH"]
@@ -80,9 +97,10 @@ class Project:
         assert done.returncode == 0, done.stdout
         return done.stdout
 
-    def run(self, playbook: str) -> Run:
+    def run(self, playbook: str, *words: str, **extra: Any) -> Run:
         """Run a playbook of this folder, or of the collection, on the lab's hosts."""
-        return run_command([program("ansible-playbook"), "-i", "inventory", playbook], self.folder, self.environment)
+        command = [program("ansible-playbook"), "-i", "inventory", playbook, *words, "-e", json.dumps(extra)]
+        return run_command([*self.prefix, *command], self.folder, self.environment)
 
 
 def said(run: Run, *signs: str) -> str:
@@ -138,6 +156,74 @@ def test_a_project_imports_the_playbook_and_finds_the_cluster_as_it_is(cluster: 
     run = cluster.run("site.yml")
     assert run.code == 0, said(run)
     assert run.changed == set(), said(run, "changed: ")
+
+
+@pytest.fixture
+def publisher(cluster: Project, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Internet]:
+    """The publishers on the day of the newest release, which the cluster and its catalogue have never seen."""
+    lab, hosts = cluster.lab, [*cluster.lab.nodes]
+    fetch_kubernetes(OLD)
+    if lab.ssh(lab.worker, "kubelet --version").split()[1] != f"v{OLD}":
+        run = cluster.run("plainkube.cluster.site", plainkube_kubernetes_version=OLD)
+        assert run.code == 0, said(run)
+    lab.each(hosts, f"rm -rf /opt/plainkube/kube*/{NEW}")
+    catalogue = cluster.folder / "collections/ansible_collections/plainkube/cluster/plugins/data/catalogue.yml"
+    shipped = catalogue.read_text()
+    with serving(lab.nodes[hosts[0]].address.rpartition(".")[0] + ".1", tmp_path) as server:
+        trust = "install -D -m 0644 /dev/stdin /usr/local/share/ca-certificates/internet.crt && update-ca-certificates"
+        lab.each(lab.members("workers"), trust, text=server.certificate.read_text())
+        lab.each(hosts, "cat >> /etc/hosts", text=server.hosts_line)
+        (tmp_path / "hosts").write_text(Path("/etc/hosts").read_text() + "\n" + server.hosts_line)
+        script = f'mount --bind {tmp_path}/hosts /etc/hosts && exec "$@"'
+        monkeypatch.setattr(cluster, "prefix", ["unshare", "--mount", "sh", "-c", script, "sh"])
+        monkeypatch.setitem(cluster.environment, "SSL_CERT_FILE", str(server.certificate))
+        catalogue.write_text(before_release(server.catalogue, NEW))
+        yield server
+    catalogue.write_text(shipped)
+    (cluster.folder / "inventory/plainkube-checksums.txt").unlink(missing_ok=True)
+    # The lab's files may have been built here, so the shipped catalogue makes the hosts install them again.
+    assert cluster.run("plainkube.cluster.site").code == 0
+
+
+@pytest.mark.parametrize("source", ["publisher", "mirror"])
+def test_a_patch_release_needs_only_its_number(
+    cluster: Project, publisher: Internet, tmp_path: Path, source: str
+) -> None:
+    pins, kubelet = cluster.folder / "inventory/plainkube-checksums.txt", f"/dl.k8s.io/v{NEW}/bin/linux/amd64/kubelet"
+    # Without the lab's own folder, whose checksums are trusted.
+    given = {"plainkube_artifact_source": "upstream", "plainkube_artifact_folder": str(tmp_path / "none")}
+
+    def play(name: str, *words: str, **extra: str) -> Run:
+        run = cluster.run(
+            f"plainkube.cluster.{Path(name).stem}", *words, **{"plainkube_kubernetes_version": NEW, **given, **extra}
+        )
+        print(f"{name} {words}: {run.seconds:.0f} s\n{run.output[-1500:]}")
+        return run
+
+    if source == "mirror":
+        filled = play(
+            "fill_mirror.yml", plainkube_artifact_folder=f"{tmp_path}/mirror", plainkube_image_source="registry"
+        )
+        assert filled.code == 0
+        publisher.files = {
+            f"/github.com/m/{path.relative_to(tmp_path)}": path.read_bytes()
+            for path in tmp_path.glob("mirror/kube*/**/*")
+            if path.is_file()
+        }
+        given["plainkube_artifact_source"] = "https://github.com/m/mirror"
+    else:
+        assert (play("upgrade_cluster.yml", "--check").code, pins.exists()) == (0, False)
+        assert play("pin_checksums.yml").code == 0
+        released = dict(publisher.files)
+        publisher.files |= {kubelet: b"other", f"{kubelet}.sha256": hashlib.sha256(b"other").hexdigest().encode()}
+        assert "find out who changed it" in " ".join(play("upgrade_cluster.yml").output.split())
+        assert NEW not in installed(cluster.lab)
+        publisher.files = released
+        pins.unlink()
+    assert play("upgrade_cluster.yml", upgrade_soak_seconds="0").code == 0
+    assert f"  kubelet/{NEW}/linux/amd64/kubelet\n" in pins.read_text()
+    core = api_at(cluster.lab, cluster.lab.members("control_plane")[0])
+    wait_for(NEW, lambda: {node.status.node_info.kubelet_version for node in core.list_node().items} == {f"v{NEW}"}, 60)
 
 
 @pytest.mark.parametrize("role", ALONE)

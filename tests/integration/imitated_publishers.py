@@ -154,3 +154,12 @@ def publishing(content_of=small_file) -> Iterator[Publishers]:
             yield server
         finally:
             server.shutdown()
+
+
+def before_release(catalogue: dict, version: str) -> str:
+    """Return the text of a catalogue from before this release of Kubernetes."""
+    older = json.loads(json.dumps(catalogue))
+    entries(older)["kubelet"]["versions"].remove(version)
+    for name in entries(older)["kubelet"]["names"]:
+        del older["checksums"][name][version]
+    return yaml.safe_dump(older, sort_keys=False)

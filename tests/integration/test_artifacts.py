@@ -276,7 +276,7 @@ def test_a_mirror_does_not_vouch_for_its_own_files(project: Project, web: Any, s
     # Without an upstream checksum, it is not even downloaded.
     [fault] = project.faults({"kubelet": "1.36.7"}, source=place)
     assert fault.startswith("kubelet 1.36.7: no checksum is known, and those of a mirror are not trusted.")
-    assert f"`tools/artifacts pin --arch {ARCH} --only kubelet=1.36.7`" in fault
+    assert "Run plainkube.cluster.fill_mirror" in fault
 
 
 def test_a_version_that_the_catalogue_lacks_comes_with_its_checksum(project: Project, web: Any) -> None:
@@ -328,7 +328,7 @@ def test_a_source_that_does_not_answer(project: Project, web: Any) -> None:
     assert [fault.split(": http://127.0.0.1:9/mirror/")[0] for fault in faults] == ["suite 2.0", "tool 1.0"]
     for fault in faults:
         assert "Connection refused" in fault
-        assert "Fill the mirror (tools/artifacts fill" in fault
+        assert "Fill the mirror (plainkube.cluster.fill_mirror" in fault
 
 
 @pytest.mark.parametrize(

@@ -168,8 +168,9 @@ def check_what_there_is(awx: Awx) -> None:
     """Check that every playbook has a template with all credentials, and that destructive steps need approval."""
     templates: list[dict[str, Any]] = list(awx.objects["job_templates"].values())
     # migrate_etcd.yml targets external etcd clusters, which have their own inventories.
-    # An export is lost with a job, and so are restored keys.
+    # An export is lost with a job, and so are restored keys, a mirror and pins.
     without = ("configure_awx", "export_drills", "export_monitoring", "migrate_etcd", "restore_keys")
+    without += ("fill_mirror", "pin_checksums")
     own = awx.playbooks - {f"playbooks/{name}.yml" for name in without}
     assert {template["playbook"] for template in templates} == own
     for template in templates:

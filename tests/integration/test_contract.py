@@ -126,13 +126,13 @@ def test_a_version_outside_the_matrix_is_said(site: Site) -> None:
 
 
 @pytest.mark.long
-def test_a_patch_release_is_added_by_its_checksums(site: Site) -> None:
+def test_an_old_patch_release_is_added_by_its_checksums(site: Site) -> None:
     groups = {name: hosts(11) for name in ("etcd", "control_plane", "workers")}
-    shared = {"plainkube_kubernetes_version": "1.37.99"}
+    shared = {"plainkube_kubernetes_version": "1.37.0"}
     wrong, unknown = faults_in(site.run(groups, {**shared, "plainkube_artifact_checksums": {"kublet": {}}}))
     assert wrong.startswith("inventory: plainkube_artifact_checksums: artifact 'kublet' is not one of")
-    assert "with its checksums (plainkube_artifact_checksums)" in unknown
-    given = {"kubelet": {"1.37.99": {"amd64": "a" * 64}}}
+    assert "needs its checksums (plainkube_artifact_checksums)" in unknown
+    given = {"kubelet": {"1.37.0": {"amd64": "a" * 64}}}
     assert "nothing was changed" not in site.play("site", groups, {**shared, "plainkube_artifact_checksums": given})
     assert site.mark.exists()
 

@@ -1,10 +1,9 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""make cluster and the guide for closed networks, on a machine that reaches the publishers and has no Go."""
+"""make cluster and tools/artifacts, on a machine that reaches the publishers and has no Go."""
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import shutil
@@ -14,9 +13,7 @@ import tarfile
 from pathlib import Path
 
 import pytest
-import yaml
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import with_checksums
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import supply
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import entries
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
 from imitated_publishers import publishing, small_file
 from mirror.fill import HOST_ARCH, Mirror
@@ -92,20 +89,16 @@ def test_without_go_make_cluster_fills_its_mirror_by_downloading(publishers, run
         assert_downloaded(Mirror(tmp_path / "cache/plainkube/mirror"), artifact)
 
 
-def test_the_guide_fills_and_pins_a_mirror_that_hosts_accept(publishers, run, tmp_path):
+def test_the_tool_downloads_every_version_for_every_architecture(publishers, run, tmp_path):
     mirror = Mirror(tmp_path / "disk: 1")
     tool, options = (sys.executable, "tools/artifacts"), ("--mirror", mirror.folder, "--arch=amd64", "--arch=arm64")
     assert "Left out" not in run(*tool, "fill", "--all", *options)
     run(*tool, "verify", *options)
-    pins = yaml.safe_load(run(*tool, "pin", *options))["plainkube_artifact_checksums"]
-    catalogue = with_checksums(publishers.catalogue, pins)
-    for artifact in select(catalogue, [], architectures=["amd64", "arm64"], everything=True):
-        if artifact.name in ("versitygw", "rest-server"):
+    for artifact in select(publishers.catalogue, [], architectures=["amd64", "arm64"], everything=True):
+        if entries(publishers.catalogue)[artifact.name].get("for_tests"):
             assert not mirror.checksum(artifact)
-            continue
-        assert_downloaded(mirror, artifact)
-        accepted = supply(artifact, "https://mirror.example.org", "")["sums"]
-        assert list(accepted) == [hashlib.sha256(mirror.path(artifact).read_bytes()).hexdigest()]
+        else:
+            assert_downloaded(mirror, artifact)
 
 
 def test_only_the_images_of_a_registry_that_fails_are_built(publishers, run):

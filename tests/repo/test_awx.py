@@ -27,6 +27,8 @@ NOT_IN_AWX = (
     "awx_setup_*",
     "drill_export_dir",
     "etcd_migrate_*",
+    "mirror_architectures",
+    "plainkube_artifact_folder",
     "quota_file",
     # They issue a kubeconfig, which is a file on the controller.
     "grant_access_person",

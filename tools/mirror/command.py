@@ -15,12 +15,11 @@ from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catal
     entries,
     load,
 )
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.mirror import Mirror
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.versions import kubernetes_versions
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import hash_file
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
 
-from mirror.fill import CACHE, HOST_ARCH, Mirror, alone, fill, out_of_reach
-from mirror.pins import as_yaml, checksums
+from mirror.fill import CACHE, HOST_ARCH, alone, fill, out_of_reach
 from mirror.planning import select, with_asked
 from mirror.progress import size
 
@@ -32,13 +31,11 @@ examples:
   tools/artifacts fill --all --arch amd64 --arch arm64   everything, for a closed network
   tools/artifacts list                                   list the catalogue, and what is in the mirror
   tools/artifacts verify                                 compare all files in the mirror with their checksums
-  tools/artifacts pin --kubernetes 1.37.9                checksums for a patch release that the catalogue lacks
-  tools/artifacts pin --mirror /media/mirror             checksums for files without pinned ones, such as builds
 
 The mirror is a plain folder <name>/<version>/<file>, with <file>.sha256 next to each file, and <file>.built next to
 files that were built here. Serve it with any web server (plainkube_artifact_source: https://...), copy it to the hosts
-(file:///...), or let the controller send it (push). Hosts do not trust a mirror's own checksums: add the output of
-`pin` to the inventory, see docs/closed-network.md."""
+(file:///...), or let the controller send it (push). Hosts do not trust a mirror's own checksums: pin them with the
+playbook pin_checksums, see docs/closed-network.md."""
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -71,12 +68,11 @@ def _parser() -> argparse.ArgumentParser:
         epilog=EXAMPLES,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    commands = parser.add_subparsers(dest="command", required=True, metavar="fill|list|verify|pin")
+    commands = parser.add_subparsers(dest="command", required=True, metavar="fill|list|verify")
     for name, run, text in (
         ("fill", _fill, "add missing artifacts to the mirror"),
         ("list", _list, "list the catalogue, and what is in the mirror"),
         ("verify", _verify, "compare every file in the mirror with its checksum"),
-        ("pin", _pin, "print the checksums that an inventory needs, by default for the whole mirror"),
     ):
         command = commands.add_parser(name, help=text, description=text)
         command.set_defaults(run=run)
@@ -162,33 +158,12 @@ def _list(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Names
 
 def _verify(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Namespace) -> int:
     present = [artifact for artifact in artifacts if mirror.checksum(artifact)]
-    faults = []
-    for artifact in present:
-        wanted = mirror.checksum(artifact)
-        if artifact.sha256 and not mirror.built(artifact):
-            wanted = artifact.sha256
-        found = hash_file(str(mirror.path(artifact)))
-        if found != wanted:
-            faults.append(
-                f"{mirror.path(artifact)}: the SHA-256 is {found} instead of {wanted}: remove the file and run "
-                "`tools/artifacts fill`"
-            )
+    faults = [
+        f"{mirror.path(artifact)} has another SHA-256 than it should: remove the file and run `tools/artifacts fill`"
+        for artifact in present
+        if not mirror.is_intact(artifact)
+    ]
     for fault in faults:
         print(f"tools/artifacts: {fault}", file=sys.stderr)
     print(f"{len(present) - len(faults)} of {len(present)} files in {mirror.folder} are intact.")
-    return 1 if faults else 0
-
-
-def _pin(mirror: Mirror, artifacts: Sequence[Artifact], options: argparse.Namespace) -> int:
-    if not options.only:
-        # Most clusters pull images, and missing files need no checksums.
-        chosen = options.kubernetes or options.all
-        artifacts = [artifact for artifact in artifacts if mirror.checksum(artifact) or (chosen and artifact.url)]
-    found, faults = checksums(artifacts, mirror)
-    for fault in faults:
-        print(f"tools/artifacts: {fault}", file=sys.stderr)
-    if found:
-        print(as_yaml(found), end="")
-    elif not faults:
-        print("tools/artifacts: the catalogue has all checksums, so the inventory needs none", file=sys.stderr)
     return 1 if faults else 0

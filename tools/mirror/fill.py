@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Downloads and builds the artifacts that a mirror lacks: everything that uses the disk, the network or a compiler."""
+"""Builds the artifacts that a mirror lacks, or has the collection download them."""
 
 from __future__ import annotations
 
@@ -18,25 +18,16 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import ARCHITECTURES, Artifact
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import (
-    DownloadError,
-    checksum_in,
-    fetch_text,
-)
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import download as download_file
-from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.sources import recorded_checksum
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.atomic_files import hash_file
-from ansible_collections.plainkube.cluster.plugins.module_utils._base.errors import PlainkubeError
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.mirror import FillError, Mirror, download
 
 from mirror import oci, recipes
 from mirror.forecast import forecast
 from mirror.progress import Progress, size
-from mirror.publishers import image_source, source_host, unreachable_hosts
+from mirror.publishers import source_host, unreachable_hosts
 from mirror.recipes import Build
 
 HOST_ARCH = ARCHITECTURES.get(platform.machine(), platform.machine())
@@ -44,123 +35,6 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "plai
 DOWNLOADS = 4  # in parallel; more do not make a connection faster
 HEARTBEAT_SECONDS = 30
 GO_WANTED = (1, 27)
-
-
-class FillError(PlainkubeError):
-    """An artifact is not available."""
-
-
-@dataclass(frozen=True)
-class Mirror:
-    """A folder with <name>/<version>/<file>, <file>.sha256 next to each file, and <file>.built next to built files."""
-
-    folder: Path
-
-    def path(self, artifact: Artifact) -> Path:
-        """Return the path of an artifact's file."""
-        return self.folder / artifact.mirror_path
-
-    def checksum(self, artifact: Artifact) -> str:
-        """Return the recorded SHA-256 of an artifact, empty if it is incomplete: the checksum is written last."""
-        path = self.path(artifact)
-        return (recorded_checksum(path) or "") if path.is_file() else ""
-
-    def built(self, artifact: Artifact) -> str:
-        """Return the source from which an artifact was built, empty if it was downloaded."""
-        with contextlib.suppress(OSError):
-            return _beside(self.path(artifact), ".built").read_text().strip()
-        return ""
-
-    def publish(self, artifact: Artifact, write: Callable[[BinaryIO], None], built: str = "") -> int:
-        """Create the artifact's file by calling `write`, then publish it with its checksum. Returns its size."""
-        path = self.path(artifact)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        _beside(path, ".sha256").unlink(missing_ok=True)
-        with _replacing(path, 0o755 if artifact.kind == "file" else 0o644) as stream:
-            write(stream)
-        note = _beside(path, ".built")
-        if built:
-            note.write_text(f"{built}\n")
-        else:
-            note.unlink(missing_ok=True)
-        with _replacing(_beside(path, ".sha256"), 0o644) as stream:
-            stream.write(f"{hash_file(str(path))}  {path.name}\n".encode())
-        return path.stat().st_size
-
-
-def _beside(path: Path, suffix: str) -> Path:
-    return path.with_name(path.name + suffix)
-
-
-@contextlib.contextmanager
-def _replacing(path: Path, mode: int) -> Iterator[BinaryIO]:
-    """Yield a file to write, which gets its final name only when it is complete."""
-    temporary = _beside(path, ".part")
-    try:
-        with temporary.open("wb") as stream:
-            yield stream
-            stream.flush()
-            os.fsync(stream.fileno())
-        temporary.chmod(mode)
-        temporary.rename(path)
-    finally:
-        temporary.unlink(missing_ok=True)
-
-
-# Downloads
-
-
-def download(artifact: Artifact, mirror: Mirror) -> str:
-    """Download an artifact from its publisher into the mirror. Returns a summary. Raises FillError."""
-    if artifact.kind == "image":
-        return _download_image(artifact, mirror)
-    partial = CACHE / "downloads" / f"{artifact.name}-{artifact.version}-{artifact.arch}"
-    partial.parent.mkdir(parents=True, exist_ok=True)
-    try:
-        wanted = artifact.sha256 or checksum_in(fetch_text(artifact.published), artifact.file)
-        if not wanted:
-            raise FillError(f"{artifact.title}: {artifact.published} has no SHA-256 for {artifact.file}")
-        download_file(artifact.url, str(partial))
-    except DownloadError as error:
-        raise FillError(f"{artifact.title}: {error}") from error
-    found = hash_file(str(partial))
-    if found != wanted:
-        partial.unlink()
-        raise FillError(
-            f"{artifact.title}: the SHA-256 of {artifact.url} is {found} instead of {wanted}. The download was "
-            "discarded; do not use this file"
-        )
-
-    def copy(stream: BinaryIO) -> None:
-        with partial.open("rb") as source:
-            shutil.copyfileobj(source, stream, 1 << 20)
-
-    length = mirror.publish(artifact, copy)
-    partial.unlink()
-    return f"downloaded, {size(length)}, SHA-256 as {'pinned' if artifact.sha256 else 'published'}"
-
-
-def _download_image(artifact: Artifact, mirror: Mirror) -> str:
-    path = mirror.path(artifact)
-    path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = _beside(path, ".pulled")
-    temporary.unlink(missing_ok=True)
-    command = ["skopeo", "copy", "--quiet", "--override-os", "linux", "--override-arch", artifact.arch]
-    source = image_source(artifact)
-    # Without the folder, because skopeo would end the path at a colon.
-    command += [f"docker://{source}", f"oci-archive:{temporary.name}:{artifact.reference}"]
-    try:
-        result = subprocess.run(command, cwd=path.parent, capture_output=True, text=True, check=False)
-        if result.returncode:
-            raise FillError(f"{artifact.title}: skopeo cannot copy {source}: {result.stderr.strip()[-400:]}")
-
-        def copy(stream: BinaryIO) -> None:
-            with temporary.open("rb") as source:
-                shutil.copyfileobj(source, stream, 1 << 20)
-
-        return f"pulled {source}, {size(mirror.publish(artifact, copy))}"
-    finally:
-        temporary.unlink(missing_ok=True)
 
 
 # Builds
@@ -461,7 +335,7 @@ def fill(mirror: Mirror, artifacts: Sequence[Artifact], how: str, dry_run: bool 
 
     def fetch(artifact: Artifact) -> str:
         try:
-            told = download(artifact, mirror)
+            told = f"downloaded, {size(download(artifact, mirror))}"
         except FillError as error:
             progress.say(f"{artifact.title} {artifact.arch}: FAILED")
             return str(error)

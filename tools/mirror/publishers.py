@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import Artifact
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.download import DownloadError, fetch_text
+from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.mirror import image_source
 
 PROBE_SECONDS = 5
 # For several requests: the registry's version, a token and the manifest.
@@ -20,12 +21,6 @@ REGISTRY_SECONDS = 15
 def source_host(artifact: Artifact) -> str:
     """Return the host from which the artifact is downloaded, empty if it can only be built."""
     return _host(artifact.url) or artifact.reference.split("/")[0]
-
-
-def image_source(artifact: Artifact) -> str:
-    """Return the name by which an image is pulled. skopeo accepts either a tag or a digest, not both."""
-    digest = artifact.image.get("digests", {}).get(artifact.version)
-    return f"{artifact.reference.rpartition(':')[0]}@{digest}" if digest else artifact.reference
 
 
 def unreachable_hosts(artifacts: Sequence[Artifact]) -> dict[str, str]:

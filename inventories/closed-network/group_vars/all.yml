@@ -7,14 +7,11 @@ ansible_become: true
 
 plainkube_cluster_name: closed-network
 
-# playbooks/describe_cluster.yml lists the artifacts that the mirror must contain.
-# The folder that tools/artifacts filled, on an internal web server. Hosts only install files whose checksums the controller knows, so
+# The folder that the playbook fill_mirror has filled, on an internal web server. Keep the plainkube-checksums.txt that it writes beside hosts.yml.
+# Hosts only install files whose checksums the controller knows, so
 # nobody can replace a file on the way, even with plain HTTP. HTTPS also hides what you install, and prevents that patches are withheld.
 # Without a web server, use "push": the controller sends the files from plainkube_artifact_folder itself.
 plainkube_artifact_source: https://mirror.example.org/plainkube
-
-# The catalogue has no checksums for image archives. To print them, run `tools/artifacts pin --mirror <folder>` where the mirror was filled.
-plainkube_artifact_checksums: {}
 
 # The few images that the cluster itself needs come from the same folder, as archives.
 plainkube_image_source: archive

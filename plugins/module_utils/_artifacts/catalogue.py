@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reading plugins/data/catalogue.yml, which describes every artifact, and filling in its templates.
 
-Runs on the controller and in tools/artifacts.
+Runs on the controller.
 """
 
 from __future__ import annotations
@@ -147,7 +147,7 @@ def checksum_faults(catalogue: dict[str, Any], checksums: Mapping[str, Any]) -> 
             yield f"artifact {name!r}", f"is not one of {', '.join(sorted(known))}", "Correct the name."
             continue
         if not isinstance(versions, Mapping) or not all(isinstance(sums, Mapping) for sums in versions.values()):
-            yield f"{name}: {versions!r}", f"does not have the form {shape}", "Copy it from `tools/artifacts pin`."
+            yield f"{name}: {versions!r}", f"does not have the form {shape}", "Correct it."
             continue
         for version, sums in versions.items():
             if version not in known[name]["versions"] and not can_be_added(known[name]["versions"], version):

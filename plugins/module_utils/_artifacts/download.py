@@ -43,18 +43,27 @@ class DownloadError(PlainkubeError):
 class _Redirects(urllib.request.HTTPRedirectHandler):
     """Follows redirects, and remembers the last target."""
 
-    target = ""
+    target, only_tls = "", False
 
     def redirect_request(self, *arguments: Any) -> Any:
         self.target = arguments[-1]
+        if self.only_tls and not self.target.startswith("https:"):
+            raise ValueError("the redirect leads to a URL without TLS")
         return super().redirect_request(*arguments)
 
 
 def _open(
-    url: str, timeout: float, proxy: str, headers: Mapping[str, str], method: str = "GET", insecure: bool = False
+    url: str,
+    timeout: float,
+    proxy: str,
+    headers: Mapping[str, str],
+    method: str = "GET",
+    insecure: bool = False,
+    only_tls: bool = False,
 ) -> Any:
     """Open a URL through a proxy. Without one, the environment's proxy settings apply. Raises DownloadError."""
     redirects = _Redirects()
+    redirects.only_tls = only_tls
     proxies = urllib.request.ProxyHandler({"http": proxy, "https": proxy} if proxy else None)
     tls = urllib.request.HTTPSHandler(context=Tls(insecure=insecure).context())
     opener = urllib.request.build_opener(redirects, proxies, tls)
@@ -72,8 +81,8 @@ def _open(
 
 
 def fetch_text(url: str, timeout: float = STALL_SECONDS, proxy: str = "") -> str:
-    """Return a small text. Raises DownloadError."""
-    return _text(_open(url, timeout, proxy, {}), url, proxy)
+    """Return a small text. That of an https URL has come over TLS all the way. Raises DownloadError."""
+    return _text(_open(url, timeout, proxy, {}, only_tls=url.startswith("https:")), url, proxy)
 
 
 def _text(answer: Any, url: str, proxy: str) -> str:

@@ -37,12 +37,10 @@ class NoChecksumError(ArtifactsError):
 def no_checksum(artifacts: Sequence[Artifact]) -> str:
     """Return the message about artifacts of one host without a trusted checksum."""
     names = ", ".join(artifact.title for artifact in artifacts)
-    only = " ".join(f"--only {artifact.name}={artifact.version}" for artifact in artifacts)
     return (
-        f"{names}: no checksum is known, and those of a mirror are not trusted. "
-        f"Run `tools/artifacts pin --arch {artifacts[0].arch} {only}` where the mirror was filled, or on a machine "
-        "with internet access, and add its output to the inventory "
-        "(plainkube_artifact_checksums, see docs/closed-network.md)"
+        f"{names}: no checksum is known, and those of a mirror are not trusted. Run {_playbook(artifacts[0])} on a "
+        "machine with Internet access, and keep the file of checksums that it writes beside the inventory "
+        "(docs/closed-network.md)"
     )
 
 
@@ -57,7 +55,7 @@ def supply(
     """
     if source == "upstream" and artifact.url:
         return _from_publisher(artifact, proxy, fetch)
-    # Publishers do not offer images as files: tools/artifacts puts them into the controller's directory.
+    # Publishers do not offer images as files: fill_mirror puts them into the controller's directory.
     if source in ("upstream", "push"):
         return _from_directory(artifact, directory)
     known = _known_sums(artifact, directory)
@@ -65,34 +63,41 @@ def supply(
         raise NoChecksumError(artifact)
     if source.startswith("file://"):
         path = posixpath.join(source[len("file://") :], artifact.mirror_path)
-        advice = f"Fill this mirror folder on the host ({_command(artifact)}), or correct plainkube_artifact_source"
+        advice = f"Fill this mirror folder on the host ({_playbook(artifact)}), or correct plainkube_artifact_source"
         return {"path": path, "origin": path, "advice": advice, **known}
     url = source.rstrip("/") + "/" + quote(artifact.mirror_path)
-    advice = f"Fill the mirror ({_command(artifact)}), or correct plainkube_artifact_source"
+    advice = f"Fill the mirror ({_playbook(artifact)}), or correct plainkube_artifact_source"
     return {"url": url, "proxy": proxy.of(url), "origin": url, "advice": advice, **known}
 
 
-def _command(artifact: Artifact, directory: str = "") -> str:
-    """Return the command that adds the artifact to a mirror."""
-    place = f" --mirror {directory}" if directory else ""
-    return f"tools/artifacts fill{place} --arch {artifact.arch} --only {artifact.name}={artifact.version}"
+def _playbook(artifact: Artifact) -> str:
+    """Return the playbook that adds the artifact to a mirror."""
+    return "plainkube.cluster.fill_mirror" + (f" -e mirror_architectures={artifact.arch}" * (artifact.arch != "amd64"))
+
+
+def published_checksum(artifact: Artifact, proxy: Proxy = NONE, fetch: Fetch = fetch_text) -> str:
+    """Return the SHA-256 that the publisher names. Raises DownloadError."""
+    if sha256 := checksum_in(fetch(artifact.published, proxy=proxy.of(artifact.published)), artifact.file):
+        return sha256
+    raise DownloadError(f"{artifact.published} contains no SHA-256 for {artifact.file}")
+
+
+def not_published(artifact: Artifact, error: DownloadError) -> ArtifactsError:
+    """Return the error about a checksum that the controller did not get from the publisher."""
+    remedy = f"Check that the controller can reach it, or use a mirror ({_playbook(artifact)}; docs/closed-network.md)"
+    if error.status == 404:
+        remedy = "Check that this version has been released"
+    return ArtifactsError(f"{artifact.title}: cannot get its checksum: {error}. {remedy}")
 
 
 def _from_publisher(artifact: Artifact, proxy: Proxy, fetch: Fetch) -> dict[str, Any]:
-    advice = f"Check that the host can reach it, or use a mirror ({_command(artifact)}; plainkube_artifact_source)"
+    advice = f"Check that the host can reach it, or use a mirror ({_playbook(artifact)}; plainkube_artifact_source)"
     sha256, proof = artifact.sha256, PINNED
     if not sha256:
         try:
-            answer = fetch(artifact.published, proxy=proxy.of(artifact.published))
-            sha256 = checksum_in(answer, artifact.file) or ""
+            sha256, proof = published_checksum(artifact, proxy, fetch), f"published at {artifact.published}"
         except DownloadError as error:
-            raise ArtifactsError(
-                f"{artifact.title}: cannot get its checksum: {error}. Check that the controller can reach it, or use "
-                f"a mirror ({_command(artifact)}; plainkube_artifact_source)"
-            ) from error
-        proof = f"published at {artifact.published}"
-        if not sha256:
-            raise ArtifactsError(f"{artifact.title}: {artifact.published} contains no SHA-256 for {artifact.file}")
+            raise not_published(artifact, error) from error
     place = {"url": artifact.url, "proxy": proxy.of(artifact.url), "origin": artifact.url}
     return {**place, "advice": advice, "sums": {sha256: proof}, "built": []}
 
@@ -103,7 +108,7 @@ def _from_directory(artifact: Artifact, directory: str) -> dict[str, Any]:
             f"{artifact.title}: no folder to copy it from: set plainkube_artifact_folder, a folder on the controller"
         )
     path = Path(directory, artifact.mirror_path)
-    advice = f"Run {_command(artifact, directory)}"
+    advice = f"Run {_playbook(artifact)}"
     if not path.is_file():
         raise ArtifactsError(f"{artifact.title}: {path} does not exist on the controller. {advice}")
     known = _known_sums(artifact, directory)
@@ -119,9 +124,9 @@ def recorded_checksum(path: Path) -> str | None:
 
 
 def _known_sums(artifact: Artifact, directory: str) -> dict[str, Any]:
-    """Return the checksums that the controller knows: the pinned one, and the one that tools/artifacts recorded.
+    """Return the checksums that the controller knows: the pinned one, and the one in its folder.
 
-    The recorded one counts only if none is pinned, or if tools/artifacts built the file from source.
+    The second counts only if none is pinned, or if the file was built from source.
     """
     sums = {artifact.sha256: PINNED} if artifact.sha256 else {}
     path = Path(directory, artifact.mirror_path)

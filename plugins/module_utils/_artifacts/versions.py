@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The component versions that are compatible with each Kubernetes version.
 
-Runs on the controller and in tools/artifacts.
+Runs on the controller.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ def version_faults(version: Any, overrides: Any = None, catalogue: dict[str, Any
     if version not in kubernetes_versions(catalogue):
         return [
             f"Kubernetes version {version!r} is unknown: choose one of {', '.join(kubernetes_versions(catalogue))}, "
-            "or add a newer patch release with its checksums (plainkube_artifact_checksums)"
+            "or a newer patch release. An older one needs its checksums (plainkube_artifact_checksums)"
         ]
     minor = version.rpartition(".")[0]
     allowed = catalogue["compatibility"][minor]

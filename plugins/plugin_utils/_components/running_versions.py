@@ -125,6 +125,11 @@ def _kubernetes_fault(running: str, catalogue: Catalogue) -> str:
     newest = _newest_patch(running, catalogue)
     if not newest:
         return f"{begin} Use a release of the collection that supports Kubernetes {release_line(running)}."
+    if _numbers(running) > _numbers(newest):
+        return (
+            f"{begin} Bring back the file with its checksums (plainkube_checksums_file), or set "
+            f"plainkube_kubernetes_version: {running}."
+        )
     return (
         f"{begin} Set plainkube_kubernetes_version: {newest} to upgrade, or keep {running} by adding its checksums to "
         "plainkube_artifact_checksums."

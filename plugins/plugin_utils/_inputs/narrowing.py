@@ -18,7 +18,7 @@ from .._run.data_files import document
 
 LIMIT = "--limit"
 # The playbooks that have inputs but no role, by the prefix of these inputs.
-WITHOUT_ROLE = frozendict(etcd_migrate_="migrate_etcd", defragment_="defragment_etcd")
+WITHOUT_ROLE = frozendict(etcd_migrate_="migrate_etcd", defragment_="defragment_etcd", mirror_="fill_mirror")
 SIMILARITY = 0.8
 
 

@@ -147,7 +147,10 @@ class Candidate:
         missing = self._missing(sorted({str(trial["program"]).partition("/")[0] for trial in trials}))
         items = artifact_supply.requests(self.task.action, *map(list, zip(*missing, strict=True))) if missing else []
         [complaints] = self.task.call(partial(host_checks.try_programs, items, self._architecture, trials))
-        return [f"{complaint.rstrip('.')}. Correct the variable that sets this." for complaint in complaints]
+        # The others are about files that could not be installed.
+        titles = tuple(str(trial["title"]) for trial in trials)
+        remedy = " Correct the variable that sets this."
+        return [f"{complaint.rstrip('.')}.{remedy * complaint.startswith(titles)}" for complaint in complaints]
 
     def _unit(self, name: str, release: Release) -> str:
         template = records.role_of(name).directory / f"templates/etc/systemd/system/{name}.service.j2"

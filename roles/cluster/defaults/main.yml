@@ -28,6 +28,7 @@ plainkube_oidc_providers: []
 plainkube_artifact_source: upstream
 plainkube_artifact_folder: "{{ lookup('env', 'HOME') }}/.cache/plainkube/mirror"
 plainkube_artifact_checksums: {}
+plainkube_checksums_file: ""
 plainkube_image_source: registry
 plainkube_http_proxy: ""
 plainkube_no_proxy: []

@@ -18,7 +18,7 @@ argument_specs:
           - Kubernetes release, including the patch number, such as V(1.37.3). The releases from 1.35 to 1.37 in the catalogue are supported.
           - If empty, a running cluster keeps its releases of Kubernetes, etcd and containerd, and C(site.yml) shows newer ones.
             A new cluster gets the newest release.
-          - To use a newer patch release, add its checksums to O(plainkube_artifact_checksums).
+          - A newer patch release needs only its number. Its checksums are then pinned in O(plainkube_checksums_file).
         type: str
         default: ""
         # +marks: [one_run]
@@ -198,26 +198,33 @@ argument_specs:
         description:
           - >-
             Where hosts get binaries and image archives. With V(upstream), they download from each publisher. With V(push), the controller sends the files in
-            O(plainkube_artifact_folder). An C(http://), C(https://) or C(file://) address is a mirror that C(tools/artifacts) filled.
+            O(plainkube_artifact_folder). An C(http://), C(https://) or C(file://) address is a mirror that the playbook C(fill_mirror) filled.
           - >-
-            Checksums are always verified. They never come from the mirror, but from the catalogue, O(plainkube_artifact_checksums) and the controller's
-            O(plainkube_artifact_folder).
+            Checksums are always verified. They never come from the mirror, but from the catalogue, O(plainkube_checksums_file),
+            O(plainkube_artifact_checksums) and the controller's O(plainkube_artifact_folder).
         type: str
         default: upstream
         # +marks: [not_installed]
       plainkube_artifact_folder:
         description:
-          - Folder on the controller that C(tools/artifacts) fills.
+          - Folder on the controller that the playbook C(fill_mirror) fills.
           - Its checksums are trusted, so make sure that nobody else can write to it.
         type: path
         # +derived: "{{ lookup('env', 'HOME') }}/.cache/plainkube/mirror"
         # +marks: [not_installed]
       plainkube_artifact_checksums:
         description:
-          - SHA-256 checksums of release files by name, version and architecture, as C(tools/artifacts pin) prints them. They override those in the catalogue.
-          - Use them to add patch releases that the catalogue does not have yet, for example of Kubernetes. See C(docs/security.md).
+          - SHA-256 checksums of release files by name, version and architecture. They override those in the catalogue and in O(plainkube_checksums_file).
+          - They also add patch releases for which a number is not enough. See C(docs/upgrade.md).
         type: dict
         default: {}
+      plainkube_checksums_file:
+        description:
+          - File on the controller in which runs pin the checksums that the catalogue lacks. Keep it in version control.
+          - If empty, it is C(plainkube-checksums.txt) beside the first inventory.
+        type: str
+        default: ""
+        # +marks: [not_installed]
       plainkube_image_source:
         description: Where nodes get container images. V(registry) pulls them, V(archive) imports them from O(plainkube_artifact_source).
         type: str

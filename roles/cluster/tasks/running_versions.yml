@@ -13,5 +13,5 @@
   ansible.builtin.set_fact:
     cluster_versions: >-
       {{ hostvars
-         | plainkube.cluster._compute('running_versions', cluster_facts.topology, '__cluster_links', plainkube_versions, plainkube_artifact_checksums) }}
+         | plainkube.cluster._compute('running_versions', cluster_facts.topology, '__cluster_links', plainkube_versions, __cluster_checksums) }}
   run_once: true

@@ -9,7 +9,10 @@ cluster_etcd_watch_seconds: 0
 cluster_versions: "{{ cluster_preflight.versions | default({}, true) or lookup('vars', '__cluster_inventory_versions') }}"
 # Read with a lookup: Jinja renders every variable that a template names, even if the result does not need it.
 __cluster_inventory_versions: >-
-  {{ plainkube_kubernetes_version | plainkube.cluster._compute('component_versions', plainkube_versions, plainkube_artifact_checksums) }}
+  {{ plainkube_kubernetes_version | plainkube.cluster._compute('component_versions', plainkube_versions, __cluster_checksums) }}
+__cluster_checksums: >-
+  {{ plainkube_artifact_checksums | plainkube.cluster._compute('checksums', plainkube_kubernetes_version, plainkube_versions, plainkube_checksums_file,
+                                                               ansible_inventory_sources | default([])) }}
 
 # The Kubernetes of this host. While an upgrade is paused, hosts differ, and each keeps its own: see _lifecycle/releases.py.
 __cluster_release: >-

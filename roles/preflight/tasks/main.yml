@@ -33,7 +33,7 @@
     state_dir: "{{ plainkube_state_dir }}"
     kubernetes_version: "{{ __preflight_kubernetes_version }}"
     component_versions: "{{ plainkube_versions }}"
-    checksums: "{{ plainkube_artifact_checksums }}"
+    checksums: "{{ __cluster_checksums }}"
     controller_packages: "{{ __preflight_controller_packages }}"
     _keep_versions: "{{ __cluster_keeps_versions | default(false) }}"
     _compare: true

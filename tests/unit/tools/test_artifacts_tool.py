@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import copy
 import dataclasses
 import hashlib
 import io
@@ -16,16 +15,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 CHECKOUT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(CHECKOUT / "tools"))
 
 from ansible_collections.plainkube.cluster.plugins.module_utils._artifacts.catalogue import (  # noqa: E402
-    entries,
     load,
     resolve,
-    with_checksums,
 )
 from mirror import command, fill, forecast, oci, planning, recipes  # noqa: E402
 
@@ -305,8 +301,8 @@ def test_a_download_is_checked_noted_and_not_repeated(web: Any, tmp_path: Path, 
 def test_a_broken_off_download_is_gone_on_with_by_the_next_run(web: Any, tmp_path: Path, cache: Path) -> None:
     content = b"0123456789" * 1000
     web.files["/runc.amd64"] = content
-    (cache / "downloads").mkdir(parents=True)
-    (cache / "downloads/runc-1.4.3-amd64").write_bytes(content[:6000])
+    (tmp_path / "mirror/runc/1.4.3").mkdir(parents=True)
+    (tmp_path / "mirror/runc/1.4.3/runc.amd64.partial").write_bytes(content[:6000])
     mirror = fill.Mirror(tmp_path / "mirror")
     assert fill.fill(mirror, [runc(web.url, hashlib.sha256(content).hexdigest())], "download") == []
     assert (tmp_path / "mirror/runc/1.4.3/runc.amd64").read_bytes() == content
@@ -376,57 +372,6 @@ def test_the_command_tells_and_verifies(tmp_path: Path, capsys: pytest.CaptureFi
     assert "remove the file and run `tools/artifacts fill`" in capsys.readouterr().err
     assert command.main(["fill", "--only", "rnuc"]) == 2
     assert "'rnuc' is not in the catalogue" in capsys.readouterr().err
-
-
-def test_a_new_patch_release_is_pinned_and_filled_by_what_its_publisher_says(
-    web: Any, tmp_path: Path, cache: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    digest = hashlib.sha256(b"kubelet").hexdigest()
-    web.files = {"/1.37.99/kubelet": b"kubelet", "/1.37.99/kubelet.sha256": digest.encode()}
-    catalogue = copy.deepcopy(CATALOGUE)
-    entries(catalogue)["kubelet"].update(
-        url=web.url + "/{version}/{name}", published=web.url + "/{version}/{name}.sha256"
-    )
-    (tmp_path / "catalogue.json").write_text(json.dumps(catalogue).replace("https://", f"{web.url}/"))
-    asked = ["--catalogue", str(tmp_path / "catalogue.json"), "--mirror", str(tmp_path / "m"), "--arch", "amd64"]
-    only = ["--only", "kubelet=1.37.99"]
-    assert command.main(["pin", *asked, *only]) == 0
-    printed = yaml.safe_load(capsys.readouterr().out)
-    assert printed == {"plainkube_artifact_checksums": {"kubelet": {"1.37.99": {"amd64": digest}}}}
-    assert (
-        list(with_checksums(CATALOGUE, printed["plainkube_artifact_checksums"])["checksums"]["kubelet"])[-1]
-        == "1.37.99"
-    )
-    assert command.main(["fill", "--how", "download", *asked, *only]) == 0
-    assert (tmp_path / "m/kubelet/1.37.99/linux/amd64/kubelet").read_bytes() == b"kubelet"
-    # Pin everything the release needs that the catalogue does not pin, with one error per unavailable checksum.
-    assert command.main(["pin", *asked, "--kubernetes", "1.37.99"]) == 1
-    answer = capsys.readouterr()
-    assert "kubelet 1.37" not in answer.err
-    assert f"kube-proxy 1.37.99: {web.url}/1.37.99/kube-proxy.sha256: the server answered 404" in answer.err
-
-
-def test_a_mirrors_own_files_are_pinned_for_the_inventory(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    mirror = fill.Mirror(tmp_path)
-    asked = ["--mirror", str(tmp_path), "--arch", "amd64"]
-    assert command.main(["pin", *asked]) == 0
-    assert "needs none" in capsys.readouterr().err
-    assert command.main(["pin", *asked, "--only", "pause"]) == 1
-    assert "pause 3.10.2: no publisher provides its checksum. Run tools/artifacts fill" in capsys.readouterr().err
-    runc, kubelet, pause = (
-        resolve(CATALOGUE, name, version, "amd64")
-        for name, version in (("runc", "1.4.3"), ("kubelet", "1.37.3"), ("pause", "3.10.2"))
-    )
-    mirror.publish(runc, lambda stream: stream.write(b"as released") and None)
-    mirror.publish(kubelet, lambda stream: stream.write(b"built") and None, "k8s.io/kubernetes v1.37.3")
-    mirror.publish(pause, lambda stream: stream.write(b"pulled") and None)
-    assert command.main(["pin", *asked]) == 0
-    text = capsys.readouterr().out
-    assert "# built from k8s.io/kubernetes v1.37.3" in text
-    assert yaml.safe_load(text)["plainkube_artifact_checksums"] == {
-        "kubelet": {"1.37.3": {"amd64": hashlib.sha256(b"built").hexdigest()}},
-        "pause": {"3.10.2": {"amd64": hashlib.sha256(b"pulled").hexdigest()}},
-    }
 
 
 def test_the_program_explains_itself() -> None:

@@ -61,7 +61,7 @@ def test_upstream_asks_the_publisher_for_what_is_not_pinned(web: Any) -> None:
     with pytest.raises(ArtifactsError, match="contains no SHA-256 for linux/amd64/tool"):
         supply(wanted, "upstream", "")
     web.files.clear()
-    with pytest.raises(ArtifactsError, match=r"tool 1: cannot get its checksum: .*404.*tools/artifacts fill"):
+    with pytest.raises(ArtifactsError, match=r"tool 1: cannot get its checksum: .*404.*has been released"):
         supply(wanted, "upstream", "")
 
 
@@ -109,7 +109,7 @@ def test_a_mirror_is_not_asked_for_the_checksum_that_the_controller_lacks(source
 def test_one_message_names_all_that_no_checksum_proves() -> None:
     text = no_checksum([artifact(), artifact(name="other", version="2")])
     assert text.startswith("tool 1, other 2: no checksum is known")
-    assert "`tools/artifacts pin --arch amd64 --only tool=1 --only other=2`" in text
+    assert "Run plainkube.cluster.fill_mirror on a machine" in text
 
 
 def test_an_image_is_pushed_when_the_rest_comes_from_upstream(tmp_path: Path) -> None:
@@ -121,8 +121,8 @@ def test_an_image_is_pushed_when_the_rest_comes_from_upstream(tmp_path: Path) ->
 @pytest.mark.parametrize(
     ("note", "said"),
     [
-        (None, r"tool does not exist on the controller. Run tools/artifacts fill --mirror .* --only tool=1"),
-        ("", r"tool.sha256 contains no SHA-256 for tool. Run tools/artifacts fill"),
+        (None, r"tool does not exist on the controller. Run plainkube.cluster.fill_mirror"),
+        ("", r"tool.sha256 contains no SHA-256 for tool. Run plainkube.cluster.fill_mirror"),
     ],
 )
 def test_what_the_folder_lacks_is_said_with_the_command_that_brings_it(

@@ -58,7 +58,7 @@ def test_a_security_patch_can_be_installed_on_the_day_it_appears() -> None:
         "kubernetes": "1.37.4",
         "containerd": "2.3.9",
     }
-    with pytest.raises(VersionsError, match=r"'1.37.4' is unknown: .* with its checksums"):
+    with pytest.raises(VersionsError, match=r"'1.37.4' is unknown: .* needs its checksums"):
         component_versions("1.37.4")
 
 

@@ -26,7 +26,7 @@ def test_hosts_share_an_answer_and_a_later_task_tries_again_after_a_failure(
     tool = Artifact(name="tool", version="1", arch="amd64", kind="file", sha256="", members=("tool",), **places)
 
     def sums() -> list[str]:
-        where = {"source": "upstream", "folder": "", "proxy": NONE}
+        where = {"source": "upstream", "folder": "", "proxy": NONE, "pins": None}
         return list(artifact_supply.supplies(where, [{"install": True}], [tool])[0]["sums"])
 
     now = 1000

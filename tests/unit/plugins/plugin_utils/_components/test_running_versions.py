@@ -102,6 +102,7 @@ def test_an_unknown_version_is_never_guessed() -> None:
             {"kubernetes": "1.37.0"},
             ["runs Kubernetes 1.37.0", "Set plainkube_kubernetes_version: 1.37.9 to upgrade", "keep 1.37.0 by adding"],
         ),
+        ({"kubernetes": "1.37.11"}, ["Bring back the file", "set plainkube_kubernetes_version: 1.37.11"]),
         (
             {"kubernetes": "1.35.8"},
             ["runs Kubernetes 1.35.8", "a release of the collection that supports Kubernetes 1.35"],
