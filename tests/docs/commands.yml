@@ -399,6 +399,7 @@ never:
     - make bench-tenancy
     - make mutants
     - make mutants FILE=quorum.py
+    - make reference COMPARE=<commit>
     - make scale
     - make scale NODES=20 PODS=1000
   It needs a server on the Internet:
