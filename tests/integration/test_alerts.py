@@ -9,8 +9,11 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import re
 import subprocess
+import sys
+from functools import partial
 from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
@@ -20,6 +23,8 @@ from alert_metrics import INCIDENT_METRICS, names, selectors
 from ansible_collections.plainkube.cluster.plugins.module_utils._base.waiting import wait_for
 from ansible_collections.plainkube.cluster.plugins.module_utils._lifecycle.silences import silence
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._monitoring import alerts, notifying
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run import renewal
+from ansible_collections.plainkube.cluster.plugins.plugin_utils._run.host_calls import program_for
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._text.yaml_text import readable
 from etcd_servers import alertmanager, promtool
 from role_templates import CHECKOUT, plain_jinja
@@ -264,6 +269,28 @@ def test_a_silence_covers_one_host_and_ends_by_itself(ask_alertmanager):
     silence(ask_alertmanager.url, {"cluster": "a", "node": "c"}, 600)
     silence(ask_alertmanager.url, {"cluster": "a", "node": "b"}, 3)
     assert not wait_for(lambda: heard() != ["b", "c"], 30, 0.2)
+
+
+def test_a_silence_lasts_while_its_run_lives_and_ends_soon_after_it_is_killed(ask_alertmanager, tmp_path, monkeypatch):
+    ask_alertmanager("alerts", [{"labels": {"alertname": "UnitDown", "cluster": "a", "node": node}} for node in "bcd"])
+
+    def heard():
+        return sorted(alert["labels"]["node"] for alert in ask_alertmanager("alerts?silenced=false"))
+
+    monkeypatch.setattr(renewal, "PAUSE_SECONDS", 1)
+    for node, at_most in (("b", 600), ("c", 600), ("d", 0)):
+        call = partial(silence, ask_alertmanager.url, {"cluster": "a", "node": node}, 4, "maintenance")
+        renewal.keep(tmp_path / "renewed", node, program_for(call), at_most)
+    with subprocess.Popen(["sleep", "120"]) as playbook:
+        renewing = renewal.start(tmp_path / "renewed", playbook.pid, [sys.executable, "-I", "-"])
+        try:
+            assert not wait_for(lambda: heard() != ["d"], 30, 0.2)
+            renewal.drop(tmp_path / "renewed", "c")
+            assert not wait_for(lambda: heard() != ["c", "d"], 30, 0.2)
+        finally:
+            playbook.kill()
+    assert os.waitpid(renewing, 0)[1] == 0
+    assert not wait_for(lambda: heard() != ["b", "c", "d"], 30, 0.2)
 
 
 def test_each_link_leads_to_a_section_without_templates():

@@ -19,6 +19,7 @@ from ansible.errors import AnsibleError
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins.loader import connection_loader
 
+from .._run.silent_hosts import ONLY_READS, require_answer
 from .tunnel import CONNECTED, RELAY
 
 UNIT = "/etc/systemd/system/kube-apiserver.service"
@@ -40,6 +41,7 @@ class Login:
         self._templar = templar
         self._variables = variables
         self._keywords = {name: value for name, value in keywords.items() if value}
+        self.only_reads = bool(variables.get(ONLY_READS))
 
     def _value(self, name: str) -> Any:
         """Return a variable, or None where a role runs without the inventory of a cluster."""
@@ -85,6 +87,14 @@ class Login:
             misses.append(found)
         return "", [], misses
 
+    def python_on(self, host: str) -> list[str]:
+        """Return a command that runs its input in Python on any host, without become. Empty if there can be none."""
+        variables = self._variables["hostvars"][host]
+        connection, python = self._connection(variables), f"{_python(variables)} -I -"
+        if connection.transport == "local":
+            return shlex.split(python)
+        return _ssh_command(connection, python) if connection.transport == "ssh" else []
+
     def _try(self, host: str, url: str, arguments: list[str]) -> list[str] | RelayFailure:
         """Run the relay once on a host. With ControlPersist, this also logs in for later ones. Raises AnsibleError."""
         variables = self._variables["hostvars"][host]
@@ -93,6 +103,7 @@ class Login:
         relay = shlex.join(["-I", "-S", "-c", program, base64.b64encode(RELAY.encode()).decode(), *arguments])
         relay = f"{_python(variables)} {relay}"
         connection = self._connection(variables)
+        require_answer(host, connection, self._variables)
         _code, output, errors = connection.exec_command(f"{relay} </dev/null", sudoable=False)
         if CONNECTED not in output:
             reason = (errors.decode(errors="replace").strip().splitlines() or ["no answer"])[-1]

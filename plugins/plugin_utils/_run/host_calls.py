@@ -50,6 +50,13 @@ def sources_of(modules: Iterable[str]) -> dict[str, str]:
     return sources
 
 
+def program_for(call: partial[Any]) -> str:
+    """Return the module _call with one call, as Ansible would send it."""
+    arguments = json.dumps({"calls": packed([call]), "sources": sources_of([call.func.__module__])})
+    module = (DIRECTORY.parent / "modules/_call.py").read_text(encoding="utf-8")
+    return module.replace("<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>", arguments)
+
+
 def imported_by(module: str) -> dict[str, str]:
     """Return the text of a module and of all that it imports from module_utils, by name."""
     return {name: _file(name).read_text(encoding="utf-8") for name in sorted(sources_of([module])) if _is_module(name)}

@@ -3,6 +3,7 @@
 - name: Begin or end the silence for the host's alerts
   plainkube.cluster._step:
     do: silence
+    watcher: "{{ __cluster_watcher }}"
     hosts: "{{ __cluster_silenced | default([inventory_hostname]) }}"
     reason: "{{ __cluster_silence }}"
     cluster_name: "{{ plainkube_cluster_name }}"
