@@ -14,6 +14,7 @@
   strategy: linear
   gather_facts: false
   order: sorted
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}

@@ -5,12 +5,14 @@
 # Changes: nothing. It writes the archive on the controller.
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
+  vars: {__cluster_only_reads: true}
 
 - name: Collect the evidence
   hosts: _plainkube_and_edge
   strategy: linear
   gather_facts: false
   order: sorted
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Collect the evidence
       ansible.builtin.import_role: {name: plainkube.cluster.evidence, public: true}

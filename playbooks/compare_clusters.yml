@@ -11,7 +11,9 @@
   strategy: linear
   gather_facts: false
   order: sorted
-  any_errors_fatal: true
+  # Any failure ends the run. any_errors_fatal would also end it for a host that does not answer.
+  max_fail_percentage: 0
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Open the sealed state, if there is one
       ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: open_state, rolespec_validate: false, public: true}

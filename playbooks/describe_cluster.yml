@@ -8,6 +8,7 @@
   hosts: "{{ lookup('plainkube.cluster._compute', 'require_work', 'all') and lookup('plainkube.cluster._compute', 'cluster_groups') }}"
   strategy: linear
   gather_facts: false
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Check the versions of Python and ansible-core
       ansible.builtin.import_tasks: "{{ lookup('plainkube.cluster._require_versions', 'included/tasks/none.yml') }}"

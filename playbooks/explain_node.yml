@@ -6,12 +6,14 @@
 
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
+  vars: {__cluster_only_reads: true}
 
 - name: Explain the nodes
   hosts: _plainkube_nodes
   strategy: linear
   gather_facts: false
   order: sorted
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Explain the node
       ansible.builtin.import_role: {name: plainkube.cluster.explain, tasks_from: node, public: true}

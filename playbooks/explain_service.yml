@@ -6,12 +6,14 @@
 
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
+  vars: {__cluster_only_reads: true}
 
 # A host that does not answer must not prevent the output of the others.
 - name: Explain a Service
   hosts: _plainkube_nodes
   gather_facts: false
   order: sorted
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Trace the packets to the Service
       ansible.builtin.import_role: {name: plainkube.cluster.explain, tasks_from: service, public: true}

@@ -6,12 +6,14 @@
 # Changes: nothing. It writes the reports that you ask for on the controller.
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
+  vars: {__cluster_only_reads: true}
 
 - name: List the certificates
   hosts: _plainkube_and_edge
   strategy: linear
   gather_facts: false
   order: sorted
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: List the certificates
       ansible.builtin.import_role: {name: plainkube.cluster.certificate_list, public: true}

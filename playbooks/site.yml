@@ -5,6 +5,10 @@
 # See docs/configuration.md.
 # Changes: whatever differs from the inventory, on the hosts and in the API. It restarts the services concerned.
 
+- name: Note that a regular run begins
+  ansible.builtin.import_playbook: included/note_regular_run.yml
+  vars: {__cluster_run_has_ended: false}
+
 - name: Validate the inventory and variables
   ansible.builtin.import_playbook: included/validate_inventory.yml
   vars:
@@ -145,3 +149,7 @@
       run_once: true
       when: ansible_check_mode and plainkube_fail_on_drift | default(false) | bool
       tags: [*any_phase]
+
+- name: Note that a regular run has succeeded
+  ansible.builtin.import_playbook: included/note_regular_run.yml
+  vars: {__cluster_run_has_ended: true}

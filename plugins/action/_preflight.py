@@ -27,6 +27,7 @@ from ..plugin_utils._record.run import Run
 from ..plugin_utils._run.base_action import BaseAction, Faults
 from ..plugin_utils._run.rendering import Rendered
 from ..plugin_utils._run.task_arguments import validated
+from ..plugin_utils._status import production
 from ..plugin_utils._text.host_groups import by_cause
 
 display = Display()
@@ -125,8 +126,17 @@ class ActionModule(BaseAction):
             "_new_hosts": [host for host in hosts if inspected[host].get("_is_new")],
             "_new_nodes": [host for host in hosts if inspected[host].get("_is_new_node")],
             "_record": record,
+            "_reminder": self._reminder(task_vars, hosts) if record else "",
         }
         return {"changed": False, "msg": msg, "versions": choice.versions, "complete_hosts": complete, **internal}
+
+    def _reminder(self, task_vars: dict[str, Any], hosts: dict[str, Any]) -> str:
+        """Return the lines of the summary about what production lacks."""
+        variables = Rendered(self._templar, task_vars)
+        told = {facts["_cluster"].get("has_regular_run") for facts in hosts.values()} - {None}
+        topology, declined = variables["cluster_facts"]["topology"], variables[production.DECLINED]
+        names = production.lacking(topology, task_vars["hostvars"], any(told) if told else None, declined)
+        return "\n".join(production.lines(names))
 
     @staticmethod
     def _versions(arguments: dict[str, Any], hosts: dict[str, Any]) -> running_versions.Choice:

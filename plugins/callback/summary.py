@@ -88,6 +88,7 @@ class CallbackModule(CallbackBase):
         self.tasks_ran = False
         self.plan: list[str] = []
         self.has_drift = False
+        self.has_status = False
 
     def v2_playbook_on_play_start(self, play: Play) -> None:
         """Record the start of a play."""
@@ -129,7 +130,8 @@ class CallbackModule(CallbackBase):
         if place_of(EARLY_WARNINGS).exists():
             early = place_of(EARLY_WARNINGS).read_text(encoding="utf-8").splitlines()
             self.warnings[:0] = [warning for warning in early if warning not in self.warnings]
-        if "json" not in C.DEFAULT_STDOUT_CALLBACK:
+        # The status is a summary itself, and must fit on a screen.
+        if "json" not in C.DEFAULT_STDOUT_CALLBACK and (self.changes or not self.has_status):
             self._show(plays, sorted(set(stats.processed) - set(self.unreachable)), stats)
         path = self.get_option("file")
         if path:
@@ -146,8 +148,8 @@ class CallbackModule(CallbackBase):
         self.plays_with_work.update(play["name"] for play in self.plays[-1:])
         self.warnings += [str(warning.event.msg) for warning in getattr(result, "warnings", ())]
         # What only the user can do, and what is no reason for a warning in each run.
-        if (reminder := result.result.get("_reminder")) and reminder not in self.warnings:
-            self.warnings.append(reminder)
+        self.warnings += [line for line in result.result.get("_reminder", "").splitlines() if line not in self.warnings]
+        self.has_status |= result.task.args.get("do") == "status.show"
 
     def _show(self, plays: list[dict[str, Any]], hosts: list[str], stats: Any) -> None:
         failed = any(stats.failures.values()) or (bool(self.unreachable) and not self.tasks_ran)

@@ -64,6 +64,7 @@ harmful:
     instead: To rebuild one member, run plainkube.cluster.replace_etcd_member. To restore the data of one on all, set etcd_restore_from_member.
   rotate_keys: {reads: [rotate_keys_*], hosts: []}
   run_drill: {reads: [drill_*], hosts: [drill_target]}
+  schedule_regular_run: {reads: [regular_run_*], hosts: []}
   site: {reads: [quota_*], hosts: [--limit]}
   upgrade_cluster: {reads: [upgrade_*], hosts: [--limit]}
 
@@ -84,4 +85,5 @@ harmless:
   list_certificates: {reads: [certificate_list_*]}
   pin_checksums: *mirror
   restore_keys: {reads: [etcd_restore_snapshot]}
+  status: {reads: [status_*]}
   verify_cluster: {}

@@ -137,7 +137,6 @@ FUNCTIONS = {
     "systemd_command": "plugin_utils._text.systemd_text.command",
     "text_values": "plugin_utils._text.yaml_text.text_values",
     "unix_lines": "module_utils._base.plain_text.unix_lines",
-    "way_out": "module_utils._etcd_members.split.way_out",
     "with_checksum": "module_utils._host.firewall_table.with_checksum",
     "without_empty": "plugin_utils._text.yaml_text.without_empty",
     "workload_checks": "module_utils._checks.workload.workload_checks",

@@ -143,6 +143,9 @@ class Host:
             "installed_artifacts.inspect": lambda _root, items: [_artifact(item) for item in items],
             "health.failures_and_warnings": lambda _definitions, _deadline: {"failed": {}, "warnings": {}},
             "health.report": lambda *_checks: {"changed": False, "healthy": True, "failures": [], "results": []},
+            "regular_run.read": dict,
+            "regular_run.forget": lambda _folder: False,
+            "reading.read": lambda order: healthy_report(order, self.texts.get("nodes", "").split()),
         }
         if function not in functions:
             raise KeyError(f"replayed hosts have no answer to {function}: add it to {Path(__file__).name}")
@@ -315,6 +318,25 @@ class Host:
             "interrupted": False,
         }
         return {}
+
+
+def healthy_report(order: Mapping[str, Any], nodes: Sequence[str]) -> Answer:
+    """Return what the playbook status reads on a host of a healthy cluster with these nodes."""
+    versions = {"kubernetes": "1.37.3", "etcd": "3.7.1" if order["etcd"] else "", "containerd": "2.3.0"}
+    report = {
+        "checks": {"failed": {}, "warnings": []},
+        "versions": {"kubernetes_version": "1.37.3", "_patch_upgrade": "", "versions": versions},
+        "held": [],
+        "certificates": {},
+        "unread": {},
+    }
+    if order["control_plane"]:
+        ready = {"fault": "", "cordoned": False, "drained_for": ""}
+        report |= {"nodes": dict.fromkeys(nodes, ready), "served_certificates": {}}
+    if order["etcd"]:
+        etcd = {"voters": 3, "healthy": 3, "quorum": 2, "leader": nodes[0], "alarms": []}
+        report |= {"etcd": etcd, "backup_age": 600, "open_restore": "", "regular_run": {}}
+    return report
 
 
 def _artifact(item: dict[str, Any]) -> Answer:

@@ -12,6 +12,7 @@ import base64
 import json
 import re
 import sys
+import time
 import zlib
 from pathlib import Path
 from typing import Any
@@ -28,6 +29,13 @@ def calls_in(program: bytes) -> list[tuple[str, list[Any]]]:
     return [(f"{module.rpartition('.')[2]}.{name}", arguments) for module, name, arguments in calls]
 
 
+def log_in(folder: Path, address: str) -> tuple[int, bytes, bytes]:
+    """Answer the first login of a playbook that only reads. A host with one of these files is off, or frozen."""
+    if (folder / f"{address}.frozen").exists():
+        time.sleep(600)
+    return (255, b"", b"No route to host") if (folder / f"{address}.off").exists() else (0, b"", b"")
+
+
 def stand_in(folder: Path) -> None:
     """Patch the connection method that runs ssh, for all workers of this process."""
     # Ansible must have found its collections before anything imports one of them.
@@ -35,6 +43,8 @@ def stand_in(folder: Path) -> None:
     from replayed_hosts import answers
 
     def replay(self: Any, cmd: Any, in_data: Any, sudoable: bool = True, checkrc: bool = True) -> Any:
+        if cmd[-1] == b"true":
+            return log_in(folder, self.host)
         result = {"answers": answers(folder, self.host, calls_in(in_data or b""))}
         return 0, json.dumps(result).encode(), b""
 

@@ -282,6 +282,8 @@ last:
 
 # Run by another test, which names the playbook, the target or the subcommand.
 elsewhere:
+  tests/faults/test_status.py::test_the_timer_renews_a_certificate:
+    - ansible-playbook -i <inventory> playbooks/schedule_regular_run.yml --vault-password-file ~/.vault-password
   tests/integration/api/test_reclaim_policy.py::test_the_commands_of_the_manual_keep_bind_and_free_a_volume:
     - kubectl label pv <volume> plainkube.io/keep=true
     - >-

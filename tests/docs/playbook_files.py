@@ -10,3 +10,8 @@ from pathlib import Path
 def playbooks(collection: Path) -> list[Path]:
     """Return a collection's playbooks."""
     return sorted(collection.glob("playbooks/*.yml"))
+
+
+def reading_playbooks(collection: Path) -> list[Path]:
+    """Return those whose leading comment says that they change nothing."""
+    return [path for path in playbooks(collection) if "\n# Changes: nothing" in path.read_text(encoding="utf-8")]

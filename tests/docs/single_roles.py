@@ -17,6 +17,10 @@ ELSEWHERE = {
         "needs an AWX server",
         "tests/integration/test_awx.py::test_one_command_sets_awx_up_and_the_next_one_changes_nothing",
     ),
+    "regular_run": (
+        "needs systemd on the controller",
+        "tests/faults/test_status.py::test_the_timer_renews_a_certificate",
+    ),
     "drill": (
         "injects a fault for a minute",
         "tests/faults/test_drills.py::test_the_hypothesis_of_a_shipped_drill_holds",

@@ -66,6 +66,7 @@ PLAYBOOKS = {
     "restore_keys": Use("--check", "A dry run does not read the repository"),
     "rotate_keys": Use("--check", "Stage drop"),
     "run_drill": Use("--check -e drill_name=dns-down", "cut alpha, beta off from cluster DNS"),
+    "schedule_regular_run": Use("--check -e regular_run_timer=false", "Nothing would change"),
     # This cluster is no twin, has one etcd member, and has no v2 API without TLS.
     "activate_twin": Use(CONFIRMED, "has 1 obstacle", refuses=True),
     "refresh_twin": Use("--check", "is no twin", refuses=True),
@@ -75,6 +76,7 @@ PLAYBOOKS = {
 # The file that runs each of the others. Only the last is no step of the scenario: it needs AWX, and no cluster.
 ELSEWHERE = {
     "site": "tests/promises/test_killed_run.py",
+    "status": "tests/promises/test_every_playbook.py",
     "upgrade_cluster": "tests/molecule/test_procedures.py",
     "verify_cluster": "molecule/shared/verify.yml",
     "configure_awx": "tests/integration/test_awx.py",

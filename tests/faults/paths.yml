@@ -33,6 +33,7 @@ files:
   test_applications.py: [addresses, edge, roles/kube_applications, roles/local_storage, plugins/*applications*, tests/faults/charts]
   test_awx_jobs.py:
     [keys, roles/awx_setup, plugins/*sealed*, plugins/*/_inputs, plugins/*/job_files.py, plugins/callback/answers.py, tests/faults/awx_jobs.py]
+  test_status.py: [checks, playbooks, roles/status, roles/regular_run, plugins/*status*, plugins/*regular_run*, plugins/*/silent_hosts.py]
   test_changes.py: [transaction, control-plane, nodes, versions, plugins/*artifacts*]
   test_closed_hosts.py: [roles/host, roles/host_firewall, roles/kube_proxy, plugins/*firewall*]
   test_closed_tenants.py: [network, roles/quota, roles/grant_access, roles/etcd_restore, plugins/*quota*, plugins/*tenants*, plugins/*grant*, plugins/*/_access]

@@ -171,6 +171,8 @@ def check_what_there_is(awx: Awx) -> None:
     # An export is lost with a job, and so are restored keys, a mirror and pins.
     without = ("configure_awx", "export_drills", "export_monitoring", "migrate_etcd", "restore_keys")
     without += ("fill_mirror", "pin_checksums")
+    # AWX has its own schedules.
+    without += ("schedule_regular_run",)
     own = awx.playbooks - {f"playbooks/{name}.yml" for name in without}
     assert {template["playbook"] for template in templates} == own
     for template in templates:

@@ -46,6 +46,12 @@ def test_the_playbook_runs(runs, name):
     assert "Could not match supplied host pattern" not in run.output
 
 
+def test_the_status_reads_every_kind_of_host(lab):
+    """It tries each check only once, so a busy machine may give it a problem to report."""
+    said = "5 of 5 answering"
+    wait_for(said, lambda: said in lab.site(playbook="playbooks/status.yml").output, 90)
+
+
 def test_a_dry_run_without_the_options_shows_each_removal_and_makes_none(lab):
     listed = "ls /etc/plainkube /etc/systemd/system; systemctl list-units --state=running --plain 'plainkube-*'"
     hosts = ["alpha", "beta", "front", "store", "watch"]

@@ -30,6 +30,7 @@ NOT_IN_AWX = (
     "mirror_architectures",
     "plainkube_artifact_folder",
     "quota_file",
+    "regular_run_*",
     # They issue a kubeconfig, which is a file on the controller.
     "grant_access_person",
     "grant_access_role",

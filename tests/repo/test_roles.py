@@ -161,6 +161,7 @@ JUDGED = {
     "evidence": {"ignore_unreachable", "ignore_errors"},
     "kube_applications": {"ignore_unreachable"},
     "remove_node": {"ignore_unreachable"},
+    "status": {"ignore_errors"},
 }
 
 
@@ -192,7 +193,8 @@ def controller_tasks(entries: Any, inherited: dict[str, Any]) -> Iterator[tuple[
 def test_tasks_on_the_controller_run_as_the_operator(path: Path) -> None:
     """An inventory's ansible_become also applies to the controller, and overrides the become keyword."""
     for task, seen in controller_tasks(loaded(path), {}):
-        assert seen.get("ansible_become") is False, task
+        # Only root can install the timer of the regular run.
+        assert seen.get("ansible_become") is (path.parts[-3] == "regular_run"), task
         assert seen.get("ansible_python_interpreter") == "{{ ansible_playbook_python }}", task
 
 

@@ -23,3 +23,17 @@ groups:
           summary: The states of the units on {{ $labels.node }} are not updated.
           description: A stopped component of this host may go unnoticed.
           action: See `systemctl status plainkube-unit-metrics` on the host.
+
+      # A host that was down has missed a run, so only the newest note counts.
+      - alert: RegularRunOverdue
+        expr: >-
+          max by (cluster) (plainkube_regular_run_due_timestamp_seconds
+          and topk by (cluster) (1, plainkube_regular_run_began_timestamp_seconds)) < time()
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The regular run of site.yml has failed, or no longer starts.
+          description: Users notice nothing yet. Certificates are not renewed, and drift is not repaired.
+          action: >-
+            `ansible-playbook -i <inventory> plainkube.cluster.status` says which. The output of the run is in the journal of its
+            controller, or in AWX.

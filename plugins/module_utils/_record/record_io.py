@@ -20,6 +20,7 @@ from .._base.http_client import Tls, ask
 from .._base.text_files import text_of
 from .._etcd_members import member_condition
 from .._host import identity
+from . import regular_run
 from .options import SETTINGS, TRACES
 
 RECORD = "/var/lib/plainkube/cluster.json"
@@ -73,6 +74,7 @@ def shown(etcd_endpoint: str, has_api_server: bool) -> dict[str, Any]:
         ],
         "nodes": nodes() if has_api_server else {},
         "members": member_condition.listed_members(etcd_endpoint) if etcd_endpoint else [],
+        **({"has_regular_run": bool(regular_run.read())} if etcd_endpoint else {}),
     }
 
 

@@ -22,6 +22,7 @@ from .tunnel import tunnel
 
 # connect() checks HAS_KUBERNETES first.
 with suppress(ImportError):
+    import urllib3
     from kubernetes.config import kube_config
 
 # A firewall that drops packets costs this much, once in a run.
@@ -29,6 +30,8 @@ DIRECT_SECONDS = 3.0
 # An API server that restarts is back within this time.
 PATIENCE_SECONDS = 6.0
 PAUSE_SECONDS = 0.5
+# The proxy to etcd gives up a member within this time.
+DATA_SECONDS = 15.0
 
 
 class Route(NamedTuple):
@@ -51,17 +54,17 @@ class NoRoute(PlainkubeError):
 
 
 @contextmanager
-def connect(kubeconfig: str, check: bool, login: Login) -> Iterator[Api | None]:
+def connect(kubeconfig: str, check: bool, login: Login, *, has_time_limit: bool = False) -> Iterator[Api | None]:
     """Yield a connection to the API, or None in check mode if it is known that there is no API yet.
 
-    Raises PlainkubeError.
+    has_time_limit: the caller also wants a server that cannot read from etcd. Raises PlainkubeError.
     """
     if not HAS_KUBERNETES:
         raise PlainkubeError("The Python package kubernetes is missing on the controller: pip install kubernetes")
     with ExitStack() as stack:
         api = None
         try:
-            api = _client(kubeconfig, stack.enter_context(route_to(kubeconfig, login, check)))
+            api = _client(kubeconfig, stack.enter_context(route_to(kubeconfig, login, check, has_time_limit)))
         except NoKubeconfig:
             if not check:
                 raise
@@ -72,7 +75,7 @@ def connect(kubeconfig: str, check: bool, login: Login) -> Iterator[Api | None]:
 
 
 @contextmanager
-def route_to(kubeconfig: str, login: Login, check: bool) -> Iterator[str]:
+def route_to(kubeconfig: str, login: Login, check: bool, has_time_limit: bool = False) -> Iterator[str]:
     """Yield the route to an API server that answers: directly, or by a tunnel through a control-plane host.
 
     Later tasks of the run begin with the route that has worked. Raises NoRoute, and NoKubeconfig.
@@ -85,7 +88,19 @@ def route_to(kubeconfig: str, login: Login, check: bool) -> Iterator[str]:
     way, command = _search(kubeconfig, login, known, check)
     write_atomically(str(note), json.dumps(way).encode(), 0o600)
     with tunnel(command) if command else nullcontext(DIRECT) as route:
-        yield f"{route} {way.server}".strip()
+        whole = f"{route} {way.server}".strip()
+        if login.only_reads and not has_time_limit:
+            _require_data(_client(kubeconfig, whole))
+        yield whole
+
+
+def _require_data(api: Api) -> None:
+    """Raise PlainkubeError if the server cannot read from etcd. Each request would fail only after minutes."""
+    with suppress(urllib3.exceptions.HTTPError):
+        answer = api.pool.request("GET", f"{api.url}/api/v1/namespaces/default", retries=False, timeout=DATA_SECONDS)
+        if answer.status < 500:
+            return
+    raise PlainkubeError(f"The API server at {api.url} returns no data. Run plainkube.cluster.status to see why.")
 
 
 def _search(kubeconfig: str, login: Login, known: Route, check: bool) -> tuple[Route, list[str]]:

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 from urllib.parse import quote
 
 from ...module_utils._kubernetes.api import Api, ApiError, Unreachable
+from ...module_utils._kubernetes.tls_secrets import USERS, secrets_of
 from .entries import API, Entry, of_base64, unknown
 
 type Object = Mapping[str, Any]
@@ -17,8 +18,7 @@ COLLECTIONS = frozendict(
     MutatingWebhookConfiguration="/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations",
     APIService="/apis/apiregistration.k8s.io/v1/apiservices",
     CustomResourceDefinition="/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-    Ingress="/apis/networking.k8s.io/v1/ingresses",
-    Gateway="/apis/gateway.networking.k8s.io/v1/gateways",
+    **USERS,
 )
 # Definitions are large.
 PAGES = frozendict(CustomResourceDefinition=50)
@@ -30,17 +30,6 @@ def bundles_in(thing: Object) -> list[str]:
     hooks = [*(thing.get("webhooks") or ()), spec.get("conversion", {}).get("webhook", {})]
     holders = [spec, *(hook.get("clientConfig", {}) for hook in hooks)]
     return list(dict.fromkeys(holder["caBundle"] for holder in holders if holder.get("caBundle")))
-
-
-def secrets_of(kind: str, thing: Object) -> Iterator[tuple[str, str]]:
-    """Yield namespace and name of the Secrets with the certificates of an Ingress or a Gateway."""
-    spec, own = thing.get("spec") or {}, thing["metadata"].get("namespace", "")
-    if kind == "Ingress":
-        yield from ((own, item["secretName"]) for item in spec.get("tls") or () if item.get("secretName"))
-    for listener in spec.get("listeners") or ():
-        for reference in (listener.get("tls") or {}).get("certificateRefs") or ():
-            if reference.get("kind", "Secret") == "Secret" and not reference.get("group"):
-                yield reference.get("namespace") or own, reference["name"]
 
 
 def of_api(api: Api) -> list[Entry]:

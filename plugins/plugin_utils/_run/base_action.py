@@ -21,6 +21,7 @@ from .._text.new_things import shortened
 from . import found_work
 from .host_calls import HostError, packed, sources_of
 from .orphans import end_if_orphaned, end_with_playbook
+from .silent_hosts import require_answer
 
 
 class Faults(AnsibleAction):
@@ -72,6 +73,7 @@ class BaseAction(ActionBase):
     def on_host(self, module: str, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run a module of this collection on the host and return its result, even if it failed."""
         end_if_orphaned()
+        require_answer(self._task.delegate_to or task_vars.get("inventory_hostname", ""), self._connection, task_vars)
         answer: dict[str, Any] = self._execute_module(
             module_name=f"plainkube.cluster.{module}", module_args=arguments, task_vars=task_vars
         )

@@ -80,7 +80,8 @@ class Evidence:
         self.spool.mkdir(0o700)
         collector, found, reason = Collector(), {}, "it has answered no request"
         try:
-            with connect(self.renderer.variable("cluster_admin_kubeconfig"), False, self.task.login()) as api:
+            kubeconfig = self.renderer.variable("cluster_admin_kubeconfig")
+            with connect(kubeconfig, False, self.task.login(), has_time_limit=True) as api:
                 found = from_api.objects_of(collector, api, self.seconds) if api else {}
         except Exception as error:
             # Whatever is wrong with the API or the kubeconfig, the hosts still have evidence.

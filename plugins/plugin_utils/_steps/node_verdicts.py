@@ -33,7 +33,7 @@ def run(task: Task, *, kubeconfig: PathName, registered: Registered) -> Result:
 def _read_api(task: Task, kubeconfig: str) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the nodes by name and their events, and why either is missing."""
     try:
-        with connect(kubeconfig, False, task.login()) as connected:
+        with connect(kubeconfig, False, task.login(), has_time_limit=True) as connected:
             api = present(connected)
             reads = {
                 "nodes": lambda: {node["metadata"]["name"]: node for node in api.list("/api/v1/nodes")},

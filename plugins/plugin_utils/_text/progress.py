@@ -18,7 +18,7 @@ class Progress:
     def __init__(self, now: float) -> None:
         self.running: dict[str, tuple[str, float]] = {}
         self.last_output = now
-        self._named = ""
+        self._named, self._named_at = "", now
 
     def line(self, now: float) -> str:
         """Return a line about the oldest running task, if one is due."""
@@ -28,9 +28,11 @@ class Progress:
             return ""
         task, began = min(running.values(), key=lambda entry: entry[1])
         named_before = task == self._named and began <= self.last_output
-        silence = REPEAT_SECONDS if named_before else SILENCE_SECONDS
+        # With more hosts than forks, a task goes on although none of its hosts has been named.
+        goes_on = task == self._named and self._named_at == self.last_output
+        silence = REPEAT_SECONDS if named_before or goes_on else SILENCE_SECONDS
         if now - self.last_output < silence or now - began < YOUNGEST_SECONDS:
             return ""
-        self._named, self.last_output = task, now
+        self._named, self._named_at, self.last_output = task, now, now
         hosts = host_list([host for host, (name, _began) in running.items() if name == task])
         return f"running: [{hosts}] {task}" + (f" (for {now - began:.0f} s)" if named_before else "")

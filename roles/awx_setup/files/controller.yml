@@ -141,6 +141,11 @@ controller_templates:
     ask_limit_on_launch: true
     diff_mode: true
   - <<: *common
+    name: "{{ awx_setup_name }}: status"
+    description: Show the state of the cluster on one screen, also with hosts down
+    playbook: "{{ awx_setup_playbooks }}/status.yml"
+    allow_simultaneous: true
+  - <<: *common
     name: "{{ awx_setup_name }}: verify"
     description: Check the health of every part of the cluster
     playbook: "{{ awx_setup_playbooks }}/verify_cluster.yml"

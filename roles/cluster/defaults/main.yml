@@ -53,6 +53,7 @@ plainkube_log_server: ""
 plainkube_drain_seconds: 600
 plainkube_drain_discard: []
 plainkube_fail_on_drift: false
+plainkube_do_without: []
 plainkube_foreign_variables: []
 plainkube_accept_risks: []
 plainkube_network: bridge

@@ -364,6 +364,15 @@ argument_specs:
         type: bool
         default: false
         # +marks: [one_run]
+      plainkube_do_without:
+        description:
+          - What production needs, and this cluster does without or gets in another way.
+          - Until it is there or listed here, C(site.yml) and C(status.yml) name it. See C(docs/status.md).
+        type: list
+        elements: str
+        choices: [backup_server, alerts, admin_networks, scheduler]
+        default: []
+        # +marks: [not_installed]
       plainkube_foreign_variables:
         description:
           - The extra variables that belong to other software, as names or as patterns such as V(pipeline_*).

@@ -10,6 +10,10 @@
     quiet: true
   run_once: true
 
+- name: Leave out hosts that do not answer
+  plainkube.cluster._step: {do: answering}
+  when: __explain_is_meant
+
 - name: Read the Service from the API
   plainkube.cluster.service_info:
     kubeconfig: "{{ explain_kubeconfig }}"

@@ -442,6 +442,13 @@ a unit stops, one keeps crashing, and another host no longer reports its units:
     UnitDown{node="b", unit="plainkube-load-balancer.service"}: 3
     UnitsUnwatched{node="c"}: 7
 
+the regular run has failed, while a host that missed it still expects the next one:
+  series:
+    plainkube_regular_run_due_timestamp_seconds{node="b"}: 90
+    plainkube_regular_run_due_timestamp_seconds{node="c"}: 2000000
+  fires:
+    RegularRunOverdue: 5
+
 the log server stays down:
   series:
     plainkube_logs_queue_bytes: 90

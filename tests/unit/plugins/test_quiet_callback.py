@@ -182,6 +182,14 @@ def test_a_long_task_is_named_after_a_silence_and_then_each_minute():
     assert [state.line(now) for now in (501, 502)] == ["", "running: [alpha] Reboot"]
 
 
+def test_a_task_with_more_hosts_than_forks_is_named_once_a_minute():
+    state, lines = progress.Progress(0), []
+    for now in range(3, 120):
+        state.running = {f"worker-{now}": ("Read", now - 3)}
+        lines += filter(None, [state.line(now)])
+    assert lines == ["running: [worker-5] Read", "running: [worker-65] Read"]
+
+
 def showing(display):
     callback = CallbackModule()
     callback._display = SimpleNamespace(verbosity=0, display=display, banner=display)
