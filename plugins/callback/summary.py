@@ -96,7 +96,8 @@ class CallbackModule(CallbackBase):
         self.plays.append({"name": play.get_name().strip(), "begin": time.monotonic()})
 
     def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:
-        """Give the check for drift the changes so far."""
+        """Note the status, and give the check for drift the changes so far."""
+        self.has_status |= task.args.get("do") == "status.show"
         if self.check_mode and task.args.get("do") == "drift":
             lines = table(self.changes, True, []) if self.changes else []
             place_of(DIFFERENCES).write_text("\n".join(lines), encoding="utf-8")
@@ -149,7 +150,6 @@ class CallbackModule(CallbackBase):
         self.warnings += [str(warning.event.msg) for warning in getattr(result, "warnings", ())]
         # What only the user can do, and what is no reason for a warning in each run.
         self.warnings += [line for line in result.result.get("_reminder", "").splitlines() if line not in self.warnings]
-        self.has_status |= result.task.args.get("do") == "status.show"
 
     def _show(self, plays: list[dict[str, Any]], hosts: list[str], stats: Any) -> None:
         failed = any(stats.failures.values()) or (bool(self.unreachable) and not self.tasks_ran)
