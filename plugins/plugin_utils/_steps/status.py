@@ -19,7 +19,7 @@ from .._status import asking, judging, production, screen, timer
 
 
 def read(task: Task) -> Result:
-    """Keep the host's report for show(). It does not fail, and is not registered: 500 hosts would fill the screen."""
+    """Keep the host's report for show(). It does not fail, since the errors of 500 hosts would fill the screen."""
     if task.variable("cluster_kinds"):
         place_of(f"status of {task.host}").write_text(dumps(asking.report_of(task)), encoding="utf-8")
     return {"changed": False}

@@ -1,8 +1,8 @@
 ---
 - name: Write the service and its timer
-  ansible.builtin.copy: {dest: "{{ item.key }}", content: "{{ item.value }}", mode: "0644"}
+  ansible.builtin.copy: {dest: "{{ __regular_run_file.key }}", content: "{{ __regular_run_file.value }}", mode: "0644"}
   loop: "{{ __regular_run.files | dict2items }}"
-  loop_control: {label: "{{ item.key }}"}
+  loop_control: {loop_var: __regular_run_file, label: "{{ __regular_run_file.key }}"}
   register: __regular_run_files
 
 - name: Try the service

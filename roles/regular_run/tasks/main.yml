@@ -29,8 +29,9 @@
       when: not (regular_run_timer | bool) and __regular_run.is_on
 
     - name: Remove its units
-      ansible.builtin.file: {path: "{{ item }}", state: absent}
+      ansible.builtin.file: {path: "{{ __regular_run_path }}", state: absent}
       loop: "{{ __regular_run.present }}"
+      loop_control: {loop_var: __regular_run_path}
       when: not (regular_run_timer | bool)
 
 - name: Expect no further regular run

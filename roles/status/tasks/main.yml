@@ -14,6 +14,7 @@
   vars: {__cluster_only_reads: true}
   # For a host that freezes after the login. The next task names it.
   timeout: 60
+  register: __status_read
   ignore_errors: true
 
 - name: Show the state of the cluster
