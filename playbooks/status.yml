@@ -5,7 +5,7 @@
 # Changes: nothing. It writes the report that you ask for on the controller.
 - name: Show the state of the cluster
   # One play without the validation, which would take as long as all the rest.
-  hosts: "{{ query('plainkube.cluster._require_work', 'all') and query('plainkube.cluster._hosts') }}"
+  hosts: "{{ lookup('plainkube.cluster._compute', 'require_work', 'all') and lookup('plainkube.cluster._compute', 'cluster_groups') }}"
   strategy: linear
   gather_facts: false
   order: sorted

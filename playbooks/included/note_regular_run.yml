@@ -3,7 +3,7 @@
 # Other runs have no host in this play.
 - name: Note the regular run
   hosts: >-
-    {{ query('plainkube.cluster._hosts')
+    {{ lookup('plainkube.cluster._compute', 'cluster_groups')
        if (awx_schedule_id is defined or lookup('ansible.builtin.env', 'PLAINKUBE_REGULAR_RUN') == 'true')
        and not ansible_check_mode and ansible_limit is undefined and not ansible_skip_tags
        else 'all:!all' }}
