@@ -13,6 +13,7 @@
   gather_facts: false
   order: sorted
   any_errors_fatal: true
+  vars: {__cluster_only_reads: true}
   tasks:
     - name: Pin checksums
       ansible.builtin.import_tasks: included/tasks/mirror.yml
