@@ -46,6 +46,9 @@
         name: "{{ item }}"
         state: restarted
       loop: "{{ __cluster_node_units + cluster_facts.network_units }}"
+    - name: Name the claims that have no data
+      ansible.builtin.import_role: {name: plainkube.cluster.local_volumes, tasks_from: _without_data, rolespec_validate: false, public: true}
+      when: plainkube_storage | bool and not ansible_check_mode
 
 - name: Verify the cluster
   hosts: _plainkube_hosts

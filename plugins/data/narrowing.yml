@@ -46,7 +46,7 @@ everywhere:
   - workload_audit_kubeconfig
 
 harmful:
-  activate_twin: {reads: [twin_*], hosts: []}
+  activate_twin: {reads: [twin_*, local_volumes_discard], hosts: []}
   apply_guard_rails: {reads: [guard_rails_*]}
   apply_quotas: {reads: [quota_*]}
   defragment_etcd: {reads: [defragment_*], hosts: []}
@@ -54,14 +54,19 @@ harmful:
   harden_hosts: {hosts: [--limit]}
   maintain_hosts: {reads: [maintain_*], hosts: [--limit]}
   migrate_etcd: {reads: [etcd_migrate_*], hosts: []}
+  move_volume: {reads: [claim, to, local_volumes_claims, local_volumes_hosts, local_volumes_to], hosts: [host, local_volumes_hosts]}
   refresh_twin: {reads: [twin_*], hosts: []}
-  remove_node: {reads: [remove_node_*, reset_remove_snapshots], hosts: [host, remove_node_host]}
+  remove_node: {reads: [remove_node_*, reset_remove_snapshots, local_volumes_discard], hosts: [host, remove_node_host]}
   replace_etcd_member: {reads: [etcd_replace_*], hosts: [member, etcd_replace_member]}
   reset: {reads: [reset_*], hosts: [--limit]}
   restore_etcd:
     reads: [etcd_restore_*]
     hosts: []
     instead: To rebuild one member, run plainkube.cluster.replace_etcd_member. To restore the data of one on all, set etcd_restore_from_member.
+  restore_volume:
+    reads: [claim, to, snapshot, local_volumes_claims, local_volumes_confirm, local_volumes_former_hosts, local_volumes_snapshot, local_volumes_to]
+    hosts: []
+    instead: To choose the node, add -e to=HOST.
   rotate_keys: {reads: [rotate_keys_*], hosts: []}
   run_drill: {reads: [drill_*], hosts: [drill_target]}
   schedule_regular_run: {reads: [regular_run_*], hosts: []}
@@ -72,6 +77,7 @@ harmless:
   audit_ingress: {reads: [ingress_audit_*]}
   audit_workloads: {reads: [workload_audit_*]}
   backup_etcd: {}
+  backup_volumes: {reads: [claim, local_volumes_claims, local_volumes_new_repository]}
   collect_evidence: {reads: [evidence_*]}
   compare_clusters: {reads: [compare_clusters_*]}
   configure_awx: {}

@@ -137,6 +137,8 @@ FUNCTIONS = {
     "systemd_command": "plugin_utils._text.systemd_text.command",
     "text_values": "plugin_utils._text.yaml_text.text_values",
     "unix_lines": "module_utils._base.plain_text.unix_lines",
+    "volume_password": "module_utils._volumes.backups.password_of",
+    "volume_repository": "module_utils._volumes.backups.repository_of",
     "with_checksum": "module_utils._host.firewall_table.with_checksum",
     "without_empty": "plugin_utils._text.yaml_text.without_empty",
     "workload_checks": "module_utils._checks.workload.workload_checks",

@@ -25,6 +25,9 @@ etcd-backup:
   validators:
     contract: plugins.module_utils._contract.contract.backup_faults
   alerts: [etc/plainkube/etcd-backup/prometheus-rules.yml.j2]
+  # Again, where a removal sees it: volume-backup shares files with this program.
+  files:
+    - {path: /usr/local/lib/plainkube/etcd-backup, entry_point: plugins/module_utils/_etcd_backup/command.py}
   units:
     - {name: etcd-backup.timer, inputs: [/etc/systemd/system/etcd-backup.timer]}
     - {name: etcd-backup-check.timer, inputs: [/etc/systemd/system/etcd-backup-check.timer]}

@@ -45,6 +45,7 @@ PLAYBOOKS = {
     "audit_ingress": Use("", "by_controller: traefik:"),
     "audit_workloads": Use("", "finding"),
     "backup_etcd": Use("", "snapshot"),
+    "backup_volumes": Use("", "No claim needs a backup"),
     "collect_evidence": Use("-e evidence_folder={tmp}", ".tar.gz"),
     "compare_clusters": Use("-e compare_clusters_other_kubeconfig={state}/admin.conf", "0 differences"),
     "defragment_etcd": Use("--check", "store"),
@@ -59,6 +60,7 @@ PLAYBOOKS = {
     "harden_hosts": Use("--check", "Nothing would change"),
     "list_certificates": Use("", "plainkube:collector"),
     "maintain_hosts": Use("--check", "watch"),
+    "move_volume": Use("--check -e host=beta", "There is no local volume on beta"),
     "pin_checksums": Use("--check", "would get"),
     "remove_node": Use("--check -e host=watch", "Nothing stands in the way"),
     "reset": Use(CONFIRMED, "would change"),
@@ -67,9 +69,10 @@ PLAYBOOKS = {
     "rotate_keys": Use("--check", "Stage drop"),
     "run_drill": Use("--check -e drill_name=dns-down", "cut alpha, beta off from cluster DNS"),
     "schedule_regular_run": Use("--check -e regular_run_timer=false", "Nothing would change"),
-    # This cluster is no twin, has one etcd member, and has no v2 API without TLS.
+    # This cluster is no twin, has no volume and one etcd member, and has no v2 API without TLS.
     "activate_twin": Use(CONFIRMED, "has 1 obstacle", refuses=True),
     "refresh_twin": Use("--check", "is no twin", refuses=True),
+    "restore_volume": Use("--check -e claim=demo/data", "demo/data has no backup", refuses=True),
     "replace_etcd_member": Use(f"{CONFIRMED} -e member=store", "no other member", refuses=True),
     "migrate_etcd": Use("--check -e etcd_migrate_name={cluster}", "if it speaks TLS", refuses=True),
 }

@@ -71,6 +71,7 @@ def labs(tmp_path_factory, with_helm):
         production.converge(extra=own)
         add_till(api_at(production, "alpha"))
         production.converge(extra=own, playbook="playbooks/backup_etcd.yml")
+        production.converge(extra=own, playbook="playbooks/backup_volumes.yml")
         twin.converge(extra=theirs)
         grown = overlay(twin, tmp_path_factory.mktemp("grown"), {"extra": {"ansible_host": "10.89.96.12"}})
         yield SimpleNamespace(
@@ -86,7 +87,7 @@ def refresh(labs):
 
 def test_the_twin_runs_no_cronjob_and_no_workload(labs):
     # Its hourly backup would write to the repository.
-    labs.production.ssh("alpha", "systemctl stop 'etcd-*.timer'")
+    labs.production.ssh("alpha", "systemctl stop 'etcd-*.timer' 'volume-*.timer'")
     stored = {path: path.stat().st_mtime_ns for path in labs.store.rglob("*")}
     first, began = refresh(labs), time.monotonic()
     assert first.code == 0, first.output[-5000:]

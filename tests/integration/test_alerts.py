@@ -144,6 +144,40 @@ def test_each_incident_fires_its_alerts_in_time_and_no_others(tmp_path):
     run_promtool(tmp_path, groups, series, [one for cluster, case in CASES.items() for one in checks(cluster, case)])
 
 
+def test_each_local_claim_of_the_api_needs_a_recent_backup(tmp_path):
+    source = CHECKOUT / "roles/local_volumes/templates/etc/plainkube/volume-backup/prometheus-rules.yml.j2"
+    text = plain_jinja().from_string(source.read_text()).render(plainkube_cluster_name="a", local_volumes_alert_hours=3)
+    success, old = (
+        "plainkube_volume_backup_last_success_timestamp_seconds",
+        {"kube_persistentvolumeclaim_created": -86400},
+    )
+    claims = {
+        "good": {**old, success: -600},
+        "stale": {**old, success: -4 * 3600, "plainkube_volume_backup_last_run_ok": 0},
+        "unreported": old,
+        "damaged": {**old, success: -600, "plainkube_volume_rehearsal_last_run_ok": 0},
+        "skipped": {**old, "plainkube_volume_backup_skipped": 1},
+        "new": {"kube_persistentvolumeclaim_created": 0},
+        "nfs": old,
+    }
+    series = [{"series": 'plainkube_volume_repository_last_run_ok{cluster="a"}', "values": "0x50"}]
+    for name, values in claims.items():
+        labels = {"cluster": "a", "namespace": "shop", "persistentvolumeclaim": name}
+        info = {**labels, "storageclass": "nfs" if name == "nfs" else "local", "volumename": name}
+        series.append({"series": written("kube_persistentvolumeclaim_info", info), "values": "1x50"})
+        series += [{"series": written(metric, labels), "values": f"{value}+0x50"} for metric, value in values.items()]
+    fired = [
+        ("BackupTooOld", "stale"),
+        ("BackupTooOld", "unreported"),
+        ("BackupFailed", "stale"),
+        ("RehearsalFailed", "damaged"),
+    ]
+    expected = [{"alertname": f"Volume{alert}", "persistentvolumeclaim": claim} for alert, claim in fired]
+    firing_now = 'group by (alertname, persistentvolumeclaim) (ALERTS{alertstate="firing"})'
+    checked = [check(firing_now, 18, [*expected, {"alertname": "VolumeRepositoryFailed"}])]
+    run_promtool(tmp_path, yaml.safe_load(text)["groups"], series, checked)
+
+
 def test_a_prometheus_without_any_cluster_says_so(tmp_path):
     blind = {"alertname": "MonitoringBlind", "job": "any job", "severity": "critical", "cluster": "a", **alerts.OURS}
     series = [{"series": 'up{job="another", node="a"}', "values": "0x20"}]

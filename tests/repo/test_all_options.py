@@ -18,6 +18,8 @@ LIFE = "tests/faults/inventories/faults-life"
 # A cluster has one ingress controller, and nodes only hold the pool without edge hosts, as in the life test.
 # iSCSI needs a kernel of its own: see test_machine_1_kernel.py.
 ALTERNATIVES = {"nginx", "node-pool", "iscsi-clients"}
+# Only the scenario has a backup repository. See also test_volumes.py.
+WITH_REPOSITORY = {"volume-backup"}
 LOOKUP = """
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.plainkube.cluster.plugins.plugin_utils._components import host_states
@@ -48,12 +50,14 @@ def wanted(inventory: str, folder: Path, variables: dict) -> set[str]:
 
 @pytest.mark.parametrize("inventory", [SCENARIO, FAULTS])
 def test_every_optional_component_is_on(inventory, tmp_path):
-    assert wanted(inventory, tmp_path, {}) == set(optional()) - ALTERNATIVES
+    assert wanted(inventory, tmp_path, {}) == set(optional()) - ALTERNATIVES - (
+        WITH_REPOSITORY if inventory == FAULTS else set()
+    )
 
 
 def test_the_life_test_has_all_that_needs_no_edge_host(tmp_path):
     of_nodes = {name for name, record in optional().items() if record["hosts"] != "edge"}
-    assert wanted(LIFE, tmp_path, {}) == of_nodes - ALTERNATIVES | {"node-pool"}
+    assert wanted(LIFE, tmp_path, {}) == of_nodes - ALTERNATIVES - WITH_REPOSITORY | {"node-pool"}
 
 
 @pytest.mark.parametrize("inventory", [FAULTS, LIFE])

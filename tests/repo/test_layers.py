@@ -17,10 +17,10 @@ PACKAGE = "ansible_collections.plainkube.cluster.plugins"
 # From the bottom to the top.
 LAYERS = {
     "module_utils": "_base _components _contract _artifacts _kubernetes _host _packages _etcd _etcd_members "
-    "_etcd_restore _etcd_backup _explain _checks _changes _reset _evidence _hardening _record _preflight _access "
-    "_ingress _lifecycle _status _drills _twin _extras",
+    "_etcd_restore _etcd_backup _volumes _explain _checks _changes _reset _evidence _hardening _record _preflight "
+    "_access _ingress _lifecycle _status _drills _twin _extras",
     "plugin_utils": "_text _run _inputs _pki _record _api _procedures _applications _components _expiry _monitoring "
-    "_evidence _status _drills _twin _safeguards _lookups _steps _extras",
+    "_evidence _status _drills _volumes _twin _safeguards _lookups _steps _extras",
 }
 EXTRAS = "_extras"
 # The plugins through which users reach the extras. The check of safeguards also reads the tenants.

@@ -9,10 +9,11 @@ import contextlib
 import hashlib
 import json
 import os
+import shlex
 import shutil
 import tempfile
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from datetime import datetime, timezone
 from pathlib import Path
@@ -22,6 +23,7 @@ from .._base.atomic_files import write_atomically
 from .._base.commands import Finished
 from .._base.errors import EtcdError
 from .._base.mounts import missing_mount
+from .._base.plain_text import unix_lines
 from .._base.waiting import attempts
 from .._etcd.bbolt import open_database
 from .._etcd.client import Connection, Etcdctl, Refused, run_command
@@ -182,6 +184,35 @@ class Restic:
         return f"the repository has no errors; {subset} of its data was read"
 
 
+@contextlib.contextmanager
+def memory_files() -> Iterator[Callable[[str], str]]:
+    """Yield a function that returns the path of a file with a text. The file is on no disk, and ends with the block."""
+    with contextlib.ExitStack() as stack:
+
+        def file(text: str) -> str:
+            # Not every build of Python has os.memfd_create.
+            stream = stack.enter_context(tempfile.TemporaryFile(dir="/dev/shm", buffering=0))
+            stream.write(text.encode())
+            return f"/proc/{os.getpid()}/fd/{stream.fileno()}"
+
+        yield file
+
+
+def in_memory(source: Mapping[str, Any], file: Callable[[str], str]) -> Configuration:
+    """Return the configuration for a repository that is not this host's own. file: from memory_files()."""
+    variables = {**source["environment"], "RESTIC_REPOSITORY": source["repository"]}
+    return Configuration(
+        cluster=source["of"],
+        host="",
+        endpoints=(),
+        folder=source.get("directory", ""),
+        environment_file=file("".join(f"{name}={shlex.quote(str(value))}\n" for name, value in variables.items())),
+        password_file=file(source["password"]),
+        sftp_key=source["sftp_key"] and file(unix_lines(source["sftp_key"])),
+        sftp_known_hosts=file(unix_lines(source["sftp_known_hosts"])),
+    )
+
+
 def note_of(configuration: Configuration, run: str) -> Path:
     """Return the file in which this host records runs of one kind."""
     return Path(configuration.folder, f"{run}.json")
@@ -204,7 +235,7 @@ def open_repository(configuration: Configuration, read_only: bool = False) -> Re
 
 
 def find_repository(
-    configuration: Configuration, restic: Restic, replaced: bool = False, required: bool = False
+    configuration: Configuration, restic: Restic, replaced: bool = False, required: bool = False, advice: str = REPLACED
 ) -> Place:
     """Return the repository at the configured address, and remember it. Without one, the result has no ID.
 
@@ -231,7 +262,7 @@ def find_repository(
         found = Place(address)
     fault = "" if replaced else plan.place_fault(used, found)
     if fault:
-        raise RepositoryMissing(f"repository {address}: {fault}. Is its disk mounted? {REPLACED}")
+        raise RepositoryMissing(f"repository {address}: {fault}. Is its disk mounted? {advice}")
     if found.id and found != used and not restic.read_only:
         note.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         write_atomically(str(note), (json.dumps(asdict(found)) + "\n").encode(), 0o600)

@@ -149,24 +149,26 @@ def _holders(volume: Object, leaving: Collection[str], nodes: Mapping[str, Objec
     return [name for name in leaving if name in named or (name in nodes and selects_node(affinity, nodes[name]))]
 
 
-def stranded_volumes(
-    volumes: Iterable[Object],
-    leaving: Collection[str],
-    nodes: Mapping[str, Object],
-    discard: Sequence[str],
-    pods: Iterable[Object] = (),
-) -> list[str]:
-    """Return the PersistentVolumes in use that only leaving nodes can mount. The ephemeral ones of pods go anyway."""
-    found, ephemeral = [], _claims(pods, "ephemeral")
+def stranded_claims(
+    volumes: Iterable[Object], leaving: Collection[str], nodes: Mapping[str, Object], pods: Iterable[Object] = ()
+) -> dict[str, str]:
+    """Return the claims that only leaving nodes can mount, with these nodes. The ephemeral ones of pods go anyway."""
+    found, ephemeral = {}, _claims(pods, "ephemeral")
     for volume in volumes:
-        namespace, name = _claim_of(volume)
-        lasts = volume["status"].get("phase") == "Bound" and (namespace, name) not in ephemeral
-        if lasts and not may_discard(namespace, discard) and (holders := _holders(volume, leaving, nodes)):
-            found.append(
-                f"The claim {namespace}/{name} has local data on {', '.join(holders)}, which no other node can "
-                f"mount. {_advice(namespace)}"
-            )
+        lasts = volume["status"].get("phase") == "Bound" and _claim_of(volume) not in ephemeral
+        if lasts and (holders := _holders(volume, leaving, nodes)):
+            found["/".join(_claim_of(volume))] = ", ".join(holders)
     return found
+
+
+def waiting_pods(volumes: Iterable[Object], nodes: Mapping[str, Object], pods: Iterable[Object]) -> list[str]:
+    """Return for each of these pods that no other node can take because of a volume, that it stops."""
+    by_claim, found = {_claim_of(one): one for one in volumes if one["status"].get("phase") == "Bound"}, []
+    for pod in pods:
+        node, claims = pod["spec"]["nodeName"], sorted(_claims([pod], "persistentVolumeClaim") & by_claim.keys())
+        if local := [name for namespace, name in claims if _holders(by_claim[namespace, name], [node], nodes)]:
+            found.append(f"{node}: {title(pod)} stops until the node is back, which alone has {' and '.join(local)}")
+    return sorted(found)
 
 
 def _by_label(budgets: Sequence[Object]) -> dict[tuple[str, ...], list[Object]]:

@@ -71,6 +71,14 @@ def refusals(api: Api, names: Sequence[str], discard: Sequence[str], accepted: C
     return list(dict.fromkeys(found))
 
 
+def waiting_pods(api: Api, names: Sequence[str]) -> list[str]:
+    """Return the applications that stop while these nodes are drained, because their volumes cannot move."""
+    volumes = list(api.list(RESOURCES["PersistentVolume"].path())) if names else []
+    if not volumes:
+        return []
+    return drain.waiting_pods(volumes, read_nodes(api), drain.to_evict(api.list(RESOURCES["Pod"].path()), set(names)))
+
+
 def _refused_now(api: Api, samples: Sequence[tuple[Object, Object]], accepted: Collection[str]) -> list[str]:
     found = []
     for pod, budget in samples:

@@ -80,7 +80,7 @@ def _doubts(host: HostToRemove) -> list[str]:
     elif not host.answers and not host.declared_lost:
         found.append(
             f"{host.name} does not answer. If it is powered off for good, add -e remove_node_lost=true. Its pods then "
-            "start elsewhere, with their volumes."
+            "start elsewhere, and its local volumes are restored from their backups."
         )
     return found
 

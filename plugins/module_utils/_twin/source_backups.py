@@ -9,23 +9,19 @@ from __future__ import annotations
 
 import base64
 import json
-import os
-import shlex
 import signal
 import sys
 import zlib
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from .._base.errors import PlainkubeError
-from .._base.plain_text import unix_lines
 from .._etcd import secret_keys
 from .._etcd_backup import stored as etcd_stored
-from .._etcd_backup.backup import SNAPSHOT_NAME, Configuration
+from .._etcd_backup.backup import SNAPSHOT_NAME
 from .._etcd_backup.backup_io import fetch_verified, scratch
-from .._etcd_backup.restic_repository import Restic
+from .._etcd_backup.restic_repository import Restic, in_memory, memory_files
 from .._etcd_backup.stored import Cluster, Stored
 from .scratch_api import contents
 
@@ -36,8 +32,8 @@ KEYS_ADVICE = "Set twin_state_dir to its current state directory, or twin_encryp
 
 def chosen(source: Source, uid: str) -> dict[str, Any]:
     """Return the description of the backup to copy. uid: of kube-system in the cluster that was copied so far."""
-    with _in_memory() as file:
-        restic = _restic(source, file)
+    with memory_files() as file:
+        restic = Restic(in_memory(source, file), read_only=True)
         stored = restic.snapshots(etcd_stored.SNAPSHOT_TAG)
         known = etcd_stored.own_lineage(stored, Cluster("", sys.maxsize, uid))
         if known and not etcd_stored.SNAPSHOT_ID.fullmatch(source["snapshot"]):
@@ -70,8 +66,8 @@ def read(source: Source, backup: Mapping[str, Any], keys: Mapping[str, str]) -> 
         "kind": "EncryptionConfiguration",
         "resources": [{"resources": ["secrets"], "providers": [{"secretbox": secretbox}, {"identity": {}}]}],
     }
-    with _in_memory() as file:
-        restic = _restic(source, file)
+    with memory_files() as file:
+        restic = Restic(in_memory(source, file), read_only=True)
         with scratch(restic.configuration, "plainkube-twin") as directory:
             fetch_verified(restic, stored, directory, copies=2)
             snapshot = str(Path(directory, SNAPSHOT_NAME))
@@ -86,33 +82,3 @@ def read(source: Source, backup: Mapping[str, Any], keys: Mapping[str, str]) -> 
 def unpacked(text: str) -> Any:
     """Return what read() has packed."""
     return json.loads(zlib.decompress(base64.b64decode(text)))
-
-
-def _restic(source: Source, file: Callable[[str], str]) -> Restic:
-    variables = {**source["environment"], "RESTIC_REPOSITORY": source["repository"]}
-    configuration = Configuration(
-        cluster=source["of"],
-        host="",
-        endpoints=(),
-        folder=source["directory"],
-        environment_file=file("".join(f"{name}={shlex.quote(str(value))}\n" for name, value in variables.items())),
-        password_file=file(source["password"]),
-        sftp_key=source["sftp_key"] and file(unix_lines(source["sftp_key"])),
-        sftp_known_hosts=file(unix_lines(source["sftp_known_hosts"])),
-    )
-    return Restic(configuration, read_only=True)
-
-
-@contextmanager
-def _in_memory() -> Iterator[Callable[[str], str]]:
-    """Yield a function that returns the path of a file with a text. The file is on no disk, and ends with the block."""
-    with ExitStack() as stack:
-
-        def file(text: str) -> str:
-            descriptor = os.memfd_create("twin")
-            stack.callback(os.close, descriptor)
-            os.fchmod(descriptor, 0o600)
-            os.write(descriptor, text.encode())
-            return f"/proc/{os.getpid()}/fd/{descriptor}"
-
-        yield file

@@ -51,7 +51,10 @@ def _delete_strangers(task: Task, api: Api, strangers: Sequence[str]) -> Result:
         lambda: [name for name in strangers if _last_report(api, name) == first[name]], REPORT_SECONDS, PAUSE_SECONDS
     )
     result = _delete(task, api, silent, lost=True)
-    outcomes = {True: "was deleted, and its pods start elsewhere", False: "stays, because its kubelet reports"}
+    outcomes = {
+        True: "was deleted, and its pods start elsewhere unless it had their volumes",
+        False: "stays, because its kubelet reports",
+    }
     named = [
         f"The backup has the Node {name}, which is not in the inventory. It {outcomes[name in silent]}."
         for name in strangers

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...module_utils._kubernetes.api import RESOURCES, Api
-from ...module_utils._lifecycle import drain, drain_io, host_removal, obstacles, redundancy
+from ...module_utils._lifecycle import drain_io, host_removal, obstacles, redundancy
 from .._components.reset_permission import host_to_reset, how_to_confirm, identity_faults
 from .._pki.state_directory import StateDirectory
 from .._procedures import redundant_services
 from .._procedures.task import Task, refuse
 from .._run.steps import Registered, Result
+from .._volumes import work
 
 
 def run(
@@ -22,6 +22,7 @@ def run(
     lost: bool,
     etcd: dict[str, Any],
     edges: list[dict[str, Any]],
+    volumes: dict[str, Any],
     preflight: Registered,
     identity: Registered,
     cluster_name: str,
@@ -29,7 +30,7 @@ def run(
     discard: list[str],
     accept_risks: list[str],
 ) -> Result:
-    """Return the plan. lost: the hosts are off for good. etcd, identity: the results of etcd_info and reset_facts."""
+    """Return the plan. lost: the hosts are off for good. etcd, identity, volumes: the results of earlier tasks."""
     facts, cluster = task.variable("cluster_facts"), cluster_name
     names = facts["_leaving"]["names"]
     left_out = sorted({*names, *facts["needed_hosts"]} - set(task.variables["ansible_play_hosts"]))
@@ -43,7 +44,8 @@ def run(
             host_to_remove(name, facts["_leaving"], "facts" in found[name], lost, nodes, members) for name in names
         ]
         living = [host.name for host in hosts if host.answers]
-        refusals = host_removal.refusals(hosts, members) + _pod_refusals(api, names, living, discard, accept_risks)
+        refusals = host_removal.refusals(hosts, members) + volumes.get("refusals", [])
+        refusals += drain_io.refusals(api, living, discard, accept_risks)
         refusals += redundancy.refusals(
             living, redundant_services.observe(task, api, preflight, edges), accept_risks, for_good=True
         )
@@ -56,15 +58,16 @@ def run(
     title, checking = ", ".join(names), task.check_mode
     if confirm != cluster and not checking:
         advice = how_to_confirm(cluster, confirm, "awx_job_id" in task.variables)
-        steps = "; ".join(host_removal.STAGES[stage] for stage in stages)
+        steps = "; ".join([*volumes["lines"], *(host_removal.STAGES[stage] for stage in stages)])
         return {"failed": True, "msg": f"This removes {title} from the cluster {cluster}: {steps}. {advice}"}
     going = [host.member for host in hosts if host.member]
     outcome = host_removal.outcome(hosts, [one for one in members if one not in going])
+    restored = [group for group in volumes["groups"] if group["work"] == "restore"]
+    outcome = " ".join([*(line for group in restored for line in work.outcome(group)), outcome])
     return {
         "changed": False,
-        "lines": [
-            f"{host.name}: {host_removal.STAGES[stage]}" for host in hosts for stage in host_removal.stages(host)
-        ],
+        "lines": volumes["lines"]
+        + [f"{host.name}: {host_removal.STAGES[stage]}" for host in hosts for stage in host_removal.stages(host)],
         "stages": [] if checking else stages,
         "members": [member["peer_urls"] for member in going],
         "outcome": f"Nothing stands in the way of removing {title}. Nothing was changed." if checking else outcome,
@@ -80,12 +83,3 @@ def host_to_remove(
     is_ready, kinds = obstacles.is_ready(nodes.get(name, {})), known["facts"]["topology"]["kinds"][name]
     has_keys = "etcd" in kinds or "control_plane" in kinds
     return host_removal.HostToRemove(name, answers, lost, name in nodes, is_ready, member, "edge" in kinds, has_keys)
-
-
-def _pod_refusals(
-    api: Api, names: list[str], living: list[str], discard: list[str], accept_risks: list[str]
-) -> list[str]:
-    """Return the data that would be lost, and what would block the drain."""
-    pods, volumes = (list(api.list(RESOURCES[kind].path())) for kind in ("Pod", "PersistentVolume"))
-    stranded = drain.stranded_volumes(volumes, names, drain_io.read_nodes(api), discard, pods)
-    return stranded + drain_io.refusals(api, living, discard, accept_risks)

@@ -33,6 +33,8 @@ BUILT_IN = (
     "Service default/kubernetes",
     "Endpoint* default/kubernetes",
     "PriorityClass system-*",
+    # A volume was being moved.
+    "ValidatingAdmissionPolicy* plainkube-volume-*",
     # Its namespace, its record and its policy.
     f"* {NAMESPACE}",
     title(RECORD),

@@ -24,6 +24,7 @@ class Record:
 
     servers, ca: the URLs of that cluster's API, and what proves its identity.
     answered: the time of the last backup during whose refresh that API has answered.
+    volumes: as JSON, the UID and the nodes of each local claim of that cluster that needs a backup.
     """
 
     state: str = ""
@@ -34,6 +35,7 @@ class Record:
     servers: str = ""
     ca: str = ""
     answered: str = ""
+    volumes: str = ""
     version: str = field(default="", compare=False)
 
     @property

@@ -191,7 +191,7 @@ controller_templates:
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'remove_node_host', 'remove_node_confirm', 'remove_node_lost', 'plainkube_accept_risks',
-      required=['remove_node_host']) }}
+      'local_volumes_discard', required=['remove_node_host']) }}
   - <<: *common
     name: "{{ awx_setup_name }}: maintain hosts"
     description: Install updates and reboot, one host at a time
@@ -229,6 +229,29 @@ controller_templates:
     name: "{{ awx_setup_name }}: back up etcd"
     description: Back up etcd now
     playbook: "{{ awx_setup_playbooks }}/backup_etcd.yml"
+  - <<: *common
+    name: "{{ awx_setup_name }}: back up volumes"
+    description: Back up local volumes now
+    playbook: "{{ awx_setup_playbooks }}/backup_volumes.yml"
+    ask_job_type_on_launch: true
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'local_volumes_claims') }}"
+  - <<: *common
+    name: "{{ awx_setup_name }}: restore a volume"
+    description: Restore a local volume from its backup, and keep the former files
+    playbook: "{{ awx_setup_playbooks }}/restore_volume.yml"
+    ask_job_type_on_launch: true
+    survey_enabled: true
+    survey_spec: >-
+      {{ lookup('plainkube.cluster.survey', 'local_volumes_claims', 'local_volumes_snapshot', 'local_volumes_to', 'local_volumes_confirm',
+      required=['local_volumes_claims']) }}
+  - <<: *common
+    name: "{{ awx_setup_name }}: move a volume"
+    description: Move a local volume to another node, or all volumes away from one
+    playbook: "{{ awx_setup_playbooks }}/move_volume.yml"
+    ask_job_type_on_launch: true
+    survey_enabled: true
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'local_volumes_claims', 'local_volumes_to', 'local_volumes_hosts') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: defragment etcd"
     description: Free unused space in etcd's database files

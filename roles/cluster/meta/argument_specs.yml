@@ -352,7 +352,7 @@ argument_specs:
         default: 600
         # +marks: [tuning]
       plainkube_drain_discard:
-        description: Namespaces in which a drain may delete pods without a controller, and local data. Patterns such as C(test-*) work too.
+        description: Namespaces in which a drain may delete pods without a controller, and their C(emptyDir). Patterns such as C(test-*) work too.
         type: list
         elements: str
         default: []

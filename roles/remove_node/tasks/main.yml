@@ -32,6 +32,10 @@
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: _ask_edge, rolespec_validate: false, public: true}
   vars: {__cluster_asks_edge: "{{ cluster_facts['_leaving'].facts.topology.edge != cluster_facts.topology.edge }}"}
 
+- name: Plan where the volumes go
+  ansible.builtin.import_role: {name: plainkube.cluster.local_volumes, tasks_from: _plan_removal, rolespec_validate: false, public: true}
+  when: __remove_node_etcd.quorum.reached | default(false)
+
 - name: Plan the removal
   plainkube.cluster._step:
     do: removal_plan
@@ -39,6 +43,7 @@
     lost: "{{ remove_node_lost }}"
     etcd: "{{ __remove_node_etcd }}"
     edges: "{{ __cluster_edge_answers.results | default([]) }}"
+    volumes: "{{ __local_volumes_plan }}"
     preflight: __preflight_facts
     identity: __remove_node_facts
     cluster_name: "{{ plainkube_cluster_name }}"
@@ -57,6 +62,11 @@
   plainkube.cluster._step: {do: run_lock.take}
   when: not __remove_node_leaves
   register: __remove_node_claim
+
+- name: Move the local volumes to other nodes
+  ansible.builtin.include_role: &volumes {name: plainkube.cluster.local_volumes, tasks_from: _volumes, rolespec_validate: false}
+  loop: "{{ __local_volumes_plan.groups | default([]) | rejectattr('work', 'eq', 'restore') if __remove_node_leads else [] }}"
+  loop_control: &groups {loop_var: __local_volumes_group, label: "{{ __local_volumes_group.to }}"}
 
 - name: Check that the cluster can do without this host
   plainkube.cluster._step:
@@ -92,3 +102,14 @@
       hooks: "{{ __remove_node_search.components | default({}) | plainkube.cluster._compute('drain_tasks') }}"
       stops: true
       for_good: true
+
+# Only now, when no pod is left on the lost hosts, and they cannot come back.
+- name: Restore the local volumes of lost hosts on other nodes
+  ansible.builtin.include_role: *volumes
+  loop: "{{ __local_volumes_plan.groups | default([]) | selectattr('work', 'eq', 'restore') if __remove_node_leads else [] }}"
+  loop_control: *groups
+
+- name: Delete the claims that are discarded
+  plainkube.cluster._step: {do: volume_plans.discard, claims: "{{ __local_volumes_plan.discarded }}"}
+  run_once: true
+  when: __local_volumes_plan.discarded | default([]) | length > 0

@@ -19,6 +19,7 @@ REAL_ROLES = {
     "rotate_keys",
     "etcd_restore",
     "twin",
+    "local_volumes",
     "shared_addresses",
 }
 # It only computes, from variables.

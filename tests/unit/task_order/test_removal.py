@@ -25,7 +25,7 @@ STAGES = {
 }
 
 
-def remove(play, faults=None, lost=False, components=()):
+def remove(play, faults=None, lost=False, components=(), volumes=None):
     host = host_removal.HostToRemove("a", not lost, lost, True, not lost, {"name": "a"})
     plan = {
         "lines": [],
@@ -36,6 +36,9 @@ def remove(play, faults=None, lost=False, components=()):
     answers = {"removal_plan": plan, "claim": {"claim": "this run"}, "reset:inspect": SILENT if lost else {}}
     answers["validate_contract"] = validation("abc", leaving="a")
     answers["find_components"] = {"components": {name: {} for name in components}}
+    if volumes:
+        answers |= {"etcd_info": {"quorum": {"reached": True}}, "volume_plans:removal": volumes}
+        answers |= {"volume_work:fill": {"ready": 1, "lines": []}, "volume_work:keep_former": {"lines": []}}
     return play("remove_node", "abc", answers, faults, fails=bool(faults), host="a", confirm="lab")
 
 
@@ -73,6 +76,20 @@ def test_a_lost_host_is_removed_without_its_help(play):
     calls = remove(play, lost=True).calls
     assert stages(calls) == simulated(lost=True) == ["revoke", "member", "node", "others"]
     assert calls.hosts("role:control_plane/_members") == "bc"
+
+
+def test_volumes_move_before_the_drain_and_a_failed_move_ends_the_removal(play):
+    volumes = {"groups": [{"work": "move", "source": "a", "to": "c", "formers": ["a"]}]}
+    steps = ["volume_work:serve a", "volume_work:fill c", "volume_work:stop_serving a"]
+    remove(play, volumes=volumes).calls.require_order(*steps, "volume_work:keep_former a", "drain")
+    calls = remove(play, {"volume_work:fill": FAILED}, volumes=volumes).calls
+    assert (calls.steps(*steps), stages(calls)) == (steps, [])
+
+
+def test_volumes_are_restored_or_discarded_when_the_lost_node_is_gone(play):
+    volumes = {"groups": [{"work": "restore", "to": "c", "formers": []}], "discarded": ["shop/cache"]}
+    calls = remove(play, lost=True, volumes=volumes).calls
+    calls.require_order("volume_plans:removal b", "delete_nodes", "volume_work:fill c", "volume_plans:discard", "site")
 
 
 def test_two_lost_hosts_are_removed_together(play):

@@ -179,7 +179,7 @@ def test_the_terms_of_a_volume_are_alternatives(api_server, node):
     api_server.kubectl("patch", "persistentvolume", node, "--type=merge", '--patch={"metadata": {"finalizers": null}}')
     for thing in (volume, other):
         api.delete(thing)
-    assert [len(drain.stranded_volumes(volumes, leaving, nodes, [])) for leaving in (names[:1], names)] == [0, 1]
+    assert [len(drain.stranded_claims(volumes, leaving, nodes)) for leaving in (names[:1], names)] == [0, 1]
 
 
 def test_a_cordon_of_somebody_else_stays(api_server, node):

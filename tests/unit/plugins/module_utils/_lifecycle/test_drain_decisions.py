@@ -114,15 +114,26 @@ def volume(*terms, claim="data"):
     ],
 )
 def test_a_volume_that_only_leaving_nodes_mount_is_named(terms, leaving, holders):
-    found = drain.stranded_volumes([volume(*terms)], leaving.split(), NODES, [])
-    assert [f"The claim shop/data has local data on {holders}, which" in one for one in found] == [True] * bool(holders)
+    assert drain.stranded_claims([volume(*terms)], leaving.split(), NODES) == (
+        {"shop/data": holders} if holders else {}
+    )
 
 
 def test_a_volume_that_goes_anyway_is_not_named():
     scratch = pod("job", volumes=[{"name": "tmp", "ephemeral": {"volumeClaimTemplate": {}}}])
     volumes = [volume(term("zone", "y"), claim="job-tmp")]
-    assert drain.stranded_volumes(volumes, ["c"], NODES, [], [scratch]) == []
-    assert drain.stranded_volumes(volumes, ["c"], NODES, ["shop"]) == []
+    assert drain.stranded_claims(volumes, ["c"], NODES, [scratch]) == {}
+
+
+def test_a_plan_names_the_pods_that_wait_for_their_node():
+    def user(claim):
+        found = pod(claim, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": claim}}])
+        return {**found, "spec": {**found["spec"], "nodeName": "a"}}
+
+    volumes = [volume(term(HOST, "a.example.org"), claim="here"), volume(term("zone", "x"), claim="zonal")]
+    assert drain.waiting_pods(volumes, NODES, [user("here"), user("zonal"), user("unbound")]) == [
+        "a: shop/here stops until the node is back, which alone has here"
+    ]
 
 
 def test_only_apis_that_the_target_lacks_count():

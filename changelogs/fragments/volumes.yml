@@ -1,0 +1,17 @@
+major_changes:
+  - >-
+    Volumes - With ``plainkube_storage`` and a backup repository, each node backs up its local volumes every hour, and restores them on
+    trial. A claim without a recent backup fires an alert. The playbooks ``backup_volumes``,
+    ``restore_volume`` and ``move_volume`` are new: `volumes <docs/volumes.md>`__.
+  - >-
+    Volumes - The removal of a node moves its local volumes, and that of a lost one restores them on other nodes.
+    A restore of etcd names the claims without data.
+breaking_changes:
+  - >-
+    Volumes - With ``plainkube_storage`` and a backup repository, every node gets the credentials of the repository's server, and stores
+    its volumes there. Before the update, make room on the server, let the nodes reach it, or mount a directory on them. Give nodes an
+    account of their own with ``local_volumes_environment``, and annotate claims that need no backup with
+    ``backup.plainkube.io/skip: "true"``. Databases need `a dump or commands <docs/volumes.md#databases>`__.
+  - >-
+    Volumes - ``plainkube_drain_discard`` no longer lets a removal leave volumes behind. Name each claim in ``local_volumes_discard``,
+    which deletes it.

@@ -1,0 +1,180 @@
+# Copyright: Plainkube contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""A database survives moves, the loss of its node and of its namespace. The tests run in order."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from types import SimpleNamespace
+
+import pytest
+from database import CLAIM, Database
+from etcd_faults import STORE_ACCESS, backup_store
+from faults_lab import FOLDER, Lab, fill_mirror, wait_for
+from killed_run import KilledRun
+from procedures import said
+from releases import checkout_of
+from updates import PREVIOUS, install_with
+
+NAME, LEDGER = "faults-volumes", "shop/data-ledger-0"
+VOLUMES = "/var/lib/plainkube-volumes"
+
+
+def install(lab, folder):
+    """Let the previous release build the cluster."""
+    old = checkout_of(PREVIOUS, folder)
+    shutil.copy(lab.inventory / "hosts.yml", old / "inventories/lab/hosts.yml")
+    install_with(old, Lab(old / "inventories/lab"))
+
+
+def start_applications(lab):
+    db = Database(lab, "node-1")
+    db.import_image()
+    db.apply()
+    db.start_client()
+    lab.ssh("node-3", f"mkdir -p {VOLUMES}/pvc-ledger")
+    db.kubectl("create namespace shop")
+    db.kubectl("apply -f -", (FOLDER / "manifests/ledger.yml").read_text())
+    db.await_commits()
+
+
+def world_of(lab, repository):
+    variables = {"plainkube_backup_repository": repository, "plainkube_backup_environment": STORE_ACCESS}
+    # Only the test takes backups, so that it knows the last one.
+    variables["local_volumes_calendar"] = "2099-01-01"
+    return SimpleNamespace(lab=lab, db=Database(lab, "node-1"), variables=variables)
+
+
+@pytest.fixture(scope="module")
+def world(tmp_path_factory):
+    fill_mirror("local-path-provisioner", "busybox")
+    lab = Lab(FOLDER / "inventories" / NAME)
+    lab.renew()
+    with backup_store(lab, tmp_path_factory.mktemp("store")) as repository:
+        install(lab, tmp_path_factory.mktemp("release"))
+        start_applications(lab)
+        yield world_of(lab, repository)
+
+
+def play(world, playbook, *words, code=0, **extra):
+    run = world.lab.site(*words, extra={**world.variables, **extra}, playbook=f"playbooks/{playbook}.yml")
+    text = said(run)
+    assert run.code == code
+    return text
+
+
+def ledger(world):
+    world.db.kubectl("-n shop rollout status statefulset/ledger --timeout=120s")
+    return world.db.kubectl("-n shop exec ledger-0 -- sh -c 'cat /data/ledger'")
+
+
+def backed_up(world):
+    """Take a backup, and return rows that it must have."""
+    rows = world.db.await_commits().keys() & world.db.rows()
+    assert "a dump" in play(world, "backup_volumes")
+    return rows
+
+
+def test_the_update_backs_up_existing_volumes_and_restarts_no_pod(world):
+    containers = "get pods -A -l 'app in (db, ledger)' -o jsonpath={.items[*].status.containerStatuses[*].containerID}"
+    before = world.db.kubectl(containers)
+    play(world, "site")
+
+    def journal():
+        return "".join(world.lab.each([*world.lab.nodes], "journalctl -u volume-backup@backup").values())
+
+    wait_for("the first backups", lambda: len(re.findall(r": stored \w+", journal())) == 2, 90)
+    assert re.search(rf"{LEDGER}: stored .* a copy of live files", journal())
+    assert (len(before.split()), world.db.kubectl(containers)) == (2, before)
+    assert "changed=1" not in play(world, "site")
+
+
+def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(world):
+    for unit in ("backup", "rehearse", "check"):
+        world.lab.each([*world.lab.nodes], f"systemctl start volume-backup@{unit}")
+    assert "restored and verified" in world.lab.ssh("node-3", "journalctl -u volume-backup@rehearse")
+    environment = "set -a; . /etc/plainkube/volume-backup/environment; RESTIC_REPOSITORY=${RESTIC_REPOSITORY%/*}"
+    for other in ("", f"/volumes-{NAME}-node-2"):
+        assert "wrong password" in world.lab.ssh("node-3", f"{environment}{other}; restic snapshots 2>&1", fatal=False)
+
+
+def test_a_failing_dump_fails_the_backup(world):
+    world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'touch /data/fail'")
+    assert "the dump of the pod db-0 has failed" in play(world, "backup_volumes", code=2)
+    world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'rm /data/fail'")
+    backed_up(world)
+
+
+def test_a_move_loses_no_commit_and_needs_no_repository(world):
+    db, last = world.db, max(world.db.await_commits())
+    assert f"{CLAIM}: move from node-2 to node-3" in play(world, "move_volume", "--check", claim=CLAIM, to="node-3")
+    assert db.node() == "node-2"
+    play(world, "move_volume", claim=CLAIM, to="node-3", local_volumes_repository="/nowhere")
+    print("Seconds without a commit:", pause := db.longest_pause(last))
+    assert (db.node(), db.commits().keys() - db.rows()) == ("node-3", set())
+    assert pause < 15
+
+
+def test_the_next_run_completes_a_killed_move(world):
+    db, extra = world.db, {**world.variables, "claim": CLAIM, "to": "node-2"}
+    run = KilledRun(world.lab.site_command(extra=extra, playbook="playbooks/move_volume.yml"))
+    run.when(lambda: "waiting for the end of bank/db-0" in run.output)
+    play(world, "move_volume", claim=CLAIM, to="node-2")
+    assert (db.await_commits().keys() - db.rows(), db.node()) == (set(), "node-2")
+    assert "9905" not in world.lab.ssh("node-3", "ss -ltn")
+
+
+def test_a_restore_needs_a_confirmation_and_keeps_the_former_files(world):
+    before = ledger(world)
+    play(world, "backup_volumes", claim=LEDGER)
+    world.db.kubectl("-n shop exec ledger-0 -- sh -c 'echo mistake >/data/ledger'")
+    assert f"-e confirm={NAME}" in play(world, "restore_volume", claim=LEDGER, code=2)
+    assert "The former files" in play(world, "restore_volume", claim=LEDGER, confirm=NAME)
+    assert ledger(world).startswith(before)
+    assert "mistake" in world.lab.ssh("node-3", f"cat {VOLUMES}/pvc-ledger.*/ledger")
+
+
+def test_the_removal_of_a_running_node_loses_no_commit(world):
+    db = world.db
+    assert f"{CLAIM} is on node-" in play(world, "remove_node", host="node-2", confirm=NAME)
+    assert db.await_commits().keys() - db.rows() == set()
+    # The rest of the test needs it on the host that is lost.
+    play(world, "move_volume", claim=CLAIM, to="node-3", plainkube_workers_group="without_second")
+
+
+def test_a_lost_node_s_volumes_come_back_with_every_commit_of_their_backup(world):
+    db, world.variables["plainkube_workers_group"] = world.db, "without_second"
+    lines, rows = ledger(world), backed_up(world)
+    play(world, "backup_etcd")
+    world.lab.cut_power("node-3")
+    db.kubectl("wait node/node-3 --for=condition=Ready=Unknown --timeout=120s")
+    text = play(world, "remove_node", host="node-3", confirm=NAME, remove_node_lost=True)
+    assert re.search(rf"{CLAIM} is on node-1, with the data of the backup \w+ of \S+ \(\d+ (s|min) old", text)
+    world.variables["plainkube_workers_group"] = "etcd"
+    db.await_commits()
+    assert (rows - db.rows(), ledger(world).startswith(lines)) == (set(), True)
+
+
+def test_a_restore_of_etcd_names_the_claims_without_data_and_what_helps(world):
+    db = world.db
+    rows = backed_up(world)
+    listed = world.lab.ssh("node-1", "/usr/local/lib/plainkube/etcd-backup list").splitlines()
+    snapshot = re.search(r'"id": "(\w+)"', next(line for line in listed if '"on_demand": true' in line))[1]
+    text = play(world, "restore_etcd", confirm=NAME, etcd_restore_from="repository", etcd_restore_snapshot=snapshot)
+    claims = set(
+        re.findall(rf"has no data, .*? Run plainkube.cluster.restore_volume -e claim=(\S+) -e confirm={NAME}", text)
+    )
+    assert claims == {CLAIM, LEDGER}
+    play(world, "restore_volume", claim=",".join(claims), confirm=NAME)
+    db.await_commits()
+    assert rows - db.rows() == set()
+
+
+def test_a_deleted_namespace_gets_its_data_back(world):
+    db, rows = world.db, backed_up(world)
+    db.kubectl("delete namespace bank")
+    assert "apply the application" in play(world, "restore_volume", claim=CLAIM)
+    db.apply()
+    db.await_commits()
+    assert rows - db.rows() == set()
