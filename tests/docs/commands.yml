@@ -337,6 +337,10 @@ elsewhere:
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e plainkube_kubernetes_version=1.37.3 -e upgrade_stop_after=soak
     - ansible-playbook -i <inventory> playbooks/upgrade_cluster.yml -e upgrade_roll_back=true
+  tests/faults/test_volumes.py::test_a_move_loses_no_commit_and_needs_no_repository:
+    - ansible-playbook -i <inventory> playbooks/move_volume.yml -e claim=<namespace>/<claim> -e to=<node>
+  tests/faults/test_volumes.py::test_a_deleted_namespace_gets_its_data_back:
+    - ansible-playbook -i <inventory> playbooks/restore_volume.yml -e claim=<namespace>/<claim>
   tests/faults/test_twin.py::test_without_production_a_grown_twin_answers_with_its_secret:
     - ansible-playbook -i inventories/recovery playbooks/activate_twin.yml -e confirm=recovery
   tests/faults/test_twin.py::test_the_wrong_direction_is_refused:
