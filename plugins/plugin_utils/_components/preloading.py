@@ -49,7 +49,8 @@ def preload() -> None:
     hooks.functions("validators", "certificates")
     shipped_catalogue()
     sources_of(f"{PACKAGE}.{name}" for name in CALLED)
-    sources_of(function.__module__ for function in hooks.functions("preflight", "inspect"))
+    inspections = (record.get("preflight", {}).get("inspect", "") for record in records().values())
+    sources_of(hooks.function_at(path).__module__ for path in inspections if path.startswith("plugins."))
     for direction in Direction:
         get_module_encoder("legacy", direction)
     # Tools that only read this collection's documentation import it without Ansible's search for collections.

@@ -7,12 +7,12 @@ argument_specs:
     options:
       local_volumes_repository:
         type: str
-        # +derived: "{{ plainkube_backup_repository }}"
+        # +derived: "{{ etcd_backup_repository | default(plainkube_backup_repository) }}"
         # +syntax: line
         description: Address in the syntax of restic, below which each node has a repository of its own.
       local_volumes_environment:
         type: dict
-        # +derived: "{{ plainkube_backup_environment }}"
+        # +derived: "{{ etcd_backup_environment | default(plainkube_backup_environment) }}"
         # +syntax: {"{}": environment_name, ".*": secret}
         description: Environment variables for the server of these repositories. Every node gets them.
         no_log: true

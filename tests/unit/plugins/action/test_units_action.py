@@ -32,8 +32,9 @@ class Host:
         task = SimpleNamespace(
             args={"items": [{"name": "a"}], **arguments}, check_mode=check, diff=False, async_val=0, _uuid="task"
         )
+        task.delegate_to = None
         action = units.ActionModule.__new__(units.ActionModule)
-        action._task = task
+        action._task, action._connection = task, None
         action._templar = Templar(DataLoader())
         action._execute_module = self.module
         return action.run(None, {"inventory_hostname": name})

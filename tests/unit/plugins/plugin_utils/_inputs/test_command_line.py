@@ -18,6 +18,10 @@ from ansible_collections.plainkube.cluster.plugins.plugin_utils._inputs.role_inp
 INPUTS = narrowing.inputs()
 PLAYBOOKS = narrowing.playbooks()
 TARGETS = {word for one in PLAYBOOKS.values() for word in one.hosts or ()} - {"--limit"}
+# Their roles serve several playbooks, each of which lists those that it reads.
+OF_ONE_JOB = {"etcd_replace_confirm"} | {
+    name for one in PLAYBOOKS.values() for name in one.reads if name.startswith("local_volumes_")
+}
 
 
 def outcome(playbooks, given):
@@ -38,8 +42,9 @@ def test_every_playbook_is_declared_and_reads_the_inputs_of_its_roles():
     for name, playbook in PLAYBOOKS.items():
         prefixes = [f"{role}_" for role in re.findall(r"name: plainkube\.cluster\.(\w+)", playbook.text)]
         own = {one for one in INPUTS if INPUTS[one] in prefixes}
-        assert outcome(name, own - TARGETS - {"etcd_replace_confirm"}) == "", name
-        assert all(any(narrowing.matches(one, [entry]) for one in [*INPUTS, "service"]) for entry in playbook.reads)
+        assert outcome(name, own - TARGETS - OF_ONE_JOB) == "", name
+        known = [*INPUTS, "service", "claim", "to", "snapshot"]
+        assert all(any(narrowing.matches(one, [entry]) for one in known) for entry in playbook.reads)
         assert {*(playbook.hosts or ())} - {"--limit"} <= own | set(re.findall(r"\w+", playbook.text)), name
         assert playbook.harmful or "confirm=" not in playbook.text, name
 

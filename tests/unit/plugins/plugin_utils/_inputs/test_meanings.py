@@ -180,6 +180,7 @@ TRIMMED = {
     "container_runtime_registries.client_key",
     "etcd_backup_password",
     "etcd_backup_sftp_key",
+    "local_volumes_sftp_key",
     "plainkube_backup_password",
     "plainkube_twin_password",
     "twin_sftp_key",
