@@ -322,7 +322,7 @@ CHECKED = {"name": "web", "kind": "http", "port": 8080, "check_path": "/it's#1"}
     ],
 )
 def test_a_user_s_text_stays_text(template: str, given: dict[str, Any], expected: str) -> None:
-    (path,) = (path for path in TEMPLATES if path.stem == template)
+    (path,) = (path for path in TEMPLATES if path.stem == template and role_of(path) != "local_volumes")
     assert expected in rendered_with(path, {**next(iter(variables_of(role_of(path), "ha").values())), **given})
 
 

@@ -235,7 +235,7 @@ controller_templates:
     playbook: "{{ awx_setup_playbooks }}/backup_volumes.yml"
     ask_job_type_on_launch: true
     survey_enabled: true
-    survey_spec: "{{ lookup('plainkube.cluster.survey', 'local_volumes_claims') }}"
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'local_volumes_claims', 'local_volumes_new_repository') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: restore a volume"
     description: Restore a local volume from its backup, and keep the former files
@@ -244,7 +244,7 @@ controller_templates:
     survey_enabled: true
     survey_spec: >-
       {{ lookup('plainkube.cluster.survey', 'local_volumes_claims', 'local_volumes_snapshot', 'local_volumes_to', 'local_volumes_confirm',
-      required=['local_volumes_claims']) }}
+      'local_volumes_former_hosts', required=['local_volumes_claims']) }}
   - <<: *common
     name: "{{ awx_setup_name }}: move a volume"
     description: Move a local volume to another node, or all volumes away from one

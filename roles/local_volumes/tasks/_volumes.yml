@@ -4,7 +4,9 @@
   plainkube.cluster._step:
     do: packages
     packages: ["{{ {'Debian': ['rsync'], 'RedHat': ['rsync']} if __local_volumes_group.work == 'move' else __local_volumes_restic }}"]
-  loop: "{{ {'move': [__local_volumes_group.to] + __local_volumes_group.formers, 'restore': [__local_volumes_group.to]}[__local_volumes_group.work] | default([]) }}"
+  loop: >-
+    {{ {'move': [__local_volumes_group.to] + __local_volumes_group.formers,
+        'restore': [__local_volumes_group.to]}[__local_volumes_group.work] | default([]) }}
   loop_control: {loop_var: __local_volumes_node}
   delegate_to: "{{ __local_volumes_node }}"
 

@@ -1,4 +1,4 @@
-#!/bin/bash
+#!/usr/bin/env bash
 # host.sh VERSION STEP...: kubeadm's side of make bench, on a lab host.
 set -euo pipefail
 version=$1 mirror=/srv/plainkube-mirror number=${HOSTNAME#node}

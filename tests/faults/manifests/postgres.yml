@@ -44,7 +44,8 @@ spec:
                 initdb --auth=trust
                 echo 'host all all all trust' >>/data/pg/pg_hba.conf
                 pg_ctl start -o '-k /tmp -h ""'
-                if [ -e /data/plainkube-dump ]; then psql -q -v ON_ERROR_STOP=1 -f /data/plainkube-dump; else psql -c 'create table rows (n int primary key)'; fi
+                if [ -e /data/plainkube-dump ]; then psql -q -v ON_ERROR_STOP=1 -f /data/plainkube-dump
+                else psql -c 'create table rows (n int primary key)'; fi
                 pg_ctl stop
                 rm -f /data/plainkube-dump
               fi
