@@ -58,7 +58,7 @@ def world(tmp_path_factory):
 
 
 def play(world, playbook, *words, code=0, **extra):
-    run = world.lab.site(*words, extra={**world.variables, **extra}, playbook=f"playbooks/{playbook}.yml")
+    run = world.lab.site(*words, extra={**world.variables, **extra}, playbook=f"playbooks/{playbook}")
     text = said(run)
     assert run.code == code
     return text
@@ -72,14 +72,14 @@ def ledger(world):
 def backed_up(world):
     """Take a backup, and return rows that it must have."""
     rows = world.db.await_commits().keys() & world.db.rows()
-    assert "a dump" in play(world, "backup_volumes")
+    assert "a dump" in play(world, "backup_volumes.yml")
     return rows
 
 
 def test_the_update_backs_up_existing_volumes_and_restarts_no_pod(world):
     containers = "get pods -A -l 'app in (db, ledger)' -o jsonpath={.items[*].status.containerStatuses[*].containerID}"
     before = world.db.kubectl(containers)
-    play(world, "site")
+    play(world, "site.yml")
 
     def journal():
         return "".join(world.lab.each([*world.lab.nodes], "journalctl -u volume-backup@backup").values())
@@ -87,7 +87,7 @@ def test_the_update_backs_up_existing_volumes_and_restarts_no_pod(world):
     wait_for("the first backups", lambda: len(re.findall(r": stored \w+", journal())) == 2, 90)
     assert re.search(rf"{LEDGER}: stored .* a copy of live files", journal())
     assert (len(before.split()), world.db.kubectl(containers)) == (2, before)
-    assert "changed=1" not in play(world, "site")
+    assert "changed=1" not in play(world, "site.yml")
 
 
 def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(world):
@@ -101,16 +101,16 @@ def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(wo
 
 def test_a_failing_dump_fails_the_backup(world):
     world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'touch /data/fail'")
-    assert "the dump of the pod db-0 has failed" in play(world, "backup_volumes", code=2)
+    assert "the dump of the pod db-0 has failed" in play(world, "backup_volumes.yml", code=2)
     world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'rm /data/fail'")
     backed_up(world)
 
 
 def test_a_move_loses_no_commit_and_needs_no_repository(world):
     db, last = world.db, max(world.db.await_commits())
-    assert f"{CLAIM}: move from node-2 to node-3" in play(world, "move_volume", "--check", claim=CLAIM, to="node-3")
+    assert f"{CLAIM}: move from node-2 to node-3" in play(world, "move_volume.yml", "--check", claim=CLAIM, to="node-3")
     assert db.node() == "node-2"
-    play(world, "move_volume", claim=CLAIM, to="node-3", local_volumes_repository="/nowhere")
+    play(world, "move_volume.yml", claim=CLAIM, to="node-3", local_volumes_repository="/nowhere")
     print("Seconds without a commit:", pause := db.longest_pause(last))
     assert (db.node(), db.commits().keys() - db.rows()) == ("node-3", set())
     assert pause < 15
@@ -120,36 +120,36 @@ def test_the_next_run_completes_a_killed_move(world):
     db, extra = world.db, {**world.variables, "claim": CLAIM, "to": "node-2"}
     run = KilledRun(world.lab.site_command(extra=extra, playbook="playbooks/move_volume.yml"))
     run.when(lambda: "waiting for the end of bank/db-0" in run.output)
-    play(world, "move_volume", claim=CLAIM, to="node-2")
+    play(world, "move_volume.yml", claim=CLAIM, to="node-2")
     assert (db.await_commits().keys() - db.rows(), db.node()) == (set(), "node-2")
     assert "9905" not in world.lab.ssh("node-3", "ss -ltn")
 
 
 def test_a_restore_needs_a_confirmation_and_keeps_the_former_files(world):
     before = ledger(world)
-    play(world, "backup_volumes", claim=LEDGER)
+    play(world, "backup_volumes.yml", claim=LEDGER)
     world.db.kubectl("-n shop exec ledger-0 -- sh -c 'echo mistake >/data/ledger'")
-    assert f"-e confirm={NAME}" in play(world, "restore_volume", claim=LEDGER, code=2)
-    assert "The former files" in play(world, "restore_volume", claim=LEDGER, confirm=NAME)
+    assert f"-e confirm={NAME}" in play(world, "restore_volume.yml", claim=LEDGER, code=2)
+    assert "The former files" in play(world, "restore_volume.yml", claim=LEDGER, confirm=NAME)
     assert ledger(world).startswith(before)
     assert "mistake" in world.lab.ssh("node-3", f"cat {VOLUMES}/pvc-ledger.*/ledger")
 
 
 def test_the_removal_of_a_running_node_loses_no_commit(world):
     db = world.db
-    assert f"{CLAIM} is on node-" in play(world, "remove_node", host="node-2", confirm=NAME)
+    assert f"{CLAIM} is on node-" in play(world, "remove_node.yml", host="node-2", confirm=NAME)
     assert db.await_commits().keys() - db.rows() == set()
     # The rest of the test needs it on the host that is lost.
-    play(world, "move_volume", claim=CLAIM, to="node-3", plainkube_workers_group="without_second")
+    play(world, "move_volume.yml", claim=CLAIM, to="node-3", plainkube_workers_group="without_second")
 
 
 def test_a_lost_node_s_volumes_come_back_with_every_commit_of_their_backup(world):
     db, world.variables["plainkube_workers_group"] = world.db, "without_second"
     lines, rows = ledger(world), backed_up(world)
-    play(world, "backup_etcd")
+    play(world, "backup_etcd.yml")
     world.lab.cut_power("node-3")
     db.kubectl("wait node/node-3 --for=condition=Ready=Unknown --timeout=120s")
-    text = play(world, "remove_node", host="node-3", confirm=NAME, remove_node_lost=True)
+    text = play(world, "remove_node.yml", host="node-3", confirm=NAME, remove_node_lost=True)
     assert re.search(rf"{CLAIM} is on node-1, with the data of the backup \w+ of \S+ \(\d+ (s|min) old", text)
     world.variables["plainkube_workers_group"] = "etcd"
     db.await_commits()
@@ -161,12 +161,12 @@ def test_a_restore_of_etcd_names_the_claims_without_data_and_what_helps(world):
     rows = backed_up(world)
     listed = world.lab.ssh("node-1", "/usr/local/lib/plainkube/etcd-backup list").splitlines()
     snapshot = re.search(r'"id": "(\w+)"', next(line for line in listed if '"on_demand": true' in line))[1]
-    text = play(world, "restore_etcd", confirm=NAME, etcd_restore_from="repository", etcd_restore_snapshot=snapshot)
+    text = play(world, "restore_etcd.yml", confirm=NAME, etcd_restore_from="repository", etcd_restore_snapshot=snapshot)
     claims = set(
         re.findall(rf"has no data, .*? Run plainkube.cluster.restore_volume -e claim=(\S+) -e confirm={NAME}", text)
     )
     assert claims == {CLAIM, LEDGER}
-    play(world, "restore_volume", claim=",".join(claims), confirm=NAME)
+    play(world, "restore_volume.yml", claim=",".join(claims), confirm=NAME)
     db.await_commits()
     assert rows - db.rows() == set()
 
@@ -174,7 +174,7 @@ def test_a_restore_of_etcd_names_the_claims_without_data_and_what_helps(world):
 def test_a_deleted_namespace_gets_its_data_back(world):
     db, rows = world.db, backed_up(world)
     db.kubectl("delete namespace bank")
-    assert "apply the application" in play(world, "restore_volume", claim=CLAIM)
+    assert "apply the application" in play(world, "restore_volume.yml", claim=CLAIM)
     db.apply()
     db.await_commits()
     assert rows - db.rows() == set()
