@@ -119,7 +119,8 @@ def test_delete_reaches_the_volumes_in_use_that_would_have_expired(storage):
 
 def test_the_commands_of_the_manual_keep_bind_and_free_a_volume(storage, namespace):
     storage.converge("DeleteLater")
-    commands = re.findall(r"(?m)^kubectl (.* <volume> .*)", (CHECKOUT / "docs/storage.md").read_text())
+    section = (CHECKOUT / "docs/storage.md").read_text().partition("## Deleted claims")[2]
+    commands = re.findall(r"(?m)^kubectl (.* <volume> .*)", section)
     for name, command in zip(("kept", "wanted", "freed"), commands, strict=True):
         storage.add(name, "Retain", namespace=namespace)
         storage.enter(name, "Released", 1 if name == "freed" else 8)
