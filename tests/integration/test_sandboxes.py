@@ -60,6 +60,8 @@ EXPOSURES = {
     "plainkube-volume-expiry": 2.0,
     "plainkube-volume-sizes": 2.8,
     "pod-routes": 2.0,
+    # It restores files with all their owners, modes and attributes.
+    "volume-backup": 3.1,
 }
 # Scores vary slightly between systemd releases.
 TOLERANCE = 0.2

@@ -57,7 +57,7 @@ def test_the_waits_of_objects_the_ingress_and_the_smoke_test(
 ) -> None:
     monkeypatch.setattr(handover, "MARGIN_SECONDS", 0)
     monkeypatch.setattr(handover, "_start_seconds", lambda _daemonset: 0)
-    options = {"uid": "", "dual_stack": False, "nodes": [], "deadline": -1}
+    options = {"uid": "", "dual_stack": False, "partial": False, "nodes": [], "deadline": -1}
     smoke_test = Workload({**options, "kubeconfig": str(api_server.kubeconfig), "namespace": namespace})
     for wait in (
         lambda: ObjectSet(api_server.api(), "tests", False).wait_for_pods([daemonset], 0),
