@@ -273,7 +273,10 @@ class Workload:
 
     def nodes(self) -> list[str]:
         """Return the names of the nodes to test."""
-        names = [node["metadata"]["name"] for node in self.node_objects()]
+        return self._wanted_of(self.node_objects())
+
+    def _wanted_of(self, nodes: list[dict[str, Any]]) -> list[str]:
+        names = [node["metadata"]["name"] for node in nodes]
         return [name for name in names if not self.wanted or name in self.wanted]
 
     def _note(self) -> dict[str, str]:
@@ -282,7 +285,8 @@ class Workload:
 
     def choose_nodes(self) -> bool:
         """Leave out the nodes that the last smoke test still covers. Return whether there is anything to test."""
-        every, digest = self.nodes(), workload.cluster_digest(self.node_objects())
+        nodes = self.node_objects()
+        every, digest = self._wanted_of(nodes), workload.cluster_digest(nodes)
         hours, now = self.options["maximum_age_hours"], datetime.now(timezone.utc)
         chosen = workload.to_test(self._note(), digest, every, hours, now)
         if {*chosen} != {*every}:
