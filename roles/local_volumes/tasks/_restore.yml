@@ -17,7 +17,7 @@
   ansible.builtin.debug:
     msg: "{{ __local_volumes_plan.lines }}"
 
-- name: Work on each group of claims
+- name: Restore the claims, those of one pod together
   ansible.builtin.include_tasks: _volumes.yml
   loop: "{{ __local_volumes_plan.groups }}"
   loop_control: {loop_var: __local_volumes_group, label: "{{ __local_volumes_group.to }}"}

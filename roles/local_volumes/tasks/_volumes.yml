@@ -1,6 +1,6 @@
 ---
 # Moves or restores __local_volumes_group: claims that must share a node. One control-plane host runs this.
-- name: Install the programs for the copy
+- name: Install rsync for a move, or restic for a restore
   plainkube.cluster._step:
     do: packages
     packages: ["{{ {'Debian': ['rsync'], 'RedHat': ['rsync']} if __local_volumes_group.work == 'move' else __local_volumes_restic }}"]

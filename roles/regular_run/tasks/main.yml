@@ -2,7 +2,7 @@
 - name: Load the cluster's variables
   ansible.builtin.import_role: {name: plainkube.cluster.cluster, tasks_from: contract, rolespec_validate: false, public: true}
 
-- name: Derive the timer from this command
+- name: Plan a timer that runs site.yml with the options of this command
   plainkube.cluster._step:
     do: regular_run.plan
     cluster_name: "{{ plainkube_cluster_name }}"
