@@ -79,3 +79,6 @@
         checks: [log-server]
         deadline: 0
       when: plainkube_log_server | length > 0
+    - name: Check the local volumes
+      ansible.builtin.import_role: {name: plainkube.cluster.local_volumes, tasks_from: _verify, rolespec_validate: false, public: true}
+      when: plainkube_storage | bool

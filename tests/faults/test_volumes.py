@@ -1,6 +1,6 @@
 # Copyright: Plainkube contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A database survives moves, the loss of its node and of its namespace. The tests run in order."""
+"""A database survives moves, the loss of its node, of its namespace and of its cluster. The tests run in order."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from database import CLAIM, Database
 from etcd_faults import STORE_ACCESS, backup_store
 from faults_lab import FOLDER, Lab, fill_mirror, wait_for
 from killed_run import KilledRun
+from plainkube_lab.access import lab_folder
 from procedures import said
 from releases import checkout_of
 from updates import PREVIOUS, install_with
@@ -99,11 +100,13 @@ def test_the_units_work_in_their_sandbox_and_a_node_opens_no_other_repository(wo
         assert "wrong password" in world.lab.ssh("node-3", f"{environment}{other}; restic snapshots 2>&1", fatal=False)
 
 
-def test_a_failing_dump_fails_the_backup(world):
+def test_a_failing_dump_fails_the_backup_and_the_check(world):
     world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'touch /data/fail'")
     assert "the dump of the pod db-0 has failed" in play(world, "backup_volumes.yml", code=2)
+    assert f"{CLAIM} on {world.db.node()}: its last backup has failed" in play(world, "verify_cluster.yml", code=2)
     world.db.kubectl("-n bank exec db-0 -c db -- sh -c 'rm /data/fail'")
     backed_up(world)
+    play(world, "verify_cluster.yml")
 
 
 def test_a_move_loses_no_commit_and_needs_no_repository(world):
@@ -133,6 +136,11 @@ def test_a_restore_needs_a_confirmation_and_keeps_the_former_files(world):
     assert "The former files" in play(world, "restore_volume.yml", claim=LEDGER, confirm=NAME)
     assert ledger(world).startswith(before)
     assert "mistake" in world.lab.ssh("node-3", f"cat {VOLUMES}/pvc-ledger.*/ledger")
+
+
+def test_maintenance_names_the_applications_that_stop(world):
+    plan = play(world, "maintain_hosts.yml", "--check", "--limit=node-2", maintain_reboot="always")
+    assert "node-2: bank/db-0 stops until the node is back" in plan
 
 
 def test_the_removal_of_a_running_node_loses_no_commit(world):
@@ -178,3 +186,22 @@ def test_a_deleted_namespace_gets_its_data_back(world):
     db.apply()
     db.await_commits()
     assert rows - db.rows() == set()
+
+
+def test_a_twin_fills_its_volumes_before_it_admits_pods(world, tmp_path):
+    lines, rows = ledger(world), backed_up(world)
+    play(world, "backup_etcd.yml")
+    shutil.copytree(lab_folder(NAME) / "state", tmp_path / "state")
+    world.lab.lab("destroy")
+    twin = SimpleNamespace(lab=Lab(FOLDER / "inventories/faults-volumes-twin"), variables={})
+    twin.db, repository = Database(twin.lab, "spare"), world.variables["plainkube_backup_repository"]
+    twin.variables = {"plainkube_twin_repository": repository, "plainkube_twin_environment": STORE_ACCESS}
+    twin.lab.renew()
+    assert "Local volumes have one copy" in play(twin, "site.yml")
+    twin.db.import_image()
+    play(twin, "refresh_twin.yml", twin_state_dir=str(tmp_path / "state"))
+    activation = {"confirm": f"{NAME}-twin", "plainkube_accept_risks": ["production_runs"]}
+    refusal = play(twin, "activate_twin.yml", code=2, local_volumes_twin_repository=f"{repository}-empty", **activation)
+    assert f"{CLAIM} has no backup" in refusal
+    assert f"{CLAIM} is on spare, with the data of the backup" in play(twin, "activate_twin.yml", **activation)
+    assert (rows - twin.db.rows(), ledger(twin).startswith(lines)) == (set(), True)

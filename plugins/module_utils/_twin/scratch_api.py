@@ -53,6 +53,7 @@ def contents(snapshot: str, directory: str, encryption: str, service_cidrs: str)
             return {
                 **_with_old_versions(everything(get), snapshot)._asdict(),
                 "kubelets": sorted(filter(None, kubelets)),
+                "volumes": list(pages(get, "/api/v1/persistentvolumes")),
             }
 
     # A network namespace belongs to one thread and its children.

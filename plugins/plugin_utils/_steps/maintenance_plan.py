@@ -48,6 +48,7 @@ def run(
         shared = [redundancy.of_etcd(etcd["members"]), *redundant_services.observe(task, api, preflight, edges)]
         refusals = drain_io.refusals(api, drained, discard, accept_risks)
         refusals += drain_io.webhook_refusals(api, accept_risks) if drained else []
+        waiting = drain_io.waiting_pods(api, drained)
         refusals += [KURED] if any(map(maintenance.is_kured, api.list(RESOURCES["DaemonSet"].path()))) else []
     # These come first in the order, and work again when the others have their turn.
     expected = redundancy.with_recovered(shared, [name for name in order if hosts[name].unsettled])
@@ -58,7 +59,7 @@ def run(
     lines = [maintenance.line(name, hosts[name], name in drained, redundancy.outages(name, shared)) for name in order]
     return {
         "changed": False,
-        "lines": lines or ["No host has updates, outdated services, or a reason to reboot."],
+        "lines": (lines + waiting) or ["No host has updates, outdated services, or a reason to reboot."],
         "hosts": [] if task.check_mode else order,
         "drained": drained,
     }

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from datetime import UTC, datetime
 from functools import partial
+from typing import Any
 
 from ...module_utils._base.errors import PlainkubeError, printable
 from ...module_utils._base.plain_text import number_of
@@ -35,8 +36,10 @@ def run(
     repository: str,
     sftp_known_hosts: str,
     directory: str,
+    volumes: dict[str, Any],
+    only_check: bool = False,
 ) -> Result:
-    """Activate the twin. The other cluster and its backups may be gone."""
+    """Activate the twin. The other cluster and its backups may be gone. volumes: the plan to fill them."""
     with task.api() as api:
         known, seen = record.read(api), []
         refusals = list(plan.activation_refusals(cluster_name, known, accept_incomplete))
@@ -49,17 +52,20 @@ def run(
                     f"{found.words} If both clusters run, so does each workload and CronJob. Switch {known.of} off, or "
                     f"check that it is off. {how_to_accept(RISK)}"
                 )
-        refuse("The activation", refusals)
+        refuse("The activation", refusals + volumes["refusals"])
+        seen += volumes["lines"]
         things = procedures.waiting(api)
         kinds = Counter(thing["kind"] for thing in things)
         held = ", ".join(number_of(count, kind) for kind, count in kinds.items()) or "nothing"
         nodes = number_of(sum(map(is_ready, api.list(RESOURCES["Node"].path()))), "ready node")
-        outlook = f"{cluster_name} would start {held} on {nodes}, from {known.words}. Volumes start empty."
+        outlook = f"{cluster_name} would start {held} on {nodes}, from {known.words}."
         if task.check_mode:
             return {"changed": bool(kinds) or known.state != record.ACTIVE, "report": [*seen, outlook]}
         if confirm != cluster_name:
             advice = how_to_confirm(cluster_name, confirm, "awx_job_id" in task.variables)
-            raise Faults(f"{outlook} Make sure that {known.of} is switched off.", [advice])
+            raise Faults(f"{outlook} Make sure that {known.of} is switched off.", [*volumes["lines"], advice])
+        if only_check:
+            return {"changed": False}
         writer, unready = procedures.activate(api, known, things, deadline)
     if faults := [*writer.problems, *unready]:
         raise Faults(f"{cluster_name} is active, but not everything runs. Correct this, and run this again.", faults)

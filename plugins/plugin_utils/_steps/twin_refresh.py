@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from collections import Counter
 from dataclasses import replace
@@ -16,6 +17,7 @@ from ...module_utils._etcd_backup.stored import SNAPSHOT_ID
 from ...module_utils._kubernetes.api import RESOURCES, Api
 from ...module_utils._kubernetes.listing import Listing
 from ...module_utils._twin import source_backups
+from ...module_utils._volumes.claims import volumes_among
 from .._pki.state_directory import CLUSTER_NAME, ENCRYPTION_KEY, StateDirectory
 from .._procedures.task import Task, refuse
 from .._run.base_action import Faults
@@ -69,10 +71,17 @@ def run(
             return {**result, "report": [f"{cluster_name} would become a copy of {origin.words}."]}
         source = source_backups.unpacked(_silent_call(task, partial(source_backups.read, given, backup, keys)))
         uid, (servers, ca) = plan.uid_among(source["things"]), liveness.api_among(source["things"])
-        new = replace(origin, state=record.HELD, uid=uid, servers=servers, ca=ca)
+        new = replace(origin, state=record.HELD, uid=uid, servers=servers, ca=ca, volumes=_origins(source))
         earlier = known.answered if known.uid == uid else ""
         new = replace(new, answered=new.time if answering(task, new) else earlier)
         return {**result, **_copy(api, source, known, new, snapshot, exclude, running_namespaces)}
+
+
+def _origins(source: dict[str, Any]) -> str:
+    """Return where the activation finds the backups of local volumes."""
+    claims = (thing for thing in source["things"] if portable.is_a(thing, "", "PersistentVolumeClaim"))
+    found = {one.claim: (one.uid, one.nodes) for one in volumes_among(claims, source["volumes"]) if not one.skipped}
+    return json.dumps(found, separators=(",", ":")) if found else ""
 
 
 def _silent_call(task: Task, call: partial[Any]) -> Any:

@@ -84,6 +84,7 @@ class Planner:
                 moving = [name for name in self._plan(nodes, "nodes").nodes if self._needs_drain(name, plan, nodes)]
                 drained = drain.drainable(moving, nodes)
                 refusals += self._api_refusals(api, plan, nodes, drained)
+                waiting = drain_io.waiting_pods(api, [name for name in drained if name in plan.nodes])
                 shared = [
                     one
                     for one in redundant_services.observe(self.task, api, self._preflight)
@@ -103,7 +104,8 @@ class Planner:
         others = redundancy.batch_sizes(
             plan.nodes[len(canary) :], batch_size, lambda batch: not redundancy.refusals({*batch} & {*moving}, shared)
         )
-        return self._result(plan, moving, drained, [1] * len(canary) + others)
+        result = self._result(plan, moving, drained, [1] * len(canary) + others)
+        return {**result, "lines": result["lines"] + waiting}
 
     def _plan(self, nodes: dict[str, Any], stop_after: str = "") -> upgrade.Plan:
         hosts = {

@@ -297,7 +297,7 @@ controller_templates:
     playbook: "{{ awx_setup_playbooks }}/activate_twin.yml"
     ask_job_type_on_launch: true
     survey_enabled: true
-    survey_spec: "{{ lookup('plainkube.cluster.survey', 'twin_confirm', 'twin_accept_incomplete', 'plainkube_accept_risks') }}"
+    survey_spec: "{{ lookup('plainkube.cluster.survey', 'twin_confirm', 'twin_accept_incomplete', 'plainkube_accept_risks', 'local_volumes_discard') }}"
   - <<: *common
     name: "{{ awx_setup_name }}: compare clusters"
     description: Name the differences to the cluster of the credential for comparisons

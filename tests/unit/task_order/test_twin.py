@@ -32,3 +32,14 @@ def test_the_activation_gets_the_confirmation_as_it_was_typed(play):
     assert run.calls.values("twin_activation", "confirm") == ["typed"]
     assert run.calls.values("twin_activation", "accept_incomplete") == [False]
     assert run.last_message == "It is active."
+
+
+def test_volumes_are_filled_from_the_other_cluster_s_backups_between_the_check_and_the_activation(play):
+    answers = {"twin_activation": {"report": ""}, "volume_work:fill": {"lines": []}}
+    answers["volume_plans:twin"] = {"groups": [{"work": "restore", "to": "c", "formers": []}]}
+    calls = play("activate_twin", "abc", answers, **TWIN).calls
+    steps = ["twin_activation a", "volume_work:fill c"]
+    assert calls.steps(*steps) == [*steps, "twin_activation a"]
+    [store] = calls.values("volume_work:fill", "store")
+    assert (store["of"], store["is_foreign"]) == (TWIN["plainkube_twin_of"], True)
+    assert calls.values("volume_plans:twin", "store") == [store]
